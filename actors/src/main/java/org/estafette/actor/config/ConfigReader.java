@@ -8,15 +8,9 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.estafette.algorithm.mailbox.MailboxProvider;
-import org.estafette.algorithm.method.Methods;
-import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.device.ComputePrecision;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +18,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigReader {
   private static final String ROOT = "estafette";
+
+  /** Keys that concern one node only, such as its addresses; other nodes have their own values. */
+  private static final List<String> OF_ONE_NODE =
+      List.of(
+          "cluster",
+          "management",
+          "security",
+          "history.folder",
+          "model.init",
+          "channel.host",
+          "channel.port",
+          "channel.advertise",
+          "faults.plan");
 
   private ConfigReader() {}
 
@@ -119,7 +126,7 @@ public final class ConfigReader {
                     parse(
                         () -> ConfigFactory.parseString(text),
                         "the coordinator's configuration"))));
-    for (String key : OperationSections.OF_ONE_NODE) {
+    for (String key : OF_ONE_NODE) {
       own = own.withoutPath(ROOT + "." + key);
     }
     ConfigObject given = section(own);
@@ -255,173 +262,6 @@ public final class ConfigReader {
             () -> tuned.withFallback(Reference.defaults(chosen)).withFallback(reference),
             "the configuration");
     Config plain = ShortForms.spellOut(all, "s");
-    return read(plain, new SectionReader(plain.getConfig(ROOT)));
-  }
-
-  private static RunConfig read(Config all, SectionReader v) {
-    String name = v.text("name");
-    if (!name.matches("[A-Za-z0-9_-]+")) {
-      throw v.wrong("name", "letters, digits, - and _");
-    }
-    // A name with a dot is a class. Whether it can be used is checked when it is instantiated.
-    boolean own = v.text("strategy").contains(".");
-    StrategyKind strategyKind =
-        own
-            ? StrategyKind.ASYNC
-            : StrategyKind.valueOf(
-                v.oneOf("strategy", "async", "sync", "relay", "gossip").toUpperCase(Locale.ROOT));
-    RunConfig.Workers workers = workers(v);
-    RunConfig.Outer outer = ServerSections.outer(v, workers.count(), strategyKind);
-    return new RunConfig(
-        name,
-        v.whole("seed", Long.MIN_VALUE, Long.MAX_VALUE),
-        strategyKind,
-        new RunConfig.OwnStrategy(own ? v.text("strategy") : "", v.map("strategy-options")),
-        v.whole("tokens", 1, Long.MAX_VALUE),
-        new RunConfig.Processors(
-            v.text("device"),
-            ComputePrecision.of(v.oneOf("compute.precision", "float32", "bfloat16"))),
-        workers,
-        ServerSections.steps(v, strategyKind),
-        ServerSections.exchange(v, strategyKind),
-        NeighbourSections.topology(v, strategyKind),
-        NeighbourSections.peers(v, strategyKind),
-        outer,
-        GuardSections.guard(v),
-        GuardSections.privacy(v),
-        ServerSections.staleness(v),
-        ServerSections.grace(v, workers.count()),
-        new RunConfig.Shards(
-            v.oneOf("shards.choice", "own", "least-visited", "proportional"),
-            v.is("shards.count", "auto") ? workers.count() : v.count("shards.count", 1)),
-        ModelSections.inner(v, strategyKind),
-        new RunConfig.Schedule(
-            MethodKind.LEARNING_RATE.choose(v, strategyKind),
-            v.oneOf("schedule.scope", "run", "shard").equals("shard")),
-        ModelSections.model(v, strategyKind),
-        ModelSections.data(v, strategyKind),
-        mailbox(v),
-        evaluation(v),
-        new RunConfig.Checkpoints(
-            v.durationAbove0("checkpoint.every"), v.count("checkpoint.keep", 1)),
-        v.text("run.folder"),
-        v.flag("run.tensorboard"),
-        channel(v),
-        OperationSections.cluster(v),
-        OperationSections.management(v),
-        OperationSections.security(v),
-        OperationSections.faults(v),
-        OperationSections.history(v),
-        simulation(v, workers.count()),
-        all);
-  }
-
-  private static RunConfig.Workers workers(SectionReader v) {
-    int count = (int) v.whole("workers.count", 1, 100_000);
-    List<Double> speeds = new ArrayList<>();
-    for (double speed : v.numbers("workers.speeds")) {
-      if (!(speed > 0 && speed <= 1)) {
-        throw v.wrong("workers.speeds", "numbers, 0 < speed <= 1, the fastest worker's 1");
-      }
-      speeds.add(speed);
-    }
-    if (!speeds.isEmpty() && speeds.size() != count) {
-      throw v.wrong("workers.speeds", "as many as workers.count = " + count + ", or none");
-    }
-    return new RunConfig.Workers(
-        count, speeds, v.above0("workers.step-seconds"), v.durationAbove0("workers.patience"));
-  }
-
-  private static RunConfig.Mailbox mailbox(SectionReader v) {
-    RunConfig.Mailbox mailbox = new RunConfig.Mailbox(v.text("mailbox"), v.map("mailboxes"));
-    Map<String, String> section = mailbox.section(mailbox.name());
-    List<String> registered = Methods.of(MailboxProvider.class).names();
-    if (!mailbox.name().equals("auto")
-        && !section.containsKey("policy")
-        && !registered.contains(mailbox.name())) {
-      throw v.wrong(
-          "mailbox",
-          "auto, one of "
-              + String.join(", ", registered)
-              + ", or the name of a section of estafette.mailboxes that has a 'policy' class");
-    }
-    if (section.containsKey("capacity")) {
-      v.count("mailboxes." + mailbox.name() + ".capacity", 1);
-    }
-    return mailbox;
-  }
-
-  private static RunConfig.Evaluation evaluation(SectionReader v) {
-    double every = v.within("evaluation.every", 0, 1);
-    if (every == 0) {
-      throw v.wrong("evaluation.every", "a share of the run, 0 < every <= 1");
-    }
-    return new RunConfig.Evaluation(
-        every, v.count("evaluation.batches", 1), (int) v.whole("evaluation.sample", 0, 10_000));
-  }
-
-  private static RunConfig.Channel channel(SectionReader v) {
-    long term = v.bytes("channel.term");
-    // Aeron's largest message is an eighth of a term; its largest MTU is 65504 bytes.
-    if (term < 512 * 1024 || term > 1 << 30 || Long.bitCount(term) != 1) {
-      throw v.wrong("channel.term", "a power of two, 512KiB … 1GiB");
-    }
-    return new RunConfig.Channel(
-        (int) term,
-        (int) v.whole("channel.mtu", 1024, 65504),
-        v.is("channel.host", "auto") ? boundHost(v) : v.text("channel.host"),
-        (int) v.whole("channel.port", 0, 65535),
-        OperationSections.advertised(v),
-        v.bytes("channel.shm"));
-  }
-
-  private static String boundHost(SectionReader v) {
-    RunConfig.Cluster cluster = OperationSections.cluster(v);
-    return cluster.bindHost().isEmpty() ? cluster.host() : cluster.bindHost();
-  }
-
-  private static RunConfig.Simulation simulation(SectionReader v, int workers) {
-    List<RunConfig.Simulation.Death> deaths = new ArrayList<>();
-    String expected =
-        "a list of { at = seconds >= 0, slot = 0 … workers.count - 1, downtime = seconds }";
-    for (Config d : v.sections("simulation.deaths", expected)) {
-      RunConfig.Simulation.Death death =
-          v.get(
-              "simulation.deaths",
-              expected,
-              () ->
-                  new RunConfig.Simulation.Death(
-                      d.getDouble("at"),
-                      d.getInt("slot"),
-                      d.hasPath("downtime") ? d.getDouble("downtime") : Double.POSITIVE_INFINITY));
-      if (!(death.at() >= 0 && death.downtime() >= 0)
-          || d.getDouble("slot") % 1 != 0
-          || death.slot() < 0
-          || death.slot() >= workers) {
-        throw v.wrong("simulation.deaths", expected);
-      }
-      deaths.add(death);
-    }
-    return new RunConfig.Simulation(
-        v.seconds("simulation.latency"),
-        v.within("simulation.bandwidth", 0, Double.MAX_VALUE),
-        v.seconds("simulation.server-seconds"),
-        v.within("simulation.jitter", 0, 10),
-        deaths,
-        regions(v, workers));
-  }
-
-  private static RunConfig.Simulation.Regions regions(SectionReader v, int workers) {
-    boolean servers = v.flag("simulation.regions.servers");
-    if (servers && !v.is("strategy", "async")) {
-      throw v.wrong("simulation.regions.servers", "false, or strategy = async");
-    }
-    return new RunConfig.Simulation.Regions(
-        (int) v.whole("simulation.regions.count", 1, workers),
-        servers,
-        v.count("simulation.regions.pushes", 1),
-        v.within("simulation.regions.merge", 0, 1),
-        v.above0("simulation.regions.rate"),
-        v.below("simulation.regions.momentum", 0, 1));
+    return new RunConfigParser(new SectionReader(plain.getConfig(ROOT))).parse(plain);
   }
 }
