@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.peer.ForwardingPeerMethod;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerMethodProvider;
 import org.estafette.algorithm.peer.PeerPlan.Pace;

@@ -1,18 +1,17 @@
-package org.estafette.algorithm.peer.gossip;
+package org.estafette.algorithm.peer;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.peer.Neighbourhood;
-import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 
-/** A method around another one: all is handed on but for what a subclass adds. */
-abstract class ForwardingPeerMethod implements PeerMethod {
-  final PeerMethod inner;
+/** Forwards every call to another method; subclasses override what they change. */
+public abstract class ForwardingPeerMethod implements PeerMethod {
+  protected final PeerMethod inner;
 
-  ForwardingPeerMethod(PeerMethod inner) {
+  /** Takes over {@code inner}, and closes it when it is closed. */
+  protected ForwardingPeerMethod(PeerMethod inner) {
     this.inner = inner;
   }
 
@@ -107,7 +106,7 @@ abstract class ForwardingPeerMethod implements PeerMethod {
   }
 
   /** The inner method's state and {@code more}. */
-  final List<Named> stateWith(Named... more) {
+  protected final List<Named> stateWith(Named... more) {
     List<Named> all = new ArrayList<>(inner.state());
     all.addAll(List.of(more));
     return List.copyOf(all);
