@@ -28,6 +28,10 @@ public record Neighbourhood(
     List<Double> fromWeights,
     List<Double> toWeights,
     List<List<PeerId>> partners) {
+  /** Before the graph is known. */
+  public static final Neighbourhood NONE =
+      new Neighbourhood(PeerId.worker(0), 1, List.of(), List.of(), 1, List.of(), List.of());
+
   /** A neighbourhood in one graph. */
   public Neighbourhood(
       PeerId self,

@@ -30,10 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>When the live workers change, every edge begins anew at 0 on both ends; what was on the way is
  * lost, in x and w alike, and leaves z = x/w where it was.
  */
-public final class AsyncPushSum implements PeerMethod {
+public final class AsyncPushSum extends AbstractPushSum {
   private static final long NONE = Long.MIN_VALUE;
-  private static final String MASS = "push-sum mass";
-  private static final String ARRIVED = "arrived mass";
   private static final String LEAVING = "leaving share";
   private static final String GIVEN = "given to ";
   private static final String TAKEN = "taken from ";
@@ -48,35 +46,22 @@ public final class AsyncPushSum implements PeerMethod {
     }
   }
 
-  private final PushSum.Step step;
   private final long length;
   private final Precision precision;
-  private final FlatVector own;
-  private final FlatVector point;
   private final Map<PeerId, Edge> given = new TreeMap<>();
   private final Map<PeerId, Edge> taken = new TreeMap<>();
-  private final FlatVector arrived;
 
   /** What was composed since the last {@link #settle}, as the edges' sums took it. */
   private final FlatVector composed;
 
-  private double weight = 1;
-  private double arrivedWeight;
   private double leaving;
-  private double squares;
-  private int heard;
-  private double spread = Double.NaN;
-  private Neighbourhood around = MassSplit.NOBODY;
   private long epoch = NONE;
 
   /** For vectors of one form. */
   public AsyncPushSum(long length, Precision precision, PushSum.Step step) {
-    this.step = step;
+    super(length, precision, step);
     this.length = length;
     this.precision = precision;
-    this.own = precision.zeros(length);
-    this.point = precision.zeros(length);
-    this.arrived = precision.zeros(length);
     this.composed = precision.zeros(length);
   }
 
@@ -111,30 +96,12 @@ public final class AsyncPushSum implements PeerMethod {
   }
 
   @Override
-  public void begin(FlatVector x) {
-    own.copyFrom(x);
-    weight = 1;
-  }
-
-  @Override
-  public boolean alike() {
-    return false;
-  }
-
-  @Override
   public boolean conflatable() {
     return true;
   }
 
   @Override
-  public FlatVector trainingPoint(FlatVector x) {
-    point.copyFrom(own);
-    point.scale(1 / weight);
-    return point;
-  }
-
-  /** What was composed leaves, before anything else changes the mass that it was a share of. */
-  private void settle() {
+  void settle() {
     if (leaving != 0) {
       own.axpy(-1, composed);
       composed.fill(0);
@@ -144,14 +111,8 @@ public final class AsyncPushSum implements PeerMethod {
   }
 
   @Override
-  public void trained(FlatVector x, FlatVector delta, double rate) {
-    settle();
-    own.axpy(step == PushSum.Step.PLAIN ? -1 : -weight, delta);
-  }
-
-  @Override
   public double compose(PeerId to, int part, FlatVector into) {
-    double share = MassSplit.of(around, to);
+    double share = share(to);
     Edge edge = edge(given, to);
     leaving += share;
     into.copyFrom(edge.total);
@@ -185,30 +146,6 @@ public final class AsyncPushSum implements PeerMethod {
   }
 
   @Override
-  public boolean average(FlatVector x) {
-    settle();
-    own.axpy(1, arrived);
-    weight += arrivedWeight;
-    arrived.fill(0);
-    arrivedWeight = 0;
-    spread = heard == 0 ? Double.NaN : Math.sqrt(squares / heard);
-    squares = 0;
-    heard = 0;
-    x.copyFrom(own);
-    return false;
-  }
-
-  @Override
-  public double mass() {
-    return weight;
-  }
-
-  @Override
-  public double spread() {
-    return spread;
-  }
-
-  @Override
   public List<Named> state() {
     List<Named> all = new ArrayList<>();
     all.add(new Named(MASS, own, weight));
@@ -221,17 +158,13 @@ public final class AsyncPushSum implements PeerMethod {
 
   @Override
   public void restore(List<Named> saved) {
-    PeerMethod.super.restore(saved);
+    super.restore(saved);
     for (Named one : saved) {
-      switch (one.name()) {
-        case MASS -> weight = one.number();
-        case ARRIVED -> arrivedWeight = one.number();
-        case LEAVING -> leaving = one.number();
-        default -> {
-          weigh(one, GIVEN, given);
-          weigh(one, TAKEN, taken);
-        }
+      if (one.name().equals(LEAVING)) {
+        leaving = one.number();
       }
+      weigh(one, GIVEN, given);
+      weigh(one, TAKEN, taken);
     }
   }
 
@@ -242,9 +175,6 @@ public final class AsyncPushSum implements PeerMethod {
       }
     });
   }
-
-  @Override
-  public void close() {}
 
   /** {@code estafette.gossip.method = "async-push-sum"}. */
   @AutoService(PeerProvider.class)

@@ -46,7 +46,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   private final double fraction;
   private final int most;
   private final Set<PeerId> eager = new HashSet<>();
-  private Neighbourhood around = MassSplit.NOBODY;
+  private Neighbourhood around = Neighbourhood.NONE;
   private long epoch;
   private List<PeerId> open = List.of();
 

@@ -2,7 +2,6 @@ package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.Neighbourhood;
@@ -11,7 +10,6 @@ import org.estafette.algorithm.peer.PeerMethodProvider;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
-import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.topology.advice.GraphNeeds;
 
@@ -24,13 +22,11 @@ import org.estafette.topology.advice.GraphNeeds;
  * no longer sum to 0, and an error of that size stays. When the live workers change, corrections
  * begin anew at 0: those of the lost worker would be missing for ever.
  */
-public final class D2 implements PeerMethod {
+public final class D2 extends AveragingMethod {
   private static final long NONE = Long.MIN_VALUE;
 
   private final boolean lazy;
-  private final Averaging averaging;
   private final FlatVector correction;
-  private final FlatVector own;
   private long epoch = NONE;
   private boolean begun;
 
@@ -40,10 +36,9 @@ public final class D2 implements PeerMethod {
    * @param lazy whether W is replaced by (W + I)/2: exact diffusion
    */
   public D2(long length, Precision precision, boolean lazy) {
-    this.averaging = new Averaging(1, Averaging.Missing.RESCALE, length, precision);
+    super(1, Averaging.Missing.RESCALE, length, precision);
     this.lazy = lazy;
     this.correction = precision.zeros(length);
-    this.own = precision.zeros(length);
   }
 
   @Override
@@ -59,31 +54,10 @@ public final class D2 implements PeerMethod {
   }
 
   @Override
-  public boolean alike() {
-    return true;
-  }
-
-  @Override
-  public boolean conflatable() {
-    return true;
-  }
-
-  @Override
   public void trained(FlatVector x, FlatVector delta, double rate) {
     own.difference(x, delta);
     own.axpy(1, correction);
     begun = true;
-  }
-
-  @Override
-  public double compose(PeerId to, int part, FlatVector into) {
-    into.copyFrom(own);
-    return 1;
-  }
-
-  @Override
-  public void receive(PeerId from, int part, double mass, Lease values) {
-    averaging.put(from, part, values);
   }
 
   @Override
@@ -98,18 +72,8 @@ public final class D2 implements PeerMethod {
   }
 
   @Override
-  public double spread() {
-    return averaging.spread();
-  }
-
-  @Override
   public List<Named> state() {
     return List.of(new Named("correction", correction));
-  }
-
-  @Override
-  public void close() {
-    averaging.close();
   }
 
   /** {@code estafette.gossip.method = "d2"}. */

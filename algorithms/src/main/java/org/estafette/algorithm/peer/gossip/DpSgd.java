@@ -3,17 +3,14 @@ package org.estafette.algorithm.peer.gossip;
 import com.google.auto.service.AutoService;
 import java.util.EnumSet;
 import java.util.Set;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerMethodProvider;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
-import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 
 /**
@@ -24,10 +21,8 @@ import org.estafette.memory.Precision;
  *
  * <p>Where a message is lost, the weights that are left are scaled to sum 1.
  */
-public final class DpSgd implements PeerMethod {
+public final class DpSgd extends AveragingMethod {
   private final boolean overlap;
-  private final Averaging averaging;
-  private final FlatVector own;
   private final FlatVector step;
   private boolean pending;
 
@@ -37,15 +32,9 @@ public final class DpSgd implements PeerMethod {
    * @param overlap whether messages rest on the parameters before the local steps
    */
   public DpSgd(long length, Precision precision, boolean overlap) {
-    this.averaging = new Averaging(1, Averaging.Missing.RESCALE, length, precision);
+    super(1, Averaging.Missing.RESCALE, length, precision);
     this.overlap = overlap;
-    this.own = precision.zeros(length);
     this.step = precision.zeros(overlap ? length : 0);
-  }
-
-  @Override
-  public void rewire(Neighbourhood around, long epoch) {
-    averaging.rewire(around);
   }
 
   @Override
@@ -56,16 +45,6 @@ public final class DpSgd implements PeerMethod {
   @Override
   public void begin(FlatVector x) {
     own.copyFrom(x);
-  }
-
-  @Override
-  public boolean alike() {
-    return true;
-  }
-
-  @Override
-  public boolean conflatable() {
-    return true;
   }
 
   @Override
@@ -80,17 +59,6 @@ public final class DpSgd implements PeerMethod {
   }
 
   @Override
-  public double compose(PeerId to, int part, FlatVector into) {
-    into.copyFrom(own);
-    return 1;
-  }
-
-  @Override
-  public void receive(PeerId from, int part, double mass, Lease values) {
-    averaging.put(from, part, values);
-  }
-
-  @Override
   public boolean average(FlatVector x) {
     averaging.mean(0, own, x, true);
     if (pending) {
@@ -99,16 +67,6 @@ public final class DpSgd implements PeerMethod {
     }
     own.copyFrom(x);
     return false;
-  }
-
-  @Override
-  public double spread() {
-    return averaging.spread();
-  }
-
-  @Override
-  public void close() {
-    averaging.close();
   }
 
   /** {@code estafette.gossip.method = "dp-sgd"}. */

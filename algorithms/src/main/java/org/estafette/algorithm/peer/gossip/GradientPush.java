@@ -2,19 +2,16 @@ package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
 import java.util.function.Function;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.GraphView;
-import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerMethodProvider;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
-import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
@@ -22,15 +19,13 @@ import org.estafette.topology.advice.GraphNeeds;
 
 /**
  * Stochastic gradient push (Assran et al., 2019) on a doubly stochastic, time-varying graph ({@link
- * ExponentialGraph}): a local step, then {@code averagings} times x_i ← (x_i + x_{i−offset})/2. The
+ * GraphView#exponential}): a local step, then {@code averagings} times x_i ← (x_i + x_{i−offset})/2. The
  * push-sum weights stay 1 and are not sent. Its worker rewires it before each averaging.
  *
  * <p>Where a message is lost, the worker's own value takes its place.
  */
-public final class GradientPush implements PeerMethod {
+public final class GradientPush extends AveragingMethod {
   private final int averagings;
-  private final Averaging averaging;
-  private final FlatVector own;
   private int done;
 
   /**
@@ -39,27 +34,11 @@ public final class GradientPush implements PeerMethod {
    * @param averagings of each round
    */
   public GradientPush(long length, Precision precision, int averagings) {
-    this.averaging = new Averaging(1, Averaging.Missing.OWN, length, precision);
+    super(1, Averaging.Missing.OWN, length, precision);
     if (averagings < 1) {
       throw new IllegalArgumentException("averagings=" + averagings + " (expected >= 1)");
     }
     this.averagings = averagings;
-    this.own = precision.zeros(length);
-  }
-
-  @Override
-  public void rewire(Neighbourhood around, long epoch) {
-    averaging.rewire(around);
-  }
-
-  @Override
-  public boolean alike() {
-    return true;
-  }
-
-  @Override
-  public boolean conflatable() {
-    return true;
   }
 
   @Override
@@ -69,32 +48,11 @@ public final class GradientPush implements PeerMethod {
   }
 
   @Override
-  public double compose(PeerId to, int part, FlatVector into) {
-    into.copyFrom(own);
-    return 1;
-  }
-
-  @Override
-  public void receive(PeerId from, int part, double mass, Lease values) {
-    averaging.put(from, part, values);
-  }
-
-  @Override
   public boolean average(FlatVector x) {
     averaging.mean(0, own, x, true);
     own.copyFrom(x);
     done++;
     return done < averagings;
-  }
-
-  @Override
-  public double spread() {
-    return averaging.spread();
-  }
-
-  @Override
-  public void close() {
-    averaging.close();
   }
 
   /** {@code estafette.gossip.method = "sgp"}. */

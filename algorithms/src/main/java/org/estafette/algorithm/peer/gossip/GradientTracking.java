@@ -11,7 +11,6 @@ import org.estafette.algorithm.peer.PeerMethodProvider;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
-import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 
 /**
@@ -23,12 +22,10 @@ import org.estafette.memory.Precision;
  * scaled to sum 1; the corrections then no longer sum to 0. When the live workers change they begin
  * anew at 0.
  */
-public final class GradientTracking implements PeerMethod {
+public final class GradientTracking extends AveragingMethod {
   private static final long NONE = Long.MIN_VALUE;
 
-  private final Averaging averaging;
   private final FlatVector correction;
-  private final FlatVector own;
   private final FlatVector tracker;
   private final FlatVector step;
   private long epoch = NONE;
@@ -36,9 +33,8 @@ public final class GradientTracking implements PeerMethod {
 
   /** For vectors of one form. */
   public GradientTracking(long length, Precision precision) {
-    this.averaging = new Averaging(2, Averaging.Missing.RESCALE, length, precision);
+    super(2, Averaging.Missing.RESCALE, length, precision);
     this.correction = precision.zeros(length);
-    this.own = precision.zeros(length);
     this.tracker = precision.zeros(length);
     this.step = precision.zeros(length);
   }
@@ -63,11 +59,6 @@ public final class GradientTracking implements PeerMethod {
   }
 
   @Override
-  public boolean alike() {
-    return true;
-  }
-
-  @Override
   public boolean conflatable() {
     return false;
   }
@@ -88,11 +79,6 @@ public final class GradientTracking implements PeerMethod {
   }
 
   @Override
-  public void receive(PeerId from, int part, double mass, Lease values) {
-    averaging.put(from, part, values);
-  }
-
-  @Override
   public boolean average(FlatVector x) {
     averaging.mean(0, own, x, true);
     own.copyFrom(x);
@@ -105,18 +91,8 @@ public final class GradientTracking implements PeerMethod {
   }
 
   @Override
-  public double spread() {
-    return averaging.spread();
-  }
-
-  @Override
   public List<Named> state() {
     return List.of(new Named("correction", correction));
-  }
-
-  @Override
-  public void close() {
-    averaging.close();
   }
 
   /** {@code estafette.gossip.method = "gradient-tracking"}. */

@@ -53,7 +53,7 @@ public final class LessBit implements PeerMethod {
   private final Map<PeerId, FlatVector> shifts = new TreeMap<>();
   private final Map<PeerId, Lease> heard = new HashMap<>();
   private final Map<PeerId, Integer> turns = new HashMap<>();
-  private Neighbourhood around = MassSplit.NOBODY;
+  private Neighbourhood around = Neighbourhood.NONE;
   private long epoch = NONE;
 
   /** Exchanges so far, which decide whose turn it is. */

@@ -45,7 +45,7 @@ public final class PowerGossip implements PeerMethod {
   private final Map<PeerId, PowerEdge> edges = new TreeMap<>();
   private final Map<PeerId, Lease> heard = new HashMap<>();
   private final Map<PeerId, Double> counts = new HashMap<>();
-  private Neighbourhood around = MassSplit.NOBODY;
+  private Neighbourhood around = Neighbourhood.NONE;
   private long epoch = NONE;
   private boolean equal = true;
   private int exchange;

@@ -32,7 +32,7 @@ import org.estafette.topology.advice.GraphNeeds;
  * <p>Each message counts exactly once, whenever it comes. A lost one takes its mass with it; {@link
  * AsyncPushSum} is for networks that lose.
  */
-public final class PushSum implements PeerMethod {
+public final class PushSum extends AbstractPushSum {
   /** How a step of z becomes one of x. */
   public enum Step {
     /** x ← x − Δ: as published. Blows up where w becomes small, as with unequal speeds. */
@@ -41,28 +41,12 @@ public final class PushSum implements PeerMethod {
     WEIGHTED
   }
 
-  private static final String MASS = "push-sum mass";
-  private static final String ARRIVED = "arrived mass";
 
-  private final Step step;
-  private final FlatVector own;
-  private final FlatVector point;
-  private final FlatVector arrived;
-  private double weight = 1;
-  private double arrivedWeight;
   private double given;
-  private double squares;
-  private int heard;
-  private double spread = Double.NaN;
-  private Neighbourhood around;
 
   /** For vectors of one form. */
   public PushSum(long length, Precision precision, Step step) {
-    this.step = step;
-    this.own = precision.zeros(length);
-    this.point = precision.zeros(length);
-    this.arrived = precision.zeros(length);
-    this.around = MassSplit.NOBODY;
+    super(length, precision, step);
   }
 
   @Override
@@ -72,30 +56,12 @@ public final class PushSum implements PeerMethod {
   }
 
   @Override
-  public void begin(FlatVector x) {
-    own.copyFrom(x);
-    weight = 1;
-  }
-
-  @Override
-  public boolean alike() {
-    return false;
-  }
-
-  @Override
   public boolean conflatable() {
     return false;
   }
 
   @Override
-  public FlatVector trainingPoint(FlatVector x) {
-    point.copyFrom(own);
-    point.scale(1 / weight);
-    return point;
-  }
-
-  /** What was composed leaves, before anything else changes the mass that it was a share of. */
-  private void settle() {
+  void settle() {
     if (given != 0) {
       own.scale(1 - given);
       weight *= 1 - given;
@@ -104,14 +70,8 @@ public final class PushSum implements PeerMethod {
   }
 
   @Override
-  public void trained(FlatVector x, FlatVector delta, double rate) {
-    settle();
-    own.axpy(step == Step.PLAIN ? -1 : -weight, delta);
-  }
-
-  @Override
   public double compose(PeerId to, int part, FlatVector into) {
-    double share = MassSplit.of(around, to);
+    double share = share(to);
     given += share;
     into.copyFrom(own);
     into.scale(share);
@@ -133,48 +93,9 @@ public final class PushSum implements PeerMethod {
   }
 
   @Override
-  public boolean average(FlatVector x) {
-    settle();
-    own.axpy(1, arrived);
-    weight += arrivedWeight;
-    arrived.fill(0);
-    arrivedWeight = 0;
-    spread = heard == 0 ? Double.NaN : Math.sqrt(squares / heard);
-    squares = 0;
-    heard = 0;
-    x.copyFrom(own);
-    return false;
-  }
-
-  @Override
-  public double mass() {
-    return weight;
-  }
-
-  @Override
-  public double spread() {
-    return spread;
-  }
-
-  @Override
   public List<Named> state() {
     return List.of(new Named(MASS, own, weight), new Named(ARRIVED, arrived, arrivedWeight));
   }
-
-  @Override
-  public void restore(List<Named> saved) {
-    PeerMethod.super.restore(saved);
-    for (Named one : saved) {
-      if (one.name().equals(MASS)) {
-        weight = one.number();
-      } else if (one.name().equals(ARRIVED)) {
-        arrivedWeight = one.number();
-      }
-    }
-  }
-
-  @Override
-  public void close() {}
 
   /** What both forms have in common. */
   abstract static class OnDirectedGraphs implements PeerMethodProvider {
