@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import java.util.List;
+import java.util.Locale;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.memory.FlatVector;
@@ -44,6 +45,24 @@ public record PeerState(
     neighbours = List.copyOf(neighbours);
     waiting = List.copyOf(waiting);
     vectors = List.copyOf(vectors);
+  }
+
+  /**
+   * Checks that a worker with that many parameters can restore this state.
+   *
+   * @throws IllegalArgumentException if it has another format or model
+   */
+  public void checkFits(long length) {
+    if (schema != SCHEMA || parameters.length() != length) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "saved state has schema=%d, parameters=%d (expected schema=%d, parameters=%d)",
+              schema,
+              parameters.length(),
+              SCHEMA,
+              length));
+    }
   }
 
   /**

@@ -302,8 +302,8 @@ public final class PeerWorker implements Peer {
         here.round,
         here.tick,
         here.sequence,
-        InboxState.neighbours(inbox),
-        InboxState.waiting(inbox),
+        inbox.savedNeighbours(),
+        inbox.savedMessages(),
         x,
         method.state());
   }
@@ -315,16 +315,7 @@ public final class PeerWorker implements Peer {
    * @throws IllegalArgumentException if the state has another format, model or method
    */
   public void restore(PeerState saved) {
-    if (saved.schema() != PeerState.SCHEMA || saved.parameters().length() != x.length()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "saved state has schema=%d, parameters=%d (expected schema=%d, parameters=%d)",
-              saved.schema(),
-              saved.parameters().length(),
-              PeerState.SCHEMA,
-              x.length()));
-    }
+    saved.checkFits(x.length());
     here.self = PeerId.worker(saved.slot());
     here.incarnation = saved.incarnation();
     SortedSet<PeerId> then = new TreeSet<>();
@@ -335,7 +326,7 @@ public final class PeerWorker implements Peer {
     Neighbourhood now = here.enter(saved.epoch(), then, saved.tick());
     method.rewire(now, here.epoch);
     inbox.rewire(now, here.live, here.epoch, (header, why, detail) -> {});
-    InboxState.restore(inbox, saved, method.parts(), x.precision());
+    inbox.restore(saved, method.parts(), x.precision());
     method.begin(x);
     method.restore(saved.vectors());
     rounds.busy(true);

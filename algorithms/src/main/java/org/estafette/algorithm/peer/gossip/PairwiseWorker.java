@@ -3,7 +3,6 @@ package org.estafette.algorithm.peer.gossip;
 import com.google.auto.service.AutoService;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -483,16 +482,7 @@ public final class PairwiseWorker implements Peer {
    * @throws IllegalArgumentException where the state is of another form or model
    */
   public void restore(PeerState saved) {
-    if (saved.schema() != PeerState.SCHEMA || saved.parameters().length() != x.length()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "saved state has schema=%d, parameters=%d (expected schema=%d, parameters=%d)",
-              saved.schema(),
-              saved.parameters().length(),
-              PeerState.SCHEMA,
-              x.length()));
-    }
+    saved.checkFits(x.length());
     round = saved.round();
     questions = saved.tick();
     sequence = saved.sequence();
