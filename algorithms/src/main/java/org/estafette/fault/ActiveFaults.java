@@ -11,10 +11,10 @@ import org.estafette.algorithm.random.CounterRandom;
  * that are over are forgotten.
  */
 public final class ActiveFaults {
-  /** Why a message does not arrive whose bits a fault has changed. */
+  /** The reason given for the loss of a corrupted message. */
   public static final String CHECKSUM = "checksum";
 
-  /** A message arrives as it always does. */
+  /** Normal delivery. */
   public static final Fate CLEAR = new Fate("", 0, Double.NaN);
 
   private final long seed;
@@ -48,9 +48,9 @@ public final class ActiveFaults {
   /**
    * What becomes of a message.
    *
-   * @param lost why it does not arrive; empty where it does
+   * @param lost why it does not arrive; empty if it does
    * @param later seconds that it takes longer
-   * @param again seconds after it that it arrives a second time; NaN where it does not
+   * @param again seconds after it that it arrives a second time; NaN if it does not
    */
   public record Fate(String lost, double later, double again) {
     /** Whether it arrives. */
@@ -65,7 +65,7 @@ public final class ActiveFaults {
   }
 
   /**
-   * Clear weather.
+   * Starts without active faults.
    *
    * @param seed decides which messages are met
    */
@@ -95,7 +95,7 @@ public final class ActiveFaults {
     past.sort(Comparator.comparingDouble(Over::at));
   }
 
-  /** The numbered faults that have ended by now and were not told of before. */
+  /** The numbered faults that have ended and were not yet reported. */
   public List<Over> over(double at) {
     if (active.isEmpty() && past.isEmpty()) {
       return List.of();
@@ -109,7 +109,7 @@ public final class ActiveFaults {
     return over;
   }
 
-  /** How often that fault has struck since this was asked last; 0 for one that is forgotten. */
+  /** How often that fault has taken effect since the last call; 0 if it is unknown. */
   public long met(long id) {
     for (Active a : active) {
       if (a.id == id) {
@@ -178,7 +178,7 @@ public final class ActiveFaults {
     return new Fate(why, 0, Double.NaN);
   }
 
-  /** How many times as long a worker's steps take. */
+  /** The factor by which a worker's steps are slowed down. */
   public double slowness(double at, PeerId who) {
     double factor = 1;
     for (Active a : active) {
@@ -190,7 +190,7 @@ public final class ActiveFaults {
     return factor;
   }
 
-  /** What spoils a worker's pseudo-gradients now: nothing, or more than one thing. */
+  /** The corruptions that currently apply to a worker's pseudo-gradients. */
   public List<Fault.Venom> venoms(double at, PeerId who) {
     if (active.isEmpty()) {
       return List.of();
@@ -205,7 +205,7 @@ public final class ActiveFaults {
     return venoms;
   }
 
-  /** Whether a message of this pair would be cut off: as {@link #fate}, without chance. */
+  /** Whether a cut or partition blocks this direction; random faults are ignored. */
   public boolean cut(double at, PeerId from, PeerId to) {
     for (Active a : active) {
       boolean between =
@@ -222,12 +222,12 @@ public final class ActiveFaults {
     return false;
   }
 
-  /** Whether the disk is full now: a write that asks is refused. */
+  /** Whether the disk is full; if so, the call counts as a refused write. */
   public boolean diskFull(double at) {
     return full(at, Fault.FillDisk.class);
   }
 
-  /** Whether shared memory is full now: a stream that asks is not opened. */
+  /** Whether shared memory is full; if so, the call counts as a refused stream. */
   public boolean sharedMemoryFull(double at) {
     return full(at, Fault.FillShm.class);
   }

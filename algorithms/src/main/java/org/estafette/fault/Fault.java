@@ -28,7 +28,7 @@ public sealed interface Fault {
     }
   }
 
-  /** A participant does nothing for a while, and then goes on as if nothing had been. */
+  /** A participant is suspended for a while and then continues. */
   record Freeze(PeerId who, double seconds) implements Fault {
     /** Checks the number. */
     public Freeze {
@@ -66,12 +66,12 @@ public sealed interface Fault {
       finite("seconds", seconds);
     }
 
-    /** One that has these on its side. */
+    /** Isolates the given participants. */
     public Partition(Set<PeerId> side, double seconds) {
       this(new TreeSet<>(side), seconds);
     }
 
-    /** Whether it stands between the two. */
+    /** Whether it separates the two. */
     public boolean parts(PeerId one, PeerId other) {
       return side.contains(one) != side.contains(other);
     }
@@ -86,9 +86,7 @@ public sealed interface Fault {
     }
   }
 
-  /**
-   * Messages take up to {@code most} seconds longer, each its own share of it: they change order.
-   */
+  /** Each message is delayed by a random time of up to {@code most} seconds, which reorders them. */
   record Delay(double most, double seconds) implements Fault {
     /** Checks the numbers. */
     public Delay {
@@ -128,7 +126,7 @@ public sealed interface Fault {
     }
   }
 
-  /** A worker's pseudo-gradients are spoiled before it sends them. */
+  /** A worker's pseudo-gradients are corrupted before it sends them. */
   record Poison(PeerId who, Venom venom, double seconds) implements Fault {
     /** Checks the number. */
     public Poison {
@@ -166,7 +164,7 @@ public sealed interface Fault {
     }
   }
 
-  /** What spoils a pseudo-gradient. */
+  /** How a pseudo-gradient is corrupted. Fault plans call this {@code venom}. */
   enum Venom {
     /** One element is not a number. */
     NAN,
@@ -177,7 +175,7 @@ public sealed interface Fault {
     /** All elements have the other sign. */
     SIGN;
 
-    /** Spoils a vector. */
+    /** Corrupts a vector in place. */
     public void spoil(FlatVector delta) {
       switch (this) {
         case NAN -> delta.set(delta.length() / 2, Double.NaN);

@@ -12,15 +12,15 @@ import java.util.Locale;
  * @param met how often it has struck so far; 0 where that is not known
  */
 public record FaultEvent(long id, Fault fault, Phase phase, String text, long met) {
-  /** Where a fault stands. */
+  /** The phase of a fault. */
   public enum Phase {
-    /** It goes on from now on. */
+    /** It is now active. */
     BEGAN,
-    /** It has done something. */
+    /** It has had an effect. */
     EFFECT,
     /** It is over. */
     ENDED,
-    /** What carries this run out cannot do it; nothing has happened. */
+    /** This kind of run does not support it; nothing has happened. */
     NOT_CARRIED_OUT;
 
     /** Its name in records: {@code not-carried-out}. */
@@ -29,10 +29,10 @@ public record FaultEvent(long id, Fault fault, Phase phase, String text, long me
     }
   }
 
-  /** Is told of what happens. */
+  /** Receives the events. */
   @FunctionalInterface
   public interface Listener {
-    /** Tells nobody. */
+    /** Ignores all events. */
     Listener NONE = (at, event) -> {};
 
     /**

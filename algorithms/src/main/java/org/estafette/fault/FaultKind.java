@@ -48,7 +48,7 @@ public enum FaultKind {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** What a fault of this kind has done so many times: "12 messages lost". */
+  /** Describes the effects of a fault of this kind: "12 messages lost". */
   public String met(long times) {
     return times + " " + met;
   }
@@ -95,7 +95,7 @@ public enum FaultKind {
     };
   }
 
-  /** What a fault does, for people. */
+  /** A readable description of a fault. */
   public static String text(Fault fault) {
     return switch (fault) {
       case Fault.Kill f ->

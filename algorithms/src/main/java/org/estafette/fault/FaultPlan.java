@@ -31,8 +31,8 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
   }
 
   /**
-   * A fault that begins when the global model has had so many updates; without a server, when the
-   * workers have finished so many rounds.
+   * A fault that begins when the global model has had that many updates; without a server, when the
+   * workers have finished that many rounds.
    *
    * @param version at least 1
    */

@@ -5,10 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.PeerId;
 
-/**
- * Keeps account of a run's faults for whoever carries them out: gives them their numbers and tells
- * the listener how each begins, what it does and how it ends.
- */
+/** Numbers the faults of a run and reports the start, effects and end of each to a listener. */
 public final class FaultTracker {
   private final FaultEvent.Listener listener;
   private final Map<Long, Entry> open = new HashMap<>();
@@ -27,7 +24,7 @@ public final class FaultTracker {
 
   private record Death(long id, double at) {}
 
-  /** An empty book. */
+  /** Starts without any faults. */
   public FaultTracker(FaultEvent.Listener listener) {
     this(listener, 1);
   }
@@ -53,7 +50,7 @@ public final class FaultTracker {
     return id;
   }
 
-  /** A fault is not carried out; why is for people. */
+  /** Reports that a fault cannot be injected, and why. */
   public void refused(double at, Fault fault, String why) {
     tell(
         at,
@@ -64,7 +61,7 @@ public final class FaultTracker {
         0);
   }
 
-  /** A fault has struck so many times more. */
+  /** Adds to the number of times that a fault has taken effect. */
   public void met(long id, long times) {
     Entry entry = open.get(id);
     if (entry != null) {
@@ -72,7 +69,7 @@ public final class FaultTracker {
     }
   }
 
-  /** A fault has struck after its end was told. */
+  /** Reports effects of a fault whose end was already reported. */
   public void late(double at, long id, long times) {
     Fault fault = past.get(id);
     if (fault == null) {
@@ -87,7 +84,7 @@ public final class FaultTracker {
         times);
   }
 
-  /** The fault of that number is over; nothing where it was before. */
+  /** Ends the fault with that number, unless it has already ended. */
   public void ended(double at, long id) {
     Entry entry = open.remove(id);
     if (entry != null) {
@@ -102,7 +99,7 @@ public final class FaultTracker {
     }
   }
 
-  /** Somebody takes part; where a fault had killed it, its death is over. */
+  /** A participant has joined, which ends the fault that killed it, if any. */
   public void back(double at, PeerId who, int incarnation) {
     Death death = dead.remove(who);
     if (death == null) {

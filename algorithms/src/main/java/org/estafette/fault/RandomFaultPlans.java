@@ -71,7 +71,7 @@ public record RandomFaultPlans(
     }
   }
 
-  /** Both ways, or one of them: nothing that a worker sends, or nothing that it is sent. */
+  /** Cuts a worker's outgoing messages, its incoming ones, or both. */
   private void cut(double at, PeerId who, long way, double time, List<FaultPlan.Timed> to) {
     PeerId other = PeerId.SERVER;
     PeerId one = who.isServer() ? PeerId.worker(0) : who;

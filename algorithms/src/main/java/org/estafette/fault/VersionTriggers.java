@@ -10,17 +10,17 @@ import java.util.List;
 public final class VersionTriggers {
   private final List<FaultPlan.AtVersion> waiting;
 
-  /** All of a plan. */
+  /** The triggers of a plan. */
   public VersionTriggers(FaultPlan plan) {
     this.waiting = new ArrayList<>(plan.versioned());
   }
 
-  /** One more. */
+  /** Adds a trigger. */
   public void add(FaultPlan.AtVersion trigger) {
     waiting.add(trigger);
   }
 
-  /** The least version that one waits for; the largest number where none waits. */
+  /** The lowest version that triggers a fault; {@link Long#MAX_VALUE} if there is none. */
   public long next() {
     return waiting.stream().mapToLong(FaultPlan.AtVersion::version).min().orElse(Long.MAX_VALUE);
   }

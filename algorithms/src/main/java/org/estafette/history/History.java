@@ -125,7 +125,7 @@ public final class History implements HistoryListener {
     undecided.clear();
   }
 
-  /** Pushes that have come and wait for a decision, the same name once for each copy. */
+  /** Received pushes that await a decision, listed once per copy. */
   public List<PushId> undecided() {
     List<PushId> names = new ArrayList<>();
     undecided.forEach((name, n) -> names.addAll(Collections.nCopies(n, name)));
@@ -137,7 +137,7 @@ public final class History implements HistoryListener {
     return List.copyOf(facts);
   }
 
-  /** The pseudo-gradient of that name; null where it was never sent or is not kept. */
+  /** The pseudo-gradient of that name; null if it was never sent or is not kept. */
   public @Nullable FlatVector vector(PushId name) {
     return vectors.get(name);
   }

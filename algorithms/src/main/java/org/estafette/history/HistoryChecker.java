@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.history.Violation.Promise;
 
-/** Holds a history against the promises; sees everything once, in order. */
+/** Checks a history against the guarantees, in a single pass. */
 public final class HistoryChecker {
   private final boolean oneByOne;
   private final List<Violation> violations = new ArrayList<>();
@@ -21,7 +21,7 @@ public final class HistoryChecker {
   private long epoch;
   private long version;
 
-  /** Copies of one push: where they are. */
+  /** Counts the copies of one push by state. */
   private static final class Copies {
     int sent;
     int received;

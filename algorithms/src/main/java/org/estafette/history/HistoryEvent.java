@@ -4,12 +4,12 @@ import org.estafette.algorithm.Refusal;
 
 /** Something that happened to a push, or to the server. Times are seconds since the run began. */
 public sealed interface HistoryEvent {
-  /** When. */
+  /** The time of the event. */
   double at();
 
   /** What happens to one push. */
   sealed interface OfPush extends HistoryEvent {
-    /** Which. */
+    /** The push concerned. */
     PushId name();
   }
 
@@ -21,13 +21,13 @@ public sealed interface HistoryEvent {
    */
   record Sent(double at, PushId name, long base, long digest) implements OfPush {}
 
-  /** The network made a second one of it. */
+  /** The network duplicated it. */
   record Doubled(double at, PushId name) implements OfPush {}
 
   /** It will not arrive, or what had arrived is gone with the server. */
   record Lost(double at, PushId name, String why) implements OfPush {}
 
-  /** The mailbox of the server has it. */
+  /** It has reached the server's mailbox. */
   record Received(double at, PushId name, long digest) implements OfPush {}
 
   /**
@@ -44,9 +44,9 @@ public sealed interface HistoryEvent {
   /** It was refused. */
   record Refused(double at, PushId name, Refusal reason) implements OfPush {}
 
-  /** A server begins to accept, from the state of that version. */
+  /** A server starts accepting pushes, at that version. */
   record Serving(double at, long epoch, long version) implements HistoryEvent {}
 
-  /** The server is gone with all that was not saved. */
+  /** The server has died, and its unsaved state is lost. */
   record ServerGone(double at) implements HistoryEvent {}
 }

@@ -24,7 +24,7 @@ public final class Replay {
    * @param rounds whether a turn's pushes were averaged before the outer step, as synchronous
    *     rounds do
    * @param present the parameters of the run
-   * @return the violation; null where both are equal
+   * @return the violation; null if both are equal
    */
   public static @Nullable Violation compare(
       History history, FlatVector first, OuterOptimizer outer, boolean rounds, FlatVector present) {

@@ -2,11 +2,11 @@ package org.estafette.history;
 
 import org.estafette.memory.FlatVector;
 
-/** A number that tells two vectors apart: FNV-1a over the bits of their elements. */
+/** A vector's hash: FNV-1a over the bits of its elements. */
 public final class VectorDigest {
   private VectorDigest() {}
 
-  /** Of these elements. */
+  /** Hashes a vector. */
   public static long of(FlatVector v) {
     long hash = 0xCBF29CE484222325L;
     for (long i = 0; i < v.length(); i++) {

@@ -4,11 +4,11 @@ package org.estafette.history;
  * A promise that a history breaks.
  *
  * @param promise which
- * @param at when; NaN where it is a matter of the whole run
+ * @param at when; NaN if it is a matter of the whole run
  * @param detail what was seen, and what was expected
  */
 public record Violation(Promise promise, double at, String detail) {
-  /** What Estafette promises of a run. */
+  /** What Estafette guarantees for a run. */
   public enum Promise {
     /** A push changes the model once, or not at all; so does a message between workers. */
     APPLIED_AT_MOST_ONCE,
@@ -16,7 +16,7 @@ public record Violation(Promise promise, double at, String detail) {
     APPLIED_ONLY_WHAT_CAME,
     /** What is applied is what was sent, bit for bit. */
     UNALTERED,
-    /** Versions go up, one by one, but for a server that goes on from a saved state. */
+    /** Versions increase by one, except when a server resumes from a saved state. */
     VERSIONS_INCREASE,
     /**
      * One server accepts at a time, each under a higher epoch, and only pushes of its own epoch.
@@ -28,7 +28,7 @@ public record Violation(Promise promise, double at, String detail) {
     PARAMETERS_ARE_THE_REPLAY,
     /** Between workers: what enters an average is of the graph's present epoch and its edges. */
     EPOCHS_FENCE,
-    /** Between workers: only a model makes way for another, and only for a newer one. */
+    /** Between workers: only models are superseded, and only by newer ones. */
     SUPERSEDED_BY_NEWER,
     /** RelaySum: nobody's contribution is in a sum twice, and the sum says how many it has. */
     COUNTED_ONCE,

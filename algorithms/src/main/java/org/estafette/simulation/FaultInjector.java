@@ -10,7 +10,7 @@ import org.estafette.fault.FaultPlan;
 import org.estafette.fault.FaultTracker;
 import org.estafette.fault.VersionTriggers;
 
-/** Brings about the faults of a plan in virtual time and reports what they do. */
+/** Injects the faults of a plan in virtual time and reports their effects. */
 final class FaultInjector {
   private final Simulator<?> simulator;
   private final FaultPlan plan;
@@ -40,7 +40,7 @@ final class FaultInjector {
     }
   }
 
-  /** Brings about a fault now. */
+  /** Injects a fault now. */
   void inject(Fault fault) {
     double now = simulator.now;
     switch (fault) {

@@ -220,7 +220,7 @@ public final class LockStep implements AutoCloseable {
     return consensus.distance2(Arrays.asList(x));
   }
 
-  /** Gives back what the methods hold. */
+  /** Releases the methods' leases. */
   @Override
   public void close() {
     for (int m = 0; m < onTheWay; m++) {

@@ -14,7 +14,7 @@ public record MessageLoss(double lost, double duplicated, long seed) {
   public static final MessageLoss NONE = new MessageLoss(0, 0, 0);
 
   /**
-   * @throws IllegalArgumentException where a probability is out of its range
+   * @throws IllegalArgumentException if a probability is out of its range
    */
   public MessageLoss {
     if (!(lost >= 0 && lost < 1 && duplicated >= 0 && duplicated < 1)) {

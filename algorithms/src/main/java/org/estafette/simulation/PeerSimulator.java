@@ -46,7 +46,7 @@ public final class PeerSimulator extends Simulator<Peer> {
    * @param leases gives vectors of the model's form
    * @param history records each message
    * @param faultListener hears of each fault
-   * @throws IllegalArgumentException where a fault names the server
+   * @throws IllegalArgumentException if a fault names the server
    */
   public PeerSimulator(
       SimulationPlan plan,
@@ -156,7 +156,7 @@ public final class PeerSimulator extends Simulator<Peer> {
   /**
    * The worker of that slot.
    *
-   * @throws IllegalStateException where nobody is there
+   * @throws IllegalStateException if nobody is there
    */
   public Peer peer(int slot) {
     if (!live(slot)) {

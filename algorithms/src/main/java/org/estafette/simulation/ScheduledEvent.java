@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record ScheduledEvent(double time, long sequence, PeerId target, int life, What what)
     implements Comparable<ScheduledEvent> {
 
-  /** What will happen. */
+  /** What will happen. Checkpoints store the names of these records, so they must not change. */
   public sealed interface What {}
 
   /** A message arrives. */
@@ -28,13 +28,13 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
   /** Local steps are done; {@code era} tells them from those that have been given up. */
   public record Trained(long round, TrainOrder order, double seconds, int era) implements What {}
 
-  /** A round that was begun before its time has been given up. */
+  /** A provisional round has been abandoned. */
   public record Dropped(long round, TrainedRound result, String why) implements What {}
 
   /** A timer is due; {@code setting} tells it from earlier settings of the same timer. */
   public record Timer(String name, long setting) implements What {}
 
-  /** The server has finished what it was at. */
+  /** The server has finished processing an update. */
   public record Free() implements What {}
 
   /** A worker dies; a replacement comes after {@code downtime} seconds, never if it is infinite. */
@@ -43,10 +43,10 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
   /** A replacement takes the slot. */
   public record Rebirth() implements What {}
 
-  /** The server learns who is live; a worker, that the server is another. */
+  /** The server learns which workers are live, or a worker learns of a new server. */
   public record Membership() implements What {}
 
-  /** Something goes wrong. */
+  /** A fault begins. */
   public record Mishap(Fault fault) implements What {}
 
   /** The server's state is saved. */

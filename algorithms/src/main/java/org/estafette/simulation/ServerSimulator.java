@@ -51,7 +51,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
    * @param leases gives vectors of the model's form
    * @param history records each push
    * @param faultListener hears of each fault
-   * @throws IllegalArgumentException where the plan has losses of its own beside the faults
+   * @throws IllegalArgumentException if the plan has losses of its own besides the faults
    */
   public ServerSimulator(
       SimulationPlan plan,
@@ -208,7 +208,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
   /**
    * The state between two events; its vectors are live, to be copied before the next event.
    *
-   * @throws IllegalStateException where the simulation is not {@linkplain #atRest at rest}
+   * @throws IllegalStateException if the simulation is not {@linkplain #atRest at rest}
    */
   public SimulationState state() {
     if (!atRest()) {
@@ -281,7 +281,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     }
   }
 
-  /** Gives back every lease. */
+  /** Releases all leases. */
   @Override
   public void close() {
     super.close();

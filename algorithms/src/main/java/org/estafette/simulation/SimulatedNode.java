@@ -23,7 +23,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** What surrounds a participant: its mailbox, its timers, and the trainer of a worker. */
+/** A participant's environment: its mailbox, its timers and, for a worker, its trainer. */
 final class SimulatedNode<P extends Participant> implements Effects {
   final PeerId id;
   final Map<String, Long> timers = new HashMap<>(2);
@@ -98,7 +98,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
             || p.what() instanceof ScheduledEvent.Save);
   }
 
-  /** Whether the timer has neither been cancelled nor set anew. */
+  /** Whether the timer has neither been cancelled nor set again. */
   boolean current(ScheduledEvent.Timer t) {
     return timers.getOrDefault(t.name(), 0L) == t.setting();
   }

@@ -20,7 +20,7 @@ final class SimulatedOverlap {
   /** Whether it began before it was assigned, from what the round before led to. */
   private final boolean provisional;
 
-  /** The round after it; null where the worker waits then. */
+  /** The round after it; null if the worker waits then. */
   @Nullable TrainOrder ahead;
 
   /** Steps taken before the base came; −1 while it has not. */
@@ -45,12 +45,12 @@ final class SimulatedOverlap {
     this.end = new ScheduledEvent.Trained(round, order, seconds, era);
   }
 
-  /** Whether its base is still to come. */
+  /** Whether it still waits for its base parameters. */
   boolean baseless() {
     return provisional && before < 0;
   }
 
-  /** Its base is there, at virtual second {@code now}. */
+  /** Its base parameters have arrived at virtual second {@code now}. */
   void based(double now, @Nullable TrainOrder next) {
     before = stepsBy(now);
     ahead = next;
@@ -62,7 +62,7 @@ final class SimulatedOverlap {
     return late ? order.steps() : (int) Math.clamp(Math.ceil(steps - 1e-9), 0, order.steps());
   }
 
-  /** When so many steps are done. */
+  /** When that many steps are done. */
   double doneAt(int steps) {
     return began + end.seconds() * steps / order.steps();
   }
@@ -95,7 +95,7 @@ final class SimulatedOverlap {
     trainer.rebase();
   }
 
-  /** The first steps of a round that is given up: what they do to the inner optimizer stays. */
+  /** Runs the first steps of an abandoned round, whose effect on the inner optimizer remains. */
   TrainedRound trainInVain(LocalTrainer trainer, int steps) {
     trainer.goOn();
     int[] taken = {0};

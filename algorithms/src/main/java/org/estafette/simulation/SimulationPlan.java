@@ -44,7 +44,7 @@ public record SimulationPlan(
   /**
    * Copies the lists and checks the numbers.
    *
-   * @throws IllegalArgumentException where one is out of its range
+   * @throws IllegalArgumentException if one is out of its range
    */
   public SimulationPlan {
     deaths = List.copyOf(deaths);

@@ -31,7 +31,7 @@ public record SimulationState(
   /**
    * One worker.
    *
-   * @param incarnation which life
+   * @param incarnation how often it has been started
    * @param live whether it is up
    * @param participant its algorithm's state
    * @param loaded the parameters that it holds; null before the first

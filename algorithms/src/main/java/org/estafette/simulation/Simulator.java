@@ -340,7 +340,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     injector.endAll();
   }
 
-  /** Gives back every lease. */
+  /** Releases all leases. */
   @Override
   public void close() {
     for (ScheduledEvent p : queue) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The parts of a simulated worker.
  *
  * @param participant its algorithm
- * @param mailbox its own mailbox; null where updates reach it directly
+ * @param mailbox its own mailbox; null if updates reach it directly
  * @param trainer takes its local steps. Workers whose trainers keep no state between rounds may
  *     share one
  * @param stepTime how long they take

@@ -11,7 +11,7 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 /**
  * Keeps a channel alive that runs its media driver itself when the whole process was stopped for a
  * while: by Ctrl+Z, a debugger, or a paused container or virtual machine. Aeron's client and driver
- * would take each other for dead, for neither has given a sign of life.
+ * would take each other for dead, because neither has sent a heartbeat.
  */
 final class Standstill implements NanoClock {
   private final long longest;
@@ -19,19 +19,19 @@ final class Standstill implements NanoClock {
   private boolean turned;
   private long leftOut;
 
-  /** Longer turns than half of what either side puts up with are a standstill. */
+  /** A duty cycle longer than half of the shorter timeout counts as a suspension. */
   Standstill(ChannelConfig config) {
     this.longest = Math.min(config.clientTimeout().toNanos(), config.driverTimeout().toNanos()) / 2;
   }
 
-  /** The client's time, from which standstills are left out. */
+  /** The client's time, without suspensions. */
   @Override
   public long nanoTime() {
     return System.nanoTime() - leftOut;
   }
 
   /**
-   * To be called before each turn of the client, which is followed by one of the driver.
+   * To be called before each duty cycle of the client, which is followed by one of the driver.
    *
    * @param controlFile of the driver
    */
@@ -41,14 +41,14 @@ final class Standstill implements NanoClock {
     last = now;
     turned = true;
     if (passed > longest) {
-      // What is left is enough for the client to give its own sign of life.
+      // What is left is enough for the client to send its own heartbeat.
       leftOut += passed - longest;
       signOfDriver(controlFile);
       ChannelLog.LOG.info("this process stood still for {} s", passed / 1_000_000_000);
     }
   }
 
-  /** The driver gives its next one only after the client has looked for it. */
+  /** The driver's own next heartbeat would come after the client has checked for it. */
   private static void signOfDriver(Path controlFile) {
     MappedByteBuffer file = IoUtil.mapExistingFile(controlFile.toFile(), "control file");
     try {

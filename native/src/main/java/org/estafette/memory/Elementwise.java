@@ -13,7 +13,7 @@ public final class Elementwise {
 
   private final double[][] blocks;
 
-  /** For functions of at most so many vectors. */
+  /** For functions of at most that many vectors. */
   public Elementwise(int vectors) {
     blocks = new double[vectors][BLOCK];
   }

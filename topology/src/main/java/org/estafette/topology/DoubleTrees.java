@@ -11,7 +11,7 @@ public record DoubleTrees(Graph a, Graph b) {
   /**
    * Checks the trees.
    *
-   * @throws IllegalArgumentException where one is no tree, or they differ in size
+   * @throws IllegalArgumentException if one is no tree, or they differ in size
    */
   public DoubleTrees {
     if (a.size() != b.size() || !a.isTree() || !b.isTree()) {

@@ -36,7 +36,7 @@ public record Edge(int a, int b) implements Comparable<Edge> {
   /**
    * The other end.
    *
-   * @throws IllegalArgumentException where {@code node} is neither end
+   * @throws IllegalArgumentException if {@code node} is neither end
    */
   public int other(int node) {
     if (node != a && node != b) {

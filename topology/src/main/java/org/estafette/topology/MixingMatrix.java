@@ -53,7 +53,7 @@ public final class MixingMatrix {
    * The same given weight for every edge; what is left is the node's own. On an even ring 1/3 puts
    * λ_min at exactly −1/3, where D² stops converging; 1/3 − 0.01 is safe.
    *
-   * @throws IllegalArgumentException where a node's own weight would be negative
+   * @throws IllegalArgumentException if a node's own weight would be negative
    */
   public static MixingMatrix edgeWeight(Graph graph, double weight) {
     if (!(weight > 0 && weight * graph.maxDegree() <= 1 + 1e-12)) {

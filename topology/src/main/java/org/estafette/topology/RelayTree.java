@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tree along which RelaySum passes sums, at one epoch. Nodes keep their numbers for life: after
+ * The tree along which RelaySum passes sums, at one epoch. Nodes keep their numbers for good: after
  * a repair the tree stands over a subset of them. The sum itself knows no root; the root says who
  * adopts whom when a node dies. Immutable.
  */
@@ -39,7 +39,7 @@ public final class RelayTree {
   /**
    * The tree of epoch 0 over all nodes of a graph.
    *
-   * @throws IllegalArgumentException where the graph is no tree, or the root is not in it
+   * @throws IllegalArgumentException if the graph is no tree, or the root is not in it
    */
   public static RelayTree of(Graph tree, int root) {
     if (!tree.isTree()) {
@@ -74,7 +74,7 @@ public final class RelayTree {
    *
    * @param epoch counts the repairs
    * @param parentOf the parent of each node, {@link #NONE} for the root
-   * @throws IllegalArgumentException where that is no tree
+   * @throws IllegalArgumentException if that is no tree
    */
   public static RelayTree of(long epoch, Map<Integer, Integer> parentOf) {
     TreeMap<Integer, Integer> parents = new TreeMap<>(parentOf);
@@ -193,7 +193,7 @@ public final class RelayTree {
     throw new IllegalStateException("no root in " + parentOf);
   }
 
-  /** Who a node hangs under; {@link #NONE} for the root. */
+  /** A node's parent; {@link #NONE} for the root. */
   public int parent(int node) {
     return parents[index(node)];
   }
@@ -259,7 +259,7 @@ public final class RelayTree {
     return timing.delay(distance(i, j));
   }
 
-  /** τ_max: after so many rounds every node counts all others. */
+  /** τ_max: after that many rounds every node counts all others. */
   public int maxDelay(RelayTiming timing) {
     return timing.delay(diameter());
   }

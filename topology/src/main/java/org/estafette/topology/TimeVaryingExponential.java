@@ -11,7 +11,7 @@ public record TimeVaryingExponential(int n) {
   /**
    * Checks the size.
    *
-   * @throws IllegalArgumentException where n is no power of two
+   * @throws IllegalArgumentException if n is no power of two
    */
   public TimeVaryingExponential {
     if (n < 2 || Integer.bitCount(n) != 1) {

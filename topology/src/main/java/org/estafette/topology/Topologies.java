@@ -72,7 +72,7 @@ public final class Topologies {
    *
    * @param kind one of {@link #kinds()}; capitals and underscores do not matter
    * @param n number of nodes
-   * @param options what random kinds, torus and edges need beside
+   * @param options what random kinds, torus and edges need in addition
    * @throws IllegalArgumentException for an unknown kind (the nearest is named), or a size or
    *     option that the kind does not have
    */

@@ -3,7 +3,7 @@ package org.estafette.topology;
 import java.util.List;
 
 /**
- * What some kinds of graph need beside their name and size; the others ignore it.
+ * What some kinds of graph need besides their name and size; the others ignore it.
  *
  * @param seed of the random graphs
  * @param degree of random-regular, neighbours of each node

@@ -21,7 +21,7 @@ public final class TreeRepair {
    * The tree without a dead node. Its children are adopted by their grandparent. Where the root
    * died, its child with the smallest number takes its place and adopts its siblings.
    *
-   * @throws IllegalArgumentException where the node is not in the tree, or is the last one
+   * @throws IllegalArgumentException if the node is not in the tree, or is the last one
    */
   public static RelayTree remove(RelayTree tree, int dead) {
     int[] orphans = tree.children(dead);
@@ -44,7 +44,7 @@ public final class TreeRepair {
    * neighbours; among those the one with the fewest neighbours, then the smallest number. A tree in
    * which all have three does not exist, so a place is always found.
    *
-   * @throws IllegalArgumentException where the node is there already
+   * @throws IllegalArgumentException if the node is there already
    */
   public static RelayTree attach(RelayTree tree, int node) {
     int parent =
@@ -62,7 +62,7 @@ public final class TreeRepair {
   /**
    * The tree with a new leaf under a given node.
    *
-   * @throws IllegalArgumentException where the node is there already, or the parent is not
+   * @throws IllegalArgumentException if the node is there already, or the parent is not
    */
   public static RelayTree attach(RelayTree tree, int node, int parent) {
     if (tree.contains(node)) {

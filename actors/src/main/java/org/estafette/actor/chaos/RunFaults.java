@@ -59,7 +59,7 @@ public final class RunFaults implements FaultHooks {
   /**
    * Null if the run allows no faults.
    *
-   * @throws ConfigException where the plan cannot be read
+   * @throws ConfigException if the plan cannot be read
    */
   public static @Nullable RunFaults of(RunConfig config) {
     return config.faults().enabled() ? new RunFaults(config) : null;

@@ -41,7 +41,7 @@ public final class SignOfLife {
     return checkpoints.resolve(FencingEpochs.FOLDER).resolve("alive");
   }
 
-  /** Gives a sign. It is written in place, which works on a full disk, too. */
+  /** Writes a heartbeat. It is written in place, which works on a full disk, too. */
   public static void give(Path checkpoints) throws IOException {
     ByteBuffer sign = ByteBuffer.allocate(Long.BYTES).putLong(0, System.nanoTime());
     try (FileChannel channel =
@@ -51,9 +51,9 @@ public final class SignOfLife {
   }
 
   /**
-   * How long nobody has given a sign, as far as this object has watched; empty if nobody ever has,
-   * because the server is of a release that does not. While the folder cannot be read, nothing is
-   * known, and the time begins anew.
+   * Time since the last heartbeat that this object has seen; empty if there has never been one,
+   * because the server runs a release that writes none. While the folder cannot be read, nothing is
+   * known, and the count restarts.
    */
   public synchronized Optional<Duration> silence() {
     long now = nanoTime.getAsLong();

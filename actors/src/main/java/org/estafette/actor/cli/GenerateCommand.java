@@ -39,7 +39,7 @@ final class GenerateCommand implements Callable<Integer> {
   /** What a model over bytes begins with. */
   private static final String LINE = "\n";
 
-  /** For conversations, whose length nobody knows before. */
+  /** For conversations, whose length is not known in advance. */
   private static final int CONVERSATION = 2048;
 
   @Parameters(

@@ -178,7 +178,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
     return stay ? stay(plan) : once(plan);
   }
 
-  /** Their output lies beside this node's log. */
+  /** Their output goes to the folder of this node's log. */
   private Processes processes(String name, @Nullable Path log, long run) {
     String own = System.getProperty("estafette.log");
     Path beside = log != null ? log : Path.of(own != null ? own : "estafette.log");

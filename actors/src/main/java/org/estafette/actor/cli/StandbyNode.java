@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@code node --standby}: stands by for the server of a run on another machine whose run folder is
  * shared.
  *
- * <p>While its cluster lives, the cluster decides where the server goes. A machine that dies may
+ * <p>While its cluster is up, the cluster decides where the server goes. A machine that dies may
  * take the cluster with it: the majority of its nodes, or the oldest, without which the others give
  * up. Then this node goes on in a cluster of its own, unless somebody still gives a {@link
  * SignOfLife}. If that was a mistake, because the server's machine was only frozen, {@link
@@ -143,7 +143,7 @@ final class StandbyNode {
   }
 
   /**
-   * Waits until it is known whether the server lives.
+   * Waits until it is known whether the server is alive.
    *
    * @return its address; empty if it is to go on here; null if the run is over or this node was
    *     told to end

@@ -169,7 +169,7 @@ final class TrainingSupervisor {
     }
   }
 
-  /** While this process lives, it restarts the server here. */
+  /** Writes a heartbeat: as long as this process runs, it restarts the server here. */
   private static void alive(RunFolder folder) {
     try {
       SignOfLife.give(folder.checkpoints());

@@ -22,7 +22,7 @@ final class ActorRunControl implements RunControl {
   /**
    * @param tell sends to the actor, at once or when it is up
    * @param result of the run
-   * @param faults the run's fault injection; null where it allows none
+   * @param faults the run's fault injection; null if it allows none
    * @param clock the run's
    */
   ActorRunControl(

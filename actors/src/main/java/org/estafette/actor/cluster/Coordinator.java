@@ -160,9 +160,9 @@ public final class Coordinator implements AutoCloseable {
   /**
    * Starts a cluster.
    *
-   * @throws org.estafette.channel.ChannelException where the tensor channel cannot be opened
-   * @throws PortInUseException where the control port, or management's, is taken
-   * @throws ConfigException where the mailbox's policy cannot be used, or there are too many
+   * @throws org.estafette.channel.ChannelException if the tensor channel cannot be opened
+   * @throws PortInUseException if the control port, or management's, is taken
+   * @throws ConfigException if the mailbox's policy cannot be used, or there are too many
    *     workers
    */
   public static Coordinator start(Plan plan) {

@@ -45,7 +45,7 @@ final class FailoverNotice {
 
   private record Ended(String reason) implements Message {}
 
-  /** Address and process of this node, for people. */
+  /** Address and process of this node, for display. */
   static String holder(ActorSystem<?> system) {
     return Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", "")
         + ", process "

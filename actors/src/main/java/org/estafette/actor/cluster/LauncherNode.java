@@ -25,7 +25,7 @@ public final class LauncherNode implements AutoCloseable {
   /**
    * Forms a cluster.
    *
-   * @throws PortInUseException where the control port is taken
+   * @throws PortInUseException if the control port is taken
    */
   public LauncherNode(RunConfig config) {
     Behavior<Void> guardian =

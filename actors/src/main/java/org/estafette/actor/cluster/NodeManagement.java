@@ -33,7 +33,7 @@ final class NodeManagement implements AutoCloseable {
   /**
    * Starts that of the node with the run's actor.
    *
-   * @throws PortInUseException where the port is taken; the system is ended then
+   * @throws PortInUseException if the port is taken; the system is ended then
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
    */
   static NodeManagement ofRun(
@@ -55,7 +55,7 @@ final class NodeManagement implements AutoCloseable {
    * Starts that of a node with workers only.
    *
    * @param opening what the node opens; null before the run is known
-   * @throws PortInUseException where the port is taken; the system is ended then
+   * @throws PortInUseException if the port is taken; the system is ended then
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
    */
   static NodeManagement ofWorkers(

@@ -20,6 +20,7 @@ import org.estafette.actor.protocol.ServerMessage;
  */
 final class RunInfoActor {
   /** Name of the actor below the guardian. */
+  // Nodes of earlier releases look the actor up by this name.
   static final String NAME = "door";
 
   private RunInfoActor() {}
@@ -38,10 +39,10 @@ final class RunInfoActor {
   /** Asks the coordinator at this address; fails if none answers in time. */
   static CompletionStage<RunDescription> ask(
       ActorSystem<?> system, HostPort coordinator, Duration timeout) {
-    ActorSelection door =
+    ActorSelection actor =
         Adapter.toClassic(system)
             .actorSelection("akka://" + NodeActorSystem.NAME + "@" + coordinator + "/user/" + NAME);
-    return door.resolveOne(timeout)
+    return actor.resolveOne(timeout)
         .thenCompose(found -> {
           ActorRef<ServerMessage> typed = Adapter.toTyped(found);
           return AskPattern.ask(typed, ServerMessage.DescribeRun::new, timeout, system.scheduler());

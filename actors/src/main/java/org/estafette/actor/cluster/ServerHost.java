@@ -143,7 +143,7 @@ public final class ServerHost implements AutoCloseable {
   /**
    * Joins the cluster and stands by.
    *
-   * @throws org.estafette.channel.ChannelException where the tensor channel cannot be opened
+   * @throws org.estafette.channel.ChannelException if the tensor channel cannot be opened
    */
   public static ServerHost start(Plan plan) {
     RunConfig config = plan.factory().config();

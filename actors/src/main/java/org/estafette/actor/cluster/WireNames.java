@@ -82,7 +82,7 @@ final class WireNames {
   /**
    * The name under which a message travels.
    *
-   * @throws IllegalArgumentException where it has none
+   * @throws IllegalArgumentException if it has none
    */
   static String of(Class<?> message) {
     String name = NAMES.get(message);
@@ -96,7 +96,7 @@ final class WireNames {
   /**
    * The message that travels under a name.
    *
-   * @throws IllegalArgumentException where this release has none
+   * @throws IllegalArgumentException if this release has none
    */
   static Class<? extends ControlMessage> message(String name) {
     Class<? extends ControlMessage> message = MESSAGES.get(name);

@@ -58,7 +58,7 @@ public final class WorkerNode implements AutoCloseable {
    * @param firstIndex which of the configured speeds is the first worker's
    * @param overrides settings of this node alone, for example {@code data.path}
    * @param notices told what a person should know
-   * @param processes those that train for a run, by its number; null where this JVM trains
+   * @param processes those that train for a run, by its number; null if this JVM trains
    */
   public record Plan(
       String join,
@@ -138,9 +138,9 @@ public final class WorkerNode implements AutoCloseable {
    * Starts a node. Where its own address is to be found out, this blocks until the cluster's is
    * known, no longer than {@code cluster.patience}.
    *
-   * @throws ConfigException where what it is to join is no address, or a setting is wrong
-   * @throws JoinException where there was no way to any of the addresses
-   * @throws PortInUseException where the port is taken
+   * @throws ConfigException if what it is to join is no address, or a setting is wrong
+   * @throws JoinException if there was no way to any of the addresses
+   * @throws PortInUseException if the port is taken
    */
   public static WorkerNode start(Plan plan) {
     return start(plan, false);
@@ -178,7 +178,7 @@ public final class WorkerNode implements AutoCloseable {
   }
 
   /**
-   * Hands in the rounds that are under way, no longer than {@code cluster.leave-within}, and ends;
+   * Submits the rounds in progress, waiting no longer than {@code cluster.leave-within}, and ends;
    * {@link #result} follows.
    */
   public void leave() {

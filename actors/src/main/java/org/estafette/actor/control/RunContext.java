@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param past passes on the metrics that a resumed run had recorded up to its checkpoint
  * @param resumed the checkpoint that it was resumed from; null for a new run
  * @param config writes the effective configuration, so that the run can be resumed with it
- * @param folder the run's; null where it has none
+ * @param folder the run's; null if it has none
  */
 public record RunContext(
     String name,
@@ -44,7 +44,7 @@ public record RunContext(
     return new RunContext(name, release, past, resumed, config, place);
   }
 
-  /** Where histories go; null where the run has no folder. */
+  /** Where histories go; null if the run has no folder. */
   public @Nullable Path historyFolder() {
     return folder == null ? null : folder.resolve("history");
   }

@@ -80,7 +80,7 @@ public final class FaultInjectingSender implements FrameSender {
         new ScheduledThreadPoolExecutor(
             1,
             r -> {
-              Thread t = new Thread(r, "estafette-weather-" + name);
+              Thread t = new Thread(r, "estafette-faults-" + name);
               t.setDaemon(true);
               return t;
             });

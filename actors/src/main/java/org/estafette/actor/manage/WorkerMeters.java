@@ -46,7 +46,7 @@ final class WorkerMeters {
         "outlier",
         "1 while its pushes lie apart from the others'",
         w -> w.outlier() == null ? 0 : 1);
-    counter(worker, "restarts", "Its earlier lives' ends", w -> w.restarts().size());
+    counter(worker, "restarts", "Times it was restarted", w -> w.restarts().size());
     counter(worker, "rounds", "Rounds that it finished", WorkerStatus::rounds);
     counter(worker, "local.steps", "Local steps of its rounds", WorkerStatus::localSteps);
     counter(worker, "tokens", "Tokens of its rounds", WorkerStatus::tokens);

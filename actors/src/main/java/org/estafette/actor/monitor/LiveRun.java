@@ -31,7 +31,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private final Supplier<PreviousRun> earlier;
   private final Object reading = new Object();
 
-  /** Guarded by {@link #reading}, so that nobody waits for files who does not ask for them. */
+  /** Guarded by {@link #reading}, so that only callers who need the files wait for them. */
   private @Nullable PreviousRun previous;
 
   // This field and all below are guarded by this object's lock. Lock order: this, then the

@@ -366,7 +366,7 @@ public final class RunMonitor {
     snapshot = take(at);
   }
 
-  /** So many bytes of pushes have reached the server, and it has sent so many of answers. */
+  /** Records the bytes of pushes that the server has received, and of answers that it has sent. */
   public void exchanged(long pushBytes, long answerBytes) {
     double trained = tokens - tokensBefore;
     bytesPerToken =
@@ -485,7 +485,7 @@ public final class RunMonitor {
     return privacy == null ? null : (Double) privacy.applyAsDouble(version);
   }
 
-  /** Reports also the ε that so many rounds have used up. */
+  /** Also reports the ε spent, as a function of the number of rounds. */
   public void spending(@Nullable LongToDoubleFunction ofRounds) {
     privacy = ofRounds;
     snapshot = take(snapshot.seconds());

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * a step.
  */
 final class ProcessTrainer implements LocalTrainer {
-  /** A step may take so many times as long as the longest before it, and five timeouts more. */
+  /** A step may take this multiple of the longest earlier step, plus five timeouts. */
   private static final double TIMES_LONGEST = 20;
 
-  /** The first step may compile the model: so many timeouts. */
+  /** Timeouts allowed for the first step, which may compile the model. */
   private static final double FIRST_STEP = 30;
 
   private static final Map<String, Integer> READ = Map.of("vector", SharedVectors.IN);

@@ -31,7 +31,7 @@ public record TrainerPlan(
   /** Receives the tokens of a round. */
   @FunctionalInterface
   public interface Trained {
-    /** A round of so many steps had so many tokens. */
+    /** Records the steps and tokens of a round. */
     void round(long steps, long tokens);
   }
 }

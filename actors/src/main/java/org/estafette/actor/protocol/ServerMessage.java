@@ -129,7 +129,7 @@ public sealed interface ServerMessage {
       implements ServerMessage, ControlMessage {}
 
   /**
-   * What a worker's newest round and its node's process show besides losses, for people only.
+   * What a worker's newest round and its node's process show besides losses, for display only.
    *
    * @param learningRate of its last step; NaN if unknown
    * @param gradientNorm of the last step; NaN if unknown

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the workers measure beside their losses, and what their processes use.
+ * What the workers measure besides their losses, and what their processes use.
  *
  * @param learningRate mean over the workers' newest rounds; null if it is unknown
  * @param gradientNorm L2 norm of the gradient before clipping, in the last step of a round; mean

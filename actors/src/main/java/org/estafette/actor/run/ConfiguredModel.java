@@ -124,7 +124,7 @@ final class ConfiguredModel {
     return layout;
   }
 
-  /** What it is, for people. */
+  /** A readable description. */
   String describe() {
     RunConfig.ModelChoice m = config.model();
     Object type = transformersConfig().get("model_type");

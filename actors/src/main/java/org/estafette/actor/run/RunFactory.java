@@ -244,7 +244,7 @@ public final class RunFactory implements AutoCloseable {
     return steps(config.tokens());
   }
 
-  /** Local steps of a run of so many tokens. */
+  /** Local steps of a run of that many tokens. */
   public long steps(long tokens) {
     return Math.max(1, (long) Math.ceil(tokens / tokensPerStep));
   }
@@ -254,7 +254,7 @@ public final class RunFactory implements AutoCloseable {
     return newTrainer(0, null, false);
   }
 
-  /** Measures gradients at these parameters, on so many batches of validation data. */
+  /** Measures gradients at these parameters, on that many batches of validation data. */
   public GradientReport gradients(Float32Vector parameters, long batches) {
     Device device = devices.of(0);
     return GradientReport.measure(

@@ -54,7 +54,7 @@ final class CheckpointScheduler {
     this.savedVersion = setup.monitor().now().version();
   }
 
-  /** Starts the configured interval anew. */
+  /** Restarts the configured interval. */
   void startInterval() {
     timers.startTimerAtFixedRate(
         new ServerMessage.CheckpointDue(), config.now().checkpoint().every());

@@ -55,7 +55,7 @@ final class MeanModel implements ModelSource {
   private boolean finished;
   private String ending = "";
 
-  /** The answers that are awaited; null where nobody was asked. */
+  /** The answers that are awaited; null if nobody was asked. */
   private @Nullable ParameterCollection collection;
 
   /** At the end, the round of which all parameters are to be; rounds after it do not count. */

@@ -125,7 +125,7 @@ final class MemberMonitor {
     }
   }
 
-  /** A warning if silent nodes are given up before so many nodes can agree on who is there. */
+  /** A warning if silent nodes are given up before that many nodes can agree on who is there. */
   static String tooManyForQuick(int nodes) {
     return nodes <= MOST_FOR_QUICK
         ? ""

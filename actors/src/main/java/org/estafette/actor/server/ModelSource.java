@@ -62,7 +62,7 @@ interface ModelSource extends AutoCloseable {
   /** Whether {@link #last} is there, after {@link #end}. */
   boolean ended();
 
-  /** The final model; null where there is none. */
+  /** The final model; null if there is none. */
   @Nullable ServerState last();
 
   @Override

@@ -34,7 +34,7 @@ final class ParameterCollection implements AutoCloseable {
     return awaitsRound;
   }
 
-  /** Takes an answer; false where it is to another question, or of somebody who was not asked. */
+  /** Accepts an answer; false if it belongs to another request, or its sender was not asked. */
   boolean take(NeighbourModel answer) {
     Header h = answer.header();
     if (h.version() != id || !missing.remove(h.sender().slot(), h.incarnation())) {
@@ -58,7 +58,7 @@ final class ParameterCollection implements AutoCloseable {
     return missing.keySet();
   }
 
-  /** The mean of the answers; null where there were none. */
+  /** The mean of the answers; null if there were none. */
   ParameterMean.@Nullable Result result() {
     return mean.count() == 0 ? null : mean.take();
   }

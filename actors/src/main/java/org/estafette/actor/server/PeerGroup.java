@@ -106,7 +106,7 @@ final class PeerGroup {
   /**
    * Tells a worker that it is registered.
    *
-   * @param mean of the run so far; null where there is none yet
+   * @param mean of the run so far; null if there is none yet
    */
   void welcome(RegisteredWorker worker, @Nullable Lease mean) {
     WorkerMessage.PeerRegistered answer = welcomes.get(worker.id().slot());

@@ -41,7 +41,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** Why a run ends whose token budget is used up. */
   public static final String FINISHED = "finished";
 
-  /** Prefix of the reason why a run ends that somebody has stopped. */
+  /** Prefix of the reason given for a run that was stopped by a command. */
   public static final String STOPPED_BY = "stopped by ";
 
   private final RunSetup setup;
@@ -279,7 +279,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /**
    * Removes a worker, unless a later incarnation has its slot.
    *
-   * @param reported why it is gone; null where nobody has reported that
+   * @param reported why it is gone; null if nobody has reported that
    */
   private void gone(PeerId id, int incarnation, MemberMonitor.@Nullable Cause reported) {
     RegisteredWorker worker = workers.remove(id, incarnation);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param monitor follows the run
  * @param checkpoints of the run
  * @param resume state to resume from; null for a new run
- * @param live status of the run, for people
+ * @param live status of the run, for display
  * @param clock the run's
  * @param faults the fault injection of the run
  * @param home name and folder of the run

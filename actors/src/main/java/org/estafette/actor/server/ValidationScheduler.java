@@ -32,7 +32,7 @@ final class ValidationScheduler implements AutoCloseable {
     startInterval();
   }
 
-  /** Starts the configured interval anew. */
+  /** Restarts the configured interval. */
   void startInterval() {
     next = setup.monitor().now().tokens() + config.validationTokens();
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * it costs them time. Used by the actor's thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
-  /** A worker may take so many times its timeout to answer. */
+  /** Timeouts allowed for a worker's answer. */
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;

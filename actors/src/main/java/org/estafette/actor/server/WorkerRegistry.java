@@ -65,7 +65,7 @@ final class WorkerRegistry {
     return slot;
   }
 
-  /** Removes that incarnation; null where it is not registered (any more). */
+  /** Removes that incarnation; null if it is not registered (any more). */
   @Nullable RegisteredWorker remove(PeerId id, int incarnation) {
     return holds(id, incarnation) ? live.remove(id.slot()) : null;
   }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * fails for another reason, this actor does the same.
  */
 final class WorkerRestarter {
-  /** After so many lost processes in a row without a completed round, there is no replacement. */
+  /** After this many lost processes in a row without a completed round, there is no replacement. */
   private static final int HOPELESS = 4;
 
   private static final long LONGEST_PAUSE_SECONDS = 30;

@@ -18,7 +18,7 @@ public record Augmentation(boolean flip, int shift) {
   public static final Augmentation FLIP_AND_CROP = new Augmentation(true, 4);
 
   /**
-   * @throws IllegalArgumentException where {@code shift} is negative
+   * @throws IllegalArgumentException if {@code shift} is negative
    */
   public Augmentation {
     if (shift < 0) {

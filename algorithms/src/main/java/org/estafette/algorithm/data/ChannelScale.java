@@ -12,7 +12,7 @@ public record ChannelScale(List<Double> means, List<Double> deviations) {
   private static final int BYTES = 256;
 
   /**
-   * @throws IllegalArgumentException where the lists differ in length or a deviation is not above 0
+   * @throws IllegalArgumentException if the lists differ in length or a deviation is not above 0
    */
   public ChannelScale {
     means = List.copyOf(means);

@@ -35,7 +35,7 @@ public final class Cifar10 {
   /**
    * The images of one or more files, in their order.
    *
-   * @throws IllegalArgumentException where a file is no sequence of records; the message names it
+   * @throws IllegalArgumentException if a file is no sequence of records; the message names it
    */
   public static ImageTable table(List<Part> parts) {
     int rows = 0;

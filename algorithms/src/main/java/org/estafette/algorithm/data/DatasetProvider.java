@@ -13,14 +13,14 @@ public interface DatasetProvider extends MethodProvider {
   /**
    * The dataset.
    *
-   * @throws IllegalArgumentException where an option is missing or makes no sense; say which
+   * @throws IllegalArgumentException if an option is missing or makes no sense; say which
    */
   Dataset open(DatasetRequest request);
 
   /**
    * An instance of the provider of that class name.
    *
-   * @throws IllegalArgumentException where there is no such class, or it is no provider
+   * @throws IllegalArgumentException if there is no such class, or it is no provider
    */
   static DatasetProvider named(String className) {
     try {

@@ -61,7 +61,7 @@ public record DatasetRequest(
   /**
    * A text option.
    *
-   * @throws IllegalArgumentException where it is missing
+   * @throws IllegalArgumentException if it is missing
    */
   public String text(String name) {
     String value = options.get(name);
@@ -80,7 +80,7 @@ public record DatasetRequest(
   /**
    * A whole number, or what stands for it where it is missing.
    *
-   * @throws IllegalArgumentException where it is no whole number
+   * @throws IllegalArgumentException if it is no whole number
    */
   public int integer(String name, int otherwise) {
     return parsed(name, otherwise, Integer::valueOf, "a whole number");
@@ -89,7 +89,7 @@ public record DatasetRequest(
   /**
    * A number, or what stands for it where it is missing.
    *
-   * @throws IllegalArgumentException where it is no number
+   * @throws IllegalArgumentException if it is no number
    */
   public double number(String name, double otherwise) {
     return parsed(name, otherwise, Double::valueOf, "a number");

@@ -46,7 +46,7 @@ public final class ImageDataset implements Images {
    * @param classes number of classes
    * @param dealingSeed decides which shard gets which image
    * @param seed decides the order of the batches and the augmentation
-   * @throws IllegalArgumentException where a shard would be empty, the tables differ in form or a
+   * @throws IllegalArgumentException if a shard would be empty, the tables differ in form or a
    *     label is no class
    */
   public static ImageDataset of(

@@ -12,7 +12,7 @@ import java.util.Locale;
  */
 public record ImageForm(int height, int width, int channels) {
   /**
-   * @throws IllegalArgumentException where a size is below 1
+   * @throws IllegalArgumentException if a size is below 1
    */
   public ImageForm {
     if (height < 1 || width < 1 || channels < 1) {

@@ -13,7 +13,7 @@ import java.util.Locale;
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
   /**
-   * @throws IllegalArgumentException where the lengths do not fit
+   * @throws IllegalArgumentException if the lengths do not fit
    */
   public ImageTable {
     if (labels.length < 1 || pixels.length != (long) form.size() * labels.length) {
@@ -35,7 +35,7 @@ public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {
   /**
    * An empty table.
    *
-   * @throws IllegalArgumentException where it would not fit one array
+   * @throws IllegalArgumentException if it would not fit one array
    */
   static ImageTable empty(ImageForm form, int rows) {
     long size = (long) rows * form.size();

@@ -21,7 +21,7 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param classes classes
  * @param noise standard deviation of the noise, where the texture's is 1
  * @param rows training images, equally many of each class
- * @param validationRows images to measure on, drawn anew
+ * @param validationRows images to measure on, drawn again
  * @param dataSeed decides textures, images and dealing, apart from the seed of a run
  */
 public record ImageTask(
@@ -39,7 +39,7 @@ public record ImageTask(
   private static final double STEP = 32;
 
   /**
-   * @throws IllegalArgumentException where a number is out of its range
+   * @throws IllegalArgumentException if a number is out of its range
    */
   public ImageTask {
     if (side < TILE || channels < 1 || classes < 2) {

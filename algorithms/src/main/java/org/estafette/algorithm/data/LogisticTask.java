@@ -32,7 +32,7 @@ public record LogisticTask(
     long dataSeed) {
 
   /**
-   * @throws IllegalArgumentException where a number is out of its range
+   * @throws IllegalArgumentException if a number is out of its range
    */
   public LogisticTask {
     if (width < 1 || groups < 1 || rows < groups || validationRows < 1) {

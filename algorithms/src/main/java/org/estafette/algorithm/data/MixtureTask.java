@@ -38,14 +38,14 @@ public record MixtureTask(
 
   /** Where validation rows come from. */
   public enum Validation {
-    /** Drawn anew from the same clusters: nothing of them is trained on. */
+    /** Fresh samples from the same clusters, never trained on. */
     HELD_OUT,
     /** A random part of the training rows, as the asynchronous Local-SGD toy example measures. */
     TRAINING_ROWS
   }
 
   /**
-   * @throws IllegalArgumentException where a number is out of its range
+   * @throws IllegalArgumentException if a number is out of its range
    */
   public MixtureTask {
     require("width", width, 1);

@@ -21,7 +21,7 @@ public sealed interface Partition {
    */
   record Dirichlet(double alpha) implements Partition {
     /**
-     * @throws IllegalArgumentException where {@code alpha} is not above 0 and finite
+     * @throws IllegalArgumentException if {@code alpha} is not above 0 and finite
      */
     public Dirichlet {
       checkAlpha(alpha);
@@ -39,7 +39,7 @@ public sealed interface Partition {
    */
   record BalancedDirichlet(double alpha) implements Partition {
     /**
-     * @throws IllegalArgumentException where {@code alpha} is not above 0 and finite
+     * @throws IllegalArgumentException if {@code alpha} is not above 0 and finite
      */
     public BalancedDirichlet {
       checkAlpha(alpha);
@@ -57,7 +57,7 @@ public sealed interface Partition {
    *
    * @param name iid, by-source, dirichlet or balanced-dirichlet
    * @param alpha used by the last two only
-   * @throws IllegalArgumentException where the name is none of these
+   * @throws IllegalArgumentException if the name is none of these
    */
   static Partition named(String name, double alpha) {
     return switch (name) {

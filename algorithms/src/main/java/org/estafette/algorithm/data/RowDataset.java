@@ -28,7 +28,7 @@ public final class RowDataset implements Dataset {
    * @param validationRows how many of them are used
    * @param dealingSeed decides which shard gets which row
    * @param seed decides the order of the batches
-   * @throws IllegalArgumentException where a shard would be empty, or there are fewer validation
+   * @throws IllegalArgumentException if a shard would be empty, or there are fewer validation
    *     rows than wanted
    */
   public static RowDataset of(

@@ -27,7 +27,7 @@ final class RowShards {
    * @param sources the source of each row, from 0 on
    * @param dealingSeed decides which shard gets which row
    * @param seed decides the order of the epochs
-   * @throws IllegalArgumentException where a shard would be empty
+   * @throws IllegalArgumentException if a shard would be empty
    */
   static RowShards deal(
       int[] sources, int shards, Partition partition, long dealingSeed, long seed) {

@@ -12,7 +12,7 @@ package org.estafette.algorithm.data;
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record RowTable(int width, float[] features, int[] labels, int[] sources) {
   /**
-   * @throws IllegalArgumentException where the lengths do not fit
+   * @throws IllegalArgumentException if the lengths do not fit
    */
   public RowTable {
     if (width < 1 || features.length != (long) width * labels.length) {
@@ -39,7 +39,7 @@ public record RowTable(int width, float[] features, int[] labels, int[] sources)
   /**
    * An empty table whose sources are its classes.
    *
-   * @throws IllegalArgumentException where it would not fit one array
+   * @throws IllegalArgumentException if it would not fit one array
    */
   static RowTable empty(int rows, int width) {
     long size = (long) rows * width;

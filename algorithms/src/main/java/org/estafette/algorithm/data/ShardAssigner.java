@@ -38,7 +38,7 @@ final class ShardAssigner {
    * @param sources source of each item, 0 … sourceCount − 1
    * @param minimum what every shard must have
    * @return the shard of each item
-   * @throws IllegalArgumentException where there is too little for the minimum
+   * @throws IllegalArgumentException if there is too little for the minimum
    */
   static int[] deal(
       Partition partition,

@@ -44,7 +44,7 @@ record TextChunk(Document document, int from, int to, boolean last) {
    * The pieces one behind the other. Behind the end of a document stands a separator; pieces that
    * were cut from one document and follow one another read on.
    *
-   * @throws IllegalArgumentException where they are too long for one array
+   * @throws IllegalArgumentException if they are too long for one array
    */
   static byte[] join(List<TextChunk> pieces, byte separator) {
     long length = 0;

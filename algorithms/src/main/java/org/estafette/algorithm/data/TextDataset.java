@@ -45,7 +45,7 @@ public final class TextDataset extends WindowDataset {
   /**
    * Splits and deals a corpus. Its bytes are copied into the shards and not kept.
    *
-   * @throws IllegalArgumentException where there is too little text, or too much for one array
+   * @throws IllegalArgumentException if there is too little text, or too much for one array
    */
   public static TextDataset of(Corpus corpus, TextOptions options) {
     TextSplit split = options.split().resolve(corpus.documents());
@@ -80,7 +80,7 @@ public final class TextDataset extends WindowDataset {
   /**
    * A corpus that is for validation as a whole, because nobody trains on it.
    *
-   * @throws IllegalArgumentException where there is too little text, or too much for one array
+   * @throws IllegalArgumentException if there is too little text, or too much for one array
    */
   public static TextDataset toMeasure(Corpus corpus, int sequenceLength) {
     List<TextChunk> all = new ArrayList<>();

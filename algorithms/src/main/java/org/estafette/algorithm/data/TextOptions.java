@@ -21,7 +21,7 @@ public record TextOptions(
   public static final double DEFAULT_VALIDATION_FRACTION = 0.1;
 
   /**
-   * @throws IllegalArgumentException where a number is out of its range
+   * @throws IllegalArgumentException if a number is out of its range
    */
   public TextOptions {
     if (sequenceLength < 1) {

@@ -32,7 +32,7 @@ public record Clipping(double median, double norm) {
    * Factor on a push, in (0, 1].
    *
    * @param length its norm
-   * @param typical the median norm; NaN where it is not known
+   * @param typical the median norm; NaN if it is not known
    */
   public double factor(double length, double typical) {
     double limit = Double.isNaN(typical) ? norm : Math.min(norm, median * typical);

@@ -27,13 +27,13 @@ import org.jspecify.annotations.Nullable;
  * each of them ({@link #nearest}): one that has a companion may have data like its companion's.
  */
 final class DirectionHistory {
-  /** Coordinates that are looked at. */
+  /** Number of coordinates sampled. */
   private static final int SAMPLE = 4096;
 
   /** Weight of the newest push. */
   private static final double NEWEST = 1.0 / 16;
 
-  /** Pushes of a worker before its mean says anything. */
+  /** Pushes needed before a worker's mean is meaningful. */
   static final int FEW = 8;
 
   private final CoordinateSample sample;
@@ -47,7 +47,7 @@ final class DirectionHistory {
   private double cosine = Double.NaN;
   private double agreement = Double.NaN;
 
-  /** A worker's. */
+  /** One worker's running mean. */
   private static final class Mean {
     final float[] values;
     double length;
@@ -110,7 +110,7 @@ final class DirectionHistory {
     return slot < means.length ? means[slot] : null;
   }
 
-  /** Adds a mean to the sum, and reads how it lies to the rest of it. */
+  /** Adds a mean to the sum and measures its alignment with the rest. */
   private void read(Mean mean) {
     double along = 0;
     double squared = 0;
@@ -137,7 +137,7 @@ final class DirectionHistory {
     }
   }
 
-  /** A worker takes part no more. */
+  /** Forgets a worker that no longer takes part. */
   void forget(int slot) {
     Mean mean = find(slot);
     if (mean != null) {
@@ -170,22 +170,22 @@ final class DirectionHistory {
     return heard - 1;
   }
 
-  /** Standard error of a cosine of two directions that have nothing in common. */
+  /** Standard error of the cosine of two unrelated directions. */
   double error() {
     return 1 / Math.sqrt(sum.length);
   }
 
-  /** Pairs of others, of whose cosines the agreement is the mean. */
+  /** Number of pairs over which the agreement is averaged. */
   double pairs() {
     return others() * (others() - 1) / 2.0;
   }
 
-  /** Of the worker that pushed last with the sum of the others; NaN where there are not two. */
+  /** Cosine between the last sender and the sum of the others; NaN with fewer than two. */
   double cosine() {
     return cosine;
   }
 
-  /** Of the others with each other; NaN where there are not two. */
+  /** Mean pairwise cosine of the others; NaN with fewer than two. */
   double agreement() {
     return agreement;
   }

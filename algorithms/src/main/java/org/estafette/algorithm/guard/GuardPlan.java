@@ -22,7 +22,7 @@ public record GuardPlan(
     int within,
     int probation,
     boolean outliers) {
-  /** What is used where nothing else is asked for. */
+  /** The default. */
   public static final GuardPlan STANDARD =
       new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true);
 

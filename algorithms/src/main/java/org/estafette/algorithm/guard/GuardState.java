@@ -18,7 +18,7 @@ public record GuardState(
   /** Of a server that has seen nothing, and of checkpoints of earlier releases. */
   public static final GuardState NONE = new GuardState(List.of(), 0, List.of(), List.of());
 
-  /** Copies the lists; states that were saved before there were marks have none. */
+  /** Copies the lists. States saved by older releases have no outliers. */
   public GuardState {
     outliers = outliers == null ? List.of() : List.copyOf(outliers);
     norms = List.copyOf(norms);
@@ -47,9 +47,7 @@ public record GuardState(
    */
   public record Outlier(int slot, boolean against, boolean tooLong) {}
 
-  /**
-   * The state of a history and of workers, by slot; without outliers where nobody looks for them.
-   */
+  /** Captures the guard's state; {@code outliers} is null if their detection is off. */
   public static GuardState of(
       NormHistory history, Map<Integer, Standing> workers, @Nullable Outliers outliers) {
     List<Suspect> suspects = new ArrayList<>();

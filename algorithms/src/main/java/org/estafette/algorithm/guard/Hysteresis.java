@@ -1,6 +1,6 @@
 package org.estafette.algorithm.guard;
 
-/** A mark that several pushes in a row begin, and as many end: what comes and goes is no mark. */
+/** A flag that changes only after several pushes in a row agree, so that it does not flap. */
 final class Hysteresis {
   private final int timeout;
   private boolean on;

@@ -19,16 +19,13 @@ import org.jspecify.annotations.Nullable;
  * accepted; one worker among others cannot do that, since theirs are accepted in between.
  */
 public final class NormHistory {
-  /** Pushes shorter than this share of the parameters' norm are let through always. */
+  /** Pushes below this fraction of the parameters' norm always pass. */
   private static final double HARMLESS = 0.01;
 
-  /**
-   * Without a history, what is longer than this many times the parameters (or a vector of ones) is
-   * an error, whatever is trained.
-   */
+  /** Without a history, a push is refused if its norm exceeds this multiple of that of the parameters (or of a vector of ones). */
   private static final double ABSURD = 1e6;
 
-  /** Pushes before the median is taken for clipping: fewer tell nothing. */
+  /** Pushes needed before the median is reliable enough for clipping. */
   private static final int FEW = 4;
 
   private final GuardPlan plan;
@@ -37,7 +34,7 @@ public final class NormHistory {
   private final ArrayDeque<GuardState.Norm> window;
   private int inARow;
 
-  /** A history of nothing. */
+  /** An empty history. */
   public NormHistory(GuardPlan plan) {
     this.plan = plan;
     this.perStep = new RunningMedian(plan.window());
@@ -65,7 +62,7 @@ public final class NormHistory {
     inARow++;
   }
 
-  /** The usual norm of a push of so many steps; NaN where too few pushes have come to tell. */
+  /** The typical norm of a push of that many steps; NaN if there have been too few pushes. */
   public double typical(int steps) {
     return window.size() < FEW ? Double.NaN : median(steps);
   }
@@ -75,7 +72,7 @@ public final class NormHistory {
   }
 
   /**
-   * What is wrong with a push of this norm, in words; null where nothing is.
+   * What is wrong with a push of this norm, in words; null if nothing is.
    *
    * @param norm not NaN
    * @param steps its local steps, >= 1
@@ -124,7 +121,7 @@ public final class NormHistory {
     return inARow;
   }
 
-  /** Takes up a saved history. */
+  /** Restores a saved history. */
   public void restore(GuardState state) {
     window.clear();
     perStep.clear();

@@ -22,22 +22,22 @@ import org.jspecify.annotations.Nullable;
  * <p>The bounds are from measurements: the page on faults has them.
  */
 public final class Outliers {
-  /** A cosine below this, and as many standard errors, goes against the others. */
+  /** A worker opposes the others if its cosine is significantly below this. */
   private static final double AGAINST = -0.2;
 
-  /** A cosine above this goes against them no more. */
+  /** It no longer opposes them once its cosine is above this. */
   private static final double WITH = -0.05;
 
-  /** Others agree where the mean cosine of each two is above this, and as many standard errors. */
+  /** The others agree if their mean pairwise cosine is significantly above this. */
   private static final double AGREED = 0.05;
 
-  /** One whose cosine is above this, and as many standard errors, goes along. */
+  /** A worker follows the others if its cosine is significantly above this. */
   private static final double ALONG = 0.1;
 
-  /** Standard errors: of directions in a few dimensions some are alike by chance. */
+  /** Standard errors needed for significance: in few dimensions, directions align by chance. */
   private static final double ERRORS = 2;
 
-  /** Times the usual length above which a push is long, and below which it is long no more. */
+  /** Multiples of the typical norm at which a push starts and stops counting as long. */
   private static final double LONG = 5;
 
   private static final double ORDINARY = 2.5;
@@ -47,10 +47,10 @@ public final class Outliers {
 
   private final DirectionHistory directions;
 
-  /** By slot; null for one of which there is nothing to say. */
+  /** By slot; null if nothing is known about the worker. */
   private @Nullable Worker[] workers = new Worker[8];
 
-  /** Workers that have pushed and are there. */
+  /** Number of live workers that have pushed. */
   private int present;
 
   /** Those of them whose newest push was long. */
@@ -94,8 +94,8 @@ public final class Outliers {
    * A push was accepted.
    *
    * @param delta of finite numbers
-   * @param ratio its length over what is usual for its number of steps; NaN where that is not known
-   * @return null where nothing has changed
+   * @param ratio its length over what is usual for its number of steps; NaN if that is not known
+   * @return null if nothing has changed
    */
   public @Nullable Finding accepted(int slot, FlatVector delta, double ratio) {
     Worker worker = find(slot);
@@ -170,10 +170,7 @@ public final class Outliers {
     return new Finding(!ended, String.join("; ", seen));
   }
 
-  /**
-   * A worker has left or is in quarantine: it says nothing of the others any more. A mark stays
-   * until its later pushes deny it.
-   */
+  /** Excludes a worker that has left or is quarantined from the comparison. It stays marked until later pushes clear it. */
   public void gone(int slot) {
     directions.forget(slot);
     Worker worker = find(slot);
@@ -200,7 +197,7 @@ public final class Outliers {
     return marks;
   }
 
-  /** Takes up saved marks. What the directions were is not saved: they are found again. */
+  /** Restores saved marks. Directions are not saved; they are learned again. */
   public void restore(List<GuardState.Outlier> marks) {
     for (int slot = 0; slot < workers.length; slot++) {
       directions.forget(slot);

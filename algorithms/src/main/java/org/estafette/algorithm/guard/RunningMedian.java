@@ -2,7 +2,7 @@ package org.estafette.algorithm.guard;
 
 import java.util.Arrays;
 
-/** The median of the newest numbers: each new one pushes out the oldest. */
+/** The median of a sliding window. */
 final class RunningMedian {
   private final double[] arrived;
   private final double[] sorted;
@@ -29,7 +29,7 @@ final class RunningMedian {
     next = (next + 1) % arrived.length;
   }
 
-  /** NaN where there is nothing. */
+  /** NaN if the window is empty. */
   double median() {
     return size == 0 ? Double.NaN : (sorted[(size - 1) / 2] + sorted[size / 2]) / 2;
   }

@@ -1,17 +1,17 @@
 package org.estafette.algorithm.guard;
 
-/** How a worker stands with the guard. */
+/** A worker's recent refusals and quarantine status. The name is part of the released API. */
 public final class Standing {
   private long newest;
   private boolean quarantined;
   private int good;
 
-  /** Whether its pushes are refused whatever they hold. */
+  /** Whether its pushes are refused regardless of their content. */
   public boolean quarantined() {
     return quarantined;
   }
 
-  /** Good pushes in a row since it is in quarantine. */
+  /** Consecutive good pushes since it was quarantined. */
   public int good() {
     return good;
   }
@@ -21,25 +21,25 @@ public final class Standing {
     newest <<= 1;
   }
 
-  /** A push had bad content; true where that was one too many. */
+  /** Records a push with bad content; true if the worker should now be quarantined. */
   public boolean bad(GuardPlan plan) {
     good = 0;
     newest = newest << 1 | 1;
     return !quarantined && plan.refusals() > 0 && bad(plan.within()) >= plan.refusals();
   }
 
-  /** How many of so many newest pushes had bad content. */
+  /** The number of bad pushes among the last {@code within}. */
   public int bad(int within) {
     return Long.bitCount(newest & (-1L >>> (Long.SIZE - within)));
   }
 
-  /** Into quarantine. */
+  /** Quarantines the worker. */
   public void quarantine() {
     quarantined = true;
     good = 0;
   }
 
-  /** A push in quarantine would have been accepted; true where it is released with it. */
+  /** Records a good push in quarantine; true if that releases the worker. */
   public boolean good(GuardPlan plan) {
     if (++good < plan.probation()) {
       return false;
@@ -48,14 +48,14 @@ public final class Standing {
     return true;
   }
 
-  /** Out of quarantine; the past is forgiven. */
+  /** Ends the quarantine and clears the record. */
   public void release() {
     quarantined = false;
     newest = 0;
     good = 0;
   }
 
-  /** Whether there is nothing to say about it. */
+  /** Whether it has no recent refusals and is not quarantined. */
   boolean clean() {
     return newest == 0 && !quarantined;
   }
@@ -64,7 +64,7 @@ public final class Standing {
     return new GuardState.Suspect(slot, newest, quarantined, good);
   }
 
-  /** Takes up what was saved. */
+  /** Restores a saved state. */
   public void restore(GuardState.Suspect saved) {
     newest = saved.newest();
     quarantined = saved.quarantined();

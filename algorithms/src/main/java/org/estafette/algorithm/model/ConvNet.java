@@ -40,7 +40,7 @@ public final class ConvNet implements Model {
    * Allocates nothing on the device.
    *
    * @param batch most images of a batch
-   * @throws IllegalArgumentException where the batch is below 1
+   * @throws IllegalArgumentException if the batch is below 1
    */
   public ConvNet(Device device, ConvNetConfig config, int batch) {
     if (batch < 1) {
@@ -152,7 +152,7 @@ public final class ConvNet implements Model {
     device.addBias(at.logits, p.bias, n, classes);
   }
 
-  /** From the gradient of the logits, which stands in their place. */
+  /** Starts from the gradient of the logits, which has overwritten them. */
   private void backward(ConvNetPlan.Shapes s, Tensors p, Tensors g, ConvNetActivations at) {
     int n = s.images();
     int last = config.blocks() - 1;

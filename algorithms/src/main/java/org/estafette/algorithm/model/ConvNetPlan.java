@@ -71,12 +71,12 @@ final class ConvNetPlan {
     return config.blocks();
   }
 
-  /** Where each of the {@link ConvNetActivations} lies. */
+  /** The memory layout of the {@link ConvNetActivations}. */
   Layout cuts() {
     return cuts;
   }
 
-  /** The sizes for so many images, 1 … {@link #images}; made once. */
+  /** The sizes for that many images, 1 … {@link #images}; made once. */
   Shapes shapes(int count) {
     Shapes made = shapes[count];
     if (made == null) {

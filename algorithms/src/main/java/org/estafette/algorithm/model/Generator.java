@@ -7,7 +7,7 @@ import org.estafette.device.DeviceVector;
 
 /** Continues a text with a language model, one token after another. */
 public final class Generator {
-  /** Contexts up to this are read anew for every token where a text outgrows them. */
+  /** Contexts up to this are read again for every token where a text outgrows them. */
   private static final int SHORT = 64;
 
   private final LanguageModel model;

@@ -23,7 +23,7 @@ public final class Gpt extends Decoder<GptTensors> {
    * Allocates nothing on the device.
    *
    * @param batch most sequences of a batch
-   * @throws IllegalArgumentException where the batch is below 1
+   * @throws IllegalArgumentException if the batch is below 1
    */
   public Gpt(Device device, GptConfig config, int batch) {
     this(device, config, TextLimits.of(batch, config.context()));
@@ -32,7 +32,7 @@ public final class Gpt extends Decoder<GptTensors> {
   /**
    * Allocates nothing on the device.
    *
-   * @throws IllegalArgumentException where texts may be longer than the model's context
+   * @throws IllegalArgumentException if texts may be longer than the model's context
    */
   public Gpt(Device device, GptConfig config, TextLimits limits) {
     super(

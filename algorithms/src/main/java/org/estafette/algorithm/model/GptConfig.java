@@ -26,7 +26,7 @@ public record GptConfig(
   public static final int BYTES = 256;
 
   /**
-   * @throws IllegalArgumentException where a size is below 1 or the width cannot be split into
+   * @throws IllegalArgumentException if a size is below 1 or the width cannot be split into
    *     heads
    */
   public GptConfig {

@@ -14,7 +14,7 @@ final class GptPasses implements DecoderPasses<GptTensors> {
   private final boolean recompute;
   private final GptActivations a;
 
-  /** For gradients that nobody wants. */
+  /** Scratch space for unused gradients. */
   private final DeviceVector unread;
 
   private @Nullable GptTensors parameters;

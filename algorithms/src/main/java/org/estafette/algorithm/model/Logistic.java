@@ -29,7 +29,7 @@ public final class Logistic implements Model {
    * @param features elements of a row
    * @param ridge weight of ½‖w‖²
    * @param batch most rows of a batch
-   * @throws IllegalArgumentException where one of them is too small
+   * @throws IllegalArgumentException if one of them is too small
    */
   public Logistic(Device device, int features, double ridge, int batch) {
     if (features < 1 || !(ridge >= 0) || batch < 1) {

@@ -36,7 +36,7 @@ public final class Mlp implements Model {
    * Allocates nothing on the device.
    *
    * @param batch most rows of a batch
-   * @throws IllegalArgumentException where the batch is below 1
+   * @throws IllegalArgumentException if the batch is below 1
    */
   public Mlp(Device device, MlpConfig config, int batch) {
     if (batch < 1) {

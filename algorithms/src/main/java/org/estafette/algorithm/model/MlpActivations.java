@@ -16,7 +16,7 @@ final class MlpActivations {
   /**
    * Cuts them.
    *
-   * @param cuts of {@link #cuts}, for so many widths
+   * @param cuts of {@link #cuts}, for that many widths
    */
   MlpActivations(DeviceVector memory, Layout cuts, int widths) {
     targets = memory.slice(cuts.get("targets"));
@@ -28,7 +28,7 @@ final class MlpActivations {
     }
   }
 
-  /** Where each of them lies, for so many rows. */
+  /** Their memory layout for that many rows. */
   static Layout cuts(int rows, int[] widths) {
     Layout.Builder plan = Layout.builder().add("targets", rows);
     for (int i = 0; i < widths.length; i++) {

@@ -39,7 +39,7 @@ public record MlpConfig(
   }
 
   /**
-   * @throws IllegalArgumentException where there are fewer than two widths or one is below 1
+   * @throws IllegalArgumentException if there are fewer than two widths or one is below 1
    */
   public MlpConfig {
     widths = List.copyOf(widths);

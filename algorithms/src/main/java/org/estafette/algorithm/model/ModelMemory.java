@@ -3,7 +3,7 @@ package org.estafette.algorithm.model;
 import org.estafette.device.DeviceVector;
 
 /**
- * Device memory that a model asks for, beside parameters and gradient: so much is allocated in one
+ * Device memory that a model asks for, besides parameters and gradient: so much is allocated in one
  * piece with the trainer's own.
  */
 public interface ModelMemory {

@@ -18,7 +18,7 @@ public interface ModelProvider extends MethodProvider {
   /**
    * A model of its own for one worker.
    *
-   * @throws IllegalArgumentException where an option makes no sense, or the model cannot learn such
+   * @throws IllegalArgumentException if an option makes no sense, or the model cannot learn such
    *     data; say which
    */
   Model create(Request request);
@@ -77,7 +77,7 @@ public interface ModelProvider extends MethodProvider {
     /**
      * Features of a row of the dataset.
      *
-     * @throws IllegalArgumentException where it gives text
+     * @throws IllegalArgumentException if it gives text
      */
     public int width() {
       if (dataset.newBatch(1) instanceof Batch.Rows rows) {

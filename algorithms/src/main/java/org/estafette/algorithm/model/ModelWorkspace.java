@@ -29,7 +29,7 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
    *
    * @param purpose what the memory holds, in words
    * @param elements 4-byte elements that are needed
-   * @param cut makes of so many zeros what the model works with; called once
+   * @param cut makes of that many zeros what the model works with; called once
    */
   public ModelWorkspace(
       Device device, String purpose, long elements, Function<DeviceVector, A> cut) {
@@ -52,8 +52,8 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
   /**
    * {@inheritDoc}
    *
-   * @throws IllegalArgumentException where the memory is too short or not aligned
-   * @throws IllegalStateException where there is memory already, or the model is closed
+   * @throws IllegalArgumentException if the memory is too short or not aligned
+   * @throws IllegalStateException if there is memory already, or the model is closed
    */
   @Override
   public void workIn(DeviceVector memory) {
@@ -88,8 +88,8 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
   /**
    * What was cut. The first call allocates where no memory was given, others allocate nothing.
    *
-   * @throws org.estafette.device.DeviceMemoryException where the device has too little memory
-   * @throws IllegalStateException where the model is closed
+   * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
+   * @throws IllegalStateException if the model is closed
    */
   public A get() {
     A known = place;

@@ -9,7 +9,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
 /**
- * A sum of quadratics with matrices handed in. A row of a batch names its term i by its label; its
+ * A sum of quadratics with matrices passed in. A row of a batch names its term i by its label; its
  * features, if it has any, are the noise ξ of that sample's gradient:
  *
  * <pre>f(x) = mean over rows of ½‖A_i·x − b_i‖² + ξᵀx</pre>
@@ -25,7 +25,7 @@ public final class Quadratic implements Model {
    * The terms are copied to the device with the first loss, or when memory is given.
    *
    * @param terms all of one dimension
-   * @throws IllegalArgumentException where there are none, or of several dimensions
+   * @throws IllegalArgumentException if there are none, or of several dimensions
    */
   public Quadratic(Device device, List<QuadraticTerm> terms) {
     if (terms.isEmpty()) {

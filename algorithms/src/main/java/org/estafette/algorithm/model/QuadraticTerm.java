@@ -10,7 +10,7 @@ import java.util.Locale;
  */
 public record QuadraticTerm(float[][] a, float[] b) {
   /**
-   * @throws IllegalArgumentException where the sizes do not fit
+   * @throws IllegalArgumentException if the sizes do not fit
    */
   public QuadraticTerm {
     if (a.length == 0 || a.length != b.length) {

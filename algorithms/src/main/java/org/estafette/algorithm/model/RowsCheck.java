@@ -3,7 +3,7 @@ package org.estafette.algorithm.model;
 import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 
-/** Checks of batches of rows, before they reach memory that nobody checks. */
+/** Validates batches of rows, because device memory has no bounds checks. */
 final class RowsCheck {
   private RowsCheck() {}
 

@@ -9,7 +9,7 @@ package org.estafette.algorithm.model;
  */
 public record Sampling(double temperature, int topK, long seed) {
   /**
-   * @throws IllegalArgumentException where a value is negative
+   * @throws IllegalArgumentException if a value is negative
    */
   public Sampling {
     if (!(temperature >= 0) || topK < 0) {

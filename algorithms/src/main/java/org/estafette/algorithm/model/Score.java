@@ -4,7 +4,7 @@ package org.estafette.algorithm.model;
  * What a model is worth on data that it is measured on.
  *
  * @param loss mean loss, in nats
- * @param accuracy share of the samples whose likeliest class is theirs; NaN where the model does
+ * @param accuracy share of the samples whose likeliest class is theirs; NaN if the model does
  *     not classify
  */
 public record Score(double loss, double accuracy) {

@@ -30,7 +30,7 @@ public record TensorSlices(Layout layout, DeviceVector source, @Nullable FrozenP
     return of(tensor, tensor.size());
   }
 
-  /** Tensors that lie side by side. */
+  /** Adjacent tensors. */
   public DeviceVector of(TensorSpec first, long size) {
     if (frozen == null) {
       return source.slice(first.offset(), size);

@@ -11,7 +11,7 @@ public final class TokenInput {
   /**
    * Checks and copies {@code count} tokens, starting at index {@code from}.
    *
-   * @throws IllegalArgumentException where one is outside of the vocabulary
+   * @throws IllegalArgumentException if one is outside of the vocabulary
    */
   public static void upload(
       Device device, int[] tokens, int from, int count, int vocabulary, DeviceVector to) {

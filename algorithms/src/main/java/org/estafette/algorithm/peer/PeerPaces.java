@@ -21,7 +21,7 @@ public final class PeerPaces {
   private final Map<PeerId, Reported> workers = new TreeMap<>();
   private final Map<PeerId, RoundPace> given = new HashMap<>();
 
-  /** A worker's latest round: seconds of a step, its end, and the seconds beside its steps. */
+  /** A worker's latest round: seconds of a step, its end, and the seconds besides its steps. */
   private record Reported(double secondsPerStep, double at, double beside) {}
 
   /**

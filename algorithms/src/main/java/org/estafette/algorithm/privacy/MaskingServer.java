@@ -48,7 +48,7 @@ public final class MaskingServer extends ForwardingServer {
   private final Masks masks;
   private final Map<Integer, byte[]> publicKeys = new HashMap<>();
 
-  /** Who was given the round that is under way. */
+  /** The workers assigned to the current round. */
   private final SortedSet<Integer> participants = new TreeSet<>();
 
   private final SortedMap<Integer, PseudoGradient> pushes = new TreeMap<>();

@@ -42,7 +42,7 @@ final class Masks {
         });
   }
 
-  /** Turns a sum into the mean of so many pushes. */
+  /** Turns a sum into the mean of that many pushes. */
   void decode(FlatVector sum, int workers, int summed) {
     double factor = range / steps(workers) / summed;
     each.apply(

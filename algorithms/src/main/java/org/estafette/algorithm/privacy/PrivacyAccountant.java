@@ -76,7 +76,7 @@ public final class PrivacyAccountant {
         : t + Math.log(q) + Math.log1p((1 - q) / q * Math.exp(-t));
   }
 
-  /** ε for a probability δ that it does not hold, after so many rounds. */
+  /** ε for a probability δ that it does not hold, after that many rounds. */
   public double epsilon(long rounds, double delta) {
     return rounds == 0 ? 0 : epsilon(i -> rounds * perRound[i], delta);
   }
@@ -106,7 +106,7 @@ public final class PrivacyAccountant {
   }
 
   /**
-   * The least noise with which so many rounds stay within ε.
+   * The least noise with which that many rounds stay within ε.
    *
    * @throws IllegalArgumentException if no noise is enough
    */

@@ -53,7 +53,7 @@ public final class CounterRandom {
   /**
    * Uniform in 0 … bound − 1. The bias is below bound·2⁻⁶⁴.
    *
-   * @throws IllegalArgumentException where {@code bound} is below 1
+   * @throws IllegalArgumentException if {@code bound} is below 1
    */
   public static long below(long key, long counter, long bound) {
     if (bound < 1) {

@@ -17,7 +17,7 @@ public final class Permutations {
    *
    * @param n 1 … 2⁶⁰
    * @param index 0 … n − 1
-   * @throws IllegalArgumentException where one is out of its range
+   * @throws IllegalArgumentException if one is out of its range
    */
   public static long at(long key, long n, long index) {
     if (n < 1 || n > 1L << 60) {

@@ -38,7 +38,7 @@ public final class RandomStream implements RandomGenerator {
    * Fills {@code into} with a draw of the symmetric Dirichlet distribution: non-negative numbers
    * whose sum is 1, about equal for large α, one near 1 and the rest near 0 for small α.
    *
-   * @throws IllegalArgumentException where {@code alpha} is not above 0 and finite
+   * @throws IllegalArgumentException if {@code alpha} is not above 0 and finite
    */
   public void nextDirichlet(double alpha, double[] into) {
     if (!(alpha > 0) || Double.isInfinite(alpha)) {

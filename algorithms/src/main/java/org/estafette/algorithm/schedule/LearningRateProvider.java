@@ -11,7 +11,7 @@ public interface LearningRateProvider extends MethodProvider {
    *
    * @param peak the largest rate: {@code estafette.inner.rate}
    * @param steps local steps of the whole run, or of a shard, at least 2
-   * @throws IllegalArgumentException where options do not go together; say which
+   * @throws IllegalArgumentException if options do not go together; say which
    */
   LearningRate create(double peak, double steps, OptionValues options);
 }

@@ -15,7 +15,7 @@ final class Contributions {
   private final Map<WorkerIncarnation, Name> newest = new HashMap<>();
   private final Map<MessageId, List<Name>> inside = new HashMap<>();
 
-  /** One contribution: whose, and which of that life's, counted from 0. */
+  /** Identifies a contribution by its worker's incarnation and its number, counted from 0. */
   record Name(WorkerIncarnation who, long number) {
     @Override
     public String toString() {
@@ -52,12 +52,12 @@ final class Contributions {
     return vector;
   }
 
-  /** A message holds these. */
+  /** Records the contributions in a message. */
   void put(MessageId messageId, Collection<Name> names) {
     inside.put(messageId, List.copyOf(names));
   }
 
-  /** What a message holds; nothing where it is none of a relayed sum. */
+  /** The contributions in a message; empty if it is not a relayed sum. */
   List<Name> in(MessageId messageId) {
     return inside.getOrDefault(messageId, List.of());
   }
@@ -78,7 +78,7 @@ final class Contributions {
     return scale;
   }
 
-  /** Workers that are in there more than once. */
+  /** Workers that contribute more than once. */
   static List<Integer> twice(Collection<Name> names) {
     Set<Integer> seen = new HashSet<>();
     List<Integer> twice = new ArrayList<>();

@@ -11,7 +11,7 @@ import org.estafette.algorithm.Ending;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation.Promise;
 
-/** The life of each message: sent, received, and then one end. */
+/** Checks that each message is sent, then received, and has exactly one outcome. */
 final class DeliveryCheck implements PeerHistoryCheck {
   private final Findings findings;
   private final boolean questions;
@@ -24,7 +24,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
 
   private record Edge(int from, WorkerIncarnation to, int part) {}
 
-  /** Copies of one message: where they are. */
+  /** Counts the copies of one message by state. */
   private static final class Copies {
     final PeerHistoryEvent.Sent sending;
     final long digest;
@@ -130,7 +130,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
     return new Edge(s.messageId().name().slot(), by, s.tag().part());
   }
 
-  /** Whether the first is of a later life, epoch, round or exchange. */
+  /** Whether the first belongs to a later incarnation, epoch, round or exchange. */
   private static boolean newer(PeerHistoryEvent.Sent a, PeerHistoryEvent.Sent b) {
     long[] x = place(a);
     long[] y = place(b);

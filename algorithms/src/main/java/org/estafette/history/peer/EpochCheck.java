@@ -6,7 +6,7 @@ import org.estafette.algorithm.Ending;
 import org.estafette.algorithm.Header;
 import org.estafette.history.Violation.Promise;
 
-/** What enters an average is of its graph; and nobody's rounds go back. */
+/** Checks that averaged messages belong to the current graph, and that rounds never go back. */
 final class EpochCheck implements PeerHistoryCheck {
   private final Findings findings;
   private final DeliveryCheck letters;

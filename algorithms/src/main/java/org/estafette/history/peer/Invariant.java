@@ -2,7 +2,7 @@ package org.estafette.history.peer;
 
 import org.estafette.algorithm.peer.relay.Fill;
 
-/** What a method keeps true over all workers, whatever its code. */
+/** A property that a method maintains across all workers, however it is implemented. */
 public sealed interface Invariant {
   /**
    * Sums of models are relayed.
@@ -33,6 +33,6 @@ public sealed interface Invariant {
   /** Averages in pairs: what one gives the other takes. */
   record Pairs() implements Invariant {}
 
-  /** None that can be told from outside, as for mixing at each worker's own pace. */
+  /** No observable invariant, as with asynchronous mixing. */
   record None() implements Invariant {}
 }

@@ -4,7 +4,7 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.history.PushId;
 
-/** What names a message between workers for ever: who sent it as which, and to whom. */
+/** Identifies a message between workers by sender, sequence number and recipient. */
 public record MessageId(PushId name, int to) {
   static MessageId of(Header h, PeerId to) {
     return new MessageId(PushId.of(h), to.slot());

@@ -23,7 +23,7 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
   private final Set<Question> taken = new HashSet<>();
   private final Set<WorkerIncarnation> joined = new HashSet<>();
 
-  /** Asked by whom, in which life, as which, and of whom. */
+  /** Identifies a request by sender, incarnation, number and recipient. */
   private record Question(int probe, long incarnation, long number, WorkerIncarnation of) {}
 
   PairwiseAverageCheck(Findings findings, DeliveryCheck letters) {

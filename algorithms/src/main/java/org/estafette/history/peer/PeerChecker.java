@@ -10,7 +10,7 @@ import org.estafette.history.Violation;
 import org.estafette.history.Violation.Promise;
 import org.jspecify.annotations.Nullable;
 
-/** Holds the history of a run without a server against the promises. */
+/** Checks the history of a run without a server against the guarantees. */
 public final class PeerChecker {
   private PeerChecker() {}
 
@@ -18,7 +18,7 @@ public final class PeerChecker {
    * What is known of the run besides its history.
    *
    * @param invariant what its method keeps true
-   * @param methods makes a method as each worker had it, for the replay; null where workers have
+   * @param methods makes a method as each worker had it, for the replay; null if workers have
    *     none
    * @param held messages that each worker holds at the end
    * @param calm second from which on nothing has gone wrong for so long that relayed sums are whole
@@ -68,7 +68,7 @@ public final class PeerChecker {
     return new Result(findings.violations(), findings.held());
   }
 
-  /** What a method takes is the message that its worker says it averages. */
+  /** Checks that a method receives the message that its worker reports as averaged. */
   private static final class TakenWatch implements PeerHistoryCheck {
     private final Findings findings;
     private final DeliveryCheck letters;

@@ -33,7 +33,7 @@ public final class PeerHistory implements HistoryListener {
   private final Set<WorkerIncarnation> witnessed = new HashSet<>();
   private double now;
 
-  /** A method that does what {@code method} does, and writes down what goes in and out. */
+  /** Wraps a method so that its inputs and results are recorded. */
   public PeerMethod witness(PeerId who, int incarnation, PeerMethod method) {
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
     witnessed.add(self);

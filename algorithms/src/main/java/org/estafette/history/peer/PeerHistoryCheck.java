@@ -8,9 +8,9 @@ import org.estafette.history.Violation;
 import org.estafette.history.Violation.Promise;
 import org.estafette.memory.FlatVector;
 
-/** One look at a history: sees every fact once, in order. */
+/** A check of a history, which is given each event once, in order. */
 interface PeerHistoryCheck {
-  /** So many violations of one promise are told; one broken sum breaks all that rest on it. */
+  /** Most violations reported per guarantee: one wrong sum breaks all that depend on it. */
   int MOST = 10;
 
   void see(PeerHistoryEvent fact);
@@ -18,7 +18,7 @@ interface PeerHistoryCheck {
   /** The history is over. */
   default void end() {}
 
-  /** What the looks have found, and how much they have looked at. */
+  /** The violations found, and how much was checked. */
   final class Findings {
     private final List<Violation> violations = new ArrayList<>();
     private final Map<Promise, Integer> found = new EnumMap<>(Promise.class);
@@ -30,7 +30,7 @@ interface PeerHistoryCheck {
       }
     }
 
-    /** Holds one thing against a promise; returns whether it is kept. */
+    /** Checks one instance of a guarantee; returns whether it holds. */
     boolean hold(
         boolean kept, Promise promise, double at, java.util.function.Supplier<String> detail) {
       held[promise.ordinal()]++;
@@ -77,7 +77,7 @@ interface PeerHistoryCheck {
     return -1;
   }
 
-  /** The largest element without its sign. */
+  /** The largest absolute value. */
   static double largest(FlatVector v) {
     double largest = 0;
     for (long i = 0; i < v.length(); i++) {
@@ -86,7 +86,7 @@ interface PeerHistoryCheck {
     return largest;
   }
 
-  /** Says in what they differ. */
+  /** Describes the difference. */
   static String difference(long i, FlatVector seen, FlatVector expected) {
     return "element " + i + " is " + seen.get(i) + " (expected " + expected.get(i) + ")";
   }

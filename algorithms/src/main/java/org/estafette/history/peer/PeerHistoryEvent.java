@@ -13,18 +13,18 @@ import org.estafette.memory.FlatVector;
  * copies of that moment. Times are seconds since the run began.
  */
 public sealed interface PeerHistoryEvent {
-  /** When. */
+  /** The time of the event. */
   double at();
 
   /** What happens to one message. */
   sealed interface OfLetter extends PeerHistoryEvent {
-    /** Which. */
+    /** The message concerned. */
     MessageId messageId();
   }
 
   /** What a worker does. */
   sealed interface OfWorker extends PeerHistoryEvent {
-    /** Which, in which life. */
+    /** The worker and its incarnation. */
     WorkerIncarnation who();
   }
 
@@ -47,17 +47,17 @@ public sealed interface PeerHistoryEvent {
     }
   }
 
-  /** The network made a second one of it. */
+  /** The network duplicated it. */
   record Doubled(double at, MessageId messageId) implements OfLetter {}
 
   /** It will not arrive. */
   record Lost(double at, MessageId messageId, String why) implements OfLetter {}
 
-  /** The mailbox of a worker has it. */
+  /** It has reached a worker's mailbox. */
   record Received(double at, MessageId messageId, WorkerIncarnation by, long digest)
       implements OfLetter {}
 
-  /** It was refused by whom it came to. */
+  /** Its recipient refused it. */
   record Refused(double at, MessageId messageId, WorkerIncarnation by, Refusal reason)
       implements OfLetter {}
 
@@ -95,7 +95,7 @@ public sealed interface PeerHistoryEvent {
   record Averaged(double at, WorkerIncarnation who, FlatVector x, double mass, boolean more)
       implements OfWorker {}
 
-  /** A worker without rounds, after it was told something; only where that changed x. */
+  /** An event has changed the parameters of a worker without rounds. */
   record Stood(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
 
   /** A worker without rounds took local steps. */
@@ -104,6 +104,6 @@ public sealed interface PeerHistoryEvent {
   /** A worker without rounds took over another's parameters. */
   record Joined(double at, WorkerIncarnation who) implements OfWorker {}
 
-  /** A life is over, with all that waited for it. */
+  /** An incarnation has ended, and its queued messages are lost. */
   record Gone(double at, WorkerIncarnation who) implements OfWorker {}
 }

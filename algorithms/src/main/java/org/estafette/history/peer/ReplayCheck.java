@@ -25,7 +25,7 @@ final class ReplayCheck implements PeerHistoryCheck {
   private final Set<WorkerIncarnation> unregistered = new HashSet<>();
   private @Nullable MessageId ended;
 
-  /** The one who takes the way again. */
+  /** The replica on which a worker's history is replayed. */
   private static final class Understudy {
     final PeerMethod method;
     @Nullable FlatVector x;

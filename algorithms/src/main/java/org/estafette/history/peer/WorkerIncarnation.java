@@ -2,7 +2,7 @@ package org.estafette.history.peer;
 
 import org.estafette.algorithm.PeerId;
 
-/** A worker in one of its lives. */
+/** One incarnation of a worker. */
 public record WorkerIncarnation(PeerId id, int incarnation) {
   @Override
   public String toString() {

@@ -21,7 +21,7 @@ import org.estafette.simulation.SimulationPlan;
 
 /**
  * A small run without a server, all of it decided by a seed: which method on which graph, how many
- * workers, who joins later, their patience, what is lost, and what else goes wrong.
+ * workers, who joins later, their timeout, what is lost, and what else goes wrong.
  *
  * @param seed names the case
  * @param kind which method, at which pace

@@ -33,7 +33,7 @@ import org.estafette.simulation.WorkerSetup;
 public final class PeerChaosRun {
   private static final double HORIZON = 20_000;
 
-  /** Seconds after which nothing of a run that has ended is on its way any more. */
+  /** Seconds after the end of a run by which no message is in flight any more. */
   private static final double CALM = 200;
 
   private final PeerChaosCase run;

@@ -26,9 +26,9 @@ import org.estafette.topology.TopologyOptions;
 import org.estafette.topology.advice.GraphNeeds;
 
 /**
- * A method without a server that chaos is tried on.
+ * A method without a server, with the settings under which it is tested with random faults.
  *
- * @param name for people
+ * @param name for display
  * @param provider makes its workers
  * @param pace one of the method's
  * @param options of the method

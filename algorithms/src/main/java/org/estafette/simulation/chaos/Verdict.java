@@ -36,7 +36,7 @@ public record Verdict(
     double loss,
     Map<Violation.Promise, Long> held,
     List<Violation> violations) {
-  /** Whether the run finished and broke no promise. */
+  /** Whether the run finished without violating a guarantee. */
   public boolean good() {
     return finished && violations.isEmpty();
   }

@@ -47,13 +47,13 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
    * @param name file name without its ending
    * @param title what it shows, with units
    * @param columns heads
-   * @param rows cells: texts and numbers; NaN where there is none
+   * @param rows cells: texts and numbers; NaN if there is none
    */
   public record Table(String name, String title, List<String> columns, List<List<Object>> rows) {
     /**
      * Copies the lists.
      *
-     * @throws IllegalArgumentException where a row has another length than the heads
+     * @throws IllegalArgumentException if a row has another length than the heads
      */
     public Table {
       columns = List.copyOf(columns);
@@ -101,7 +101,7 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
     /**
      * Copies the lists.
      *
-     * @throws IllegalArgumentException where their lengths differ
+     * @throws IllegalArgumentException if their lengths differ
      */
     public Series {
       x = List.copyOf(x);

@@ -11,7 +11,7 @@ import org.estafette.simulation.quadratic.RandomQuadratics;
  *
  * @param rounds after which the error stays below the target; {@link #NEVER} where no rate got
  *     there
- * @param rate the learning rate that did; NaN where none did
+ * @param rate the learning rate that did; NaN if none did
  */
 record LearningRateSearch(int rounds, double rate) {
   static final int NEVER = -1;

@@ -51,7 +51,7 @@ public final class RelayCifar implements Experiment {
   /** Where images come from. */
   @FunctionalInterface
   public interface Pictures {
-    /** The images, dealt to so many shards. */
+    /** The images, split into that many shards. */
     ImageDataset dataset(int shards, Partition partition, long seed);
   }
 

@@ -140,7 +140,7 @@ public final class RelayNeighbours implements Experiment {
     return sum / run.workers();
   }
 
-  /** Δ = η·(aᵀx)·a with a drawn anew for each worker and round. */
+  /** Δ = η·(aᵀx)·a with a drawn again for each worker and round. */
   private record Sampled(long key, double step) implements LockStep.Work {
     @Override
     public double take(int worker, long round, FlatVector at, FlatVector delta) {

@@ -10,7 +10,7 @@ final class Cholesky {
    * x with M·x = c.
    *
    * @param m M, d × d, row by row; not changed
-   * @throws IllegalArgumentException where M is not positive definite
+   * @throws IllegalArgumentException if M is not positive definite
    */
   static double[] solve(double[] m, double[] c) {
     int d = c.length;

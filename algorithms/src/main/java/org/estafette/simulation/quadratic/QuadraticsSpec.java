@@ -30,7 +30,7 @@ public record QuadraticsSpec(
     double distance,
     long seed) {
   /**
-   * @throws IllegalArgumentException where a number is out of its range
+   * @throws IllegalArgumentException if a number is out of its range
    */
   public QuadraticsSpec {
     if (workers < 1 || dimension < 1) {

@@ -54,7 +54,7 @@ public final class RandomQuadratics {
    *
    * @param a A_i, shape [n][rows][d]
    * @param b b_i, shape [n][rows]
-   * @throws IllegalArgumentException where the shapes do not fit, or Σ A_iᵀA_i is singular
+   * @throws IllegalArgumentException if the shapes do not fit, or Σ A_iᵀA_i is singular
    */
   public static RandomQuadratics of(double[][][] a, double[][] b) {
     if (a.length == 0 || a.length != b.length || a[0].length == 0) {

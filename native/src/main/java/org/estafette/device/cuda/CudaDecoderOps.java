@@ -38,7 +38,7 @@ final class CudaDecoderOps implements DecoderOps {
     return Math.clamp((count + warps - 1) / warps, 1, most * gpu.multiprocessors);
   }
 
-  /** Warps per block, where each needs so many bytes of shared memory. */
+  /** Warps per block, where each needs that many bytes of shared memory. */
   private static int warps(int bytes) {
     return Math.clamp(SHARED_BYTES / bytes, 1, MAX_WARPS);
   }

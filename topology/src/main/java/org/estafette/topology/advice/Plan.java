@@ -14,7 +14,7 @@ public record Plan(GraphNeeds needs, Graph graph, MixingMatrix mixing) {
   /**
    * Checks the sizes.
    *
-   * @throws IllegalArgumentException where graph and weights differ in size
+   * @throws IllegalArgumentException if graph and weights differ in size
    */
   public Plan {
     if (graph.size() != mixing.size()) {

@@ -95,7 +95,7 @@ public final class Layouts {
     return Layout.scaled(x, y, 0.42);
   }
 
-  /** Who only knows the other side: women on the left, events on the right. */
+  /** A bipartite layout: women on the left, events on the right. */
   private static Layout columns(Graph graph) {
     int n = graph.size();
     int left = graph.neighbour(0, 0);

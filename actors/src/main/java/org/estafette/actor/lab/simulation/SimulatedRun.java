@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedRun implements AutoCloseable {
   private static final long RUN = 1;
 
-  /** Tokens that are trained on for each one that the model writes for people. */
+  /** Training tokens per token of sample text. */
   private static final long TRAINED_PER_WRITTEN = 100;
 
   private final RunConfig config;
@@ -68,7 +68,7 @@ public final class SimulatedRun implements AutoCloseable {
   private final DeviceTrainer evaluator;
   private final @Nullable DeviceTrainer[] trainers;
 
-  /** A worker's successor takes up what its codec had kept. */
+  /** A worker's replacement inherits the state of its codec. */
   private final @Nullable PushEncoder[] encoders;
 
   private final PeerPaces paces;

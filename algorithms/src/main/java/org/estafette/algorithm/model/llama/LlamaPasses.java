@@ -24,12 +24,12 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
   private final float epsilon;
   private final LlamaActivations a;
 
-  /** For copies of tensors that do not lie side by side. */
+  /** For copies of tensors that are not adjacent. */
   private final DeviceVector parameterRoom;
 
   private final DeviceVector gradientRoom;
 
-  /** For gradients that nobody wants. */
+  /** Scratch space for unused gradients. */
   private final DeviceVector unread;
 
   private @Nullable LlamaTensors parameters;
@@ -261,7 +261,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
     return qkv.slice(queries, qkv.length() - queries);
   }
 
-  /** From the gradients in front of the output, which lie in the branch's place. */
+  /** Starts from the gradients before the output layer, which have overwritten the branch. */
   private void backward(LlamaTensors p, LlamaTensors g, PassShape shape, boolean add) {
     int r = shape.rows();
     int c = config.width();

@@ -29,7 +29,7 @@ import org.nd4j.linalg.api.ops.impl.shape.Gather;
  * the first −1: rows of 784 features can feed a placeholder of shape [−1, 1, 28, 28].
  *
  * <p>The graph is computed by ND4J on the CPU, whatever the device; parameters and gradient are
- * copied. A step allocates: ND4J makes its arrays anew. Random operations in the graph (dropout)
+ * copied. A step allocates: ND4J makes its arrays again. Random operations in the graph (dropout)
  * draw from ND4J's own generator, so that runs with them repeat only if the caller seeds it.
  */
 public final class SameDiffModel implements Model {
@@ -50,7 +50,7 @@ public final class SameDiffModel implements Model {
    * @param inputs name of the placeholder for features or tokens
    * @param targets name of the placeholder for classes or successors
    * @param loss name of the scalar to be minimised
-   * @throws IllegalArgumentException where the graph has no such placeholders or loss, others
+   * @throws IllegalArgumentException if the graph has no such placeholders or loss, others
    *     besides, a variable that is not float32, or an operation whose gradient ND4J gets wrong
    */
   public SameDiffModel(Device device, SameDiff graph, String inputs, String targets, String loss) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A sum loses digits as it grows. What it could not take stays with the sender, so that no mass
  * is lost by rounding, however long the run.
  *
- * <p>When the live workers change, every edge begins anew at 0 on both ends; what was on the way is
+ * <p>When the live workers change, every edge restarts at 0 on both ends; what was on the way is
  * lost, in x and w alike, and leaves z = x/w where it was.
  */
 public final class AsyncPushSum extends AbstractPushSum {
@@ -51,13 +51,13 @@ public final class AsyncPushSum extends AbstractPushSum {
   private final Map<PeerId, Edge> given = new TreeMap<>();
   private final Map<PeerId, Edge> taken = new TreeMap<>();
 
-  /** What was composed since the last {@link #settle}, as the edges' sums took it. */
+  /** The shares sent since the last {@link #settle}, as rounded by the edges' sums. */
   private final FlatVector composed;
 
   private double leaving;
   private long epoch = NONE;
 
-  /** For vectors of one form. */
+  /** For vectors of that length and precision. */
   public AsyncPushSum(long length, Precision precision, PushSum.Step step) {
     super(length, precision, step);
     this.length = length;

@@ -123,7 +123,7 @@ final class Averaging implements AutoCloseable {
     return all || missing == Missing.OWN || !(sum > 0) ? 1 : sum;
   }
 
-  /** The newest mean less the own vector, before it was rounded to the own vector's digits. */
+  /** The last mean minus this worker's vector, before adding the two has rounded it. */
   FlatVector moved() {
     return moved;
   }
@@ -143,7 +143,7 @@ final class Averaging implements AutoCloseable {
     }
   }
 
-  /** Gives back what was not used. */
+  /** Releases unused messages. */
   @Override
   public void close() {
     for (int part = 0; part < parts; part++) {

@@ -20,7 +20,7 @@ import org.estafette.topology.advice.GraphNeeds;
  *
  * <p>Where a message is lost, the weights that are left are scaled to sum 1; the corrections then
  * no longer sum to 0, and an error of that size stays. When the live workers change, corrections
- * begin anew at 0: those of the lost worker would be missing for ever.
+ * restart at 0: those of the lost worker would be missing for ever.
  */
 public final class D2 extends AveragingMethod {
   private static final long NONE = Long.MIN_VALUE;
@@ -31,7 +31,7 @@ public final class D2 extends AveragingMethod {
   private boolean begun;
 
   /**
-   * For vectors of one form.
+   * For vectors of that length and precision.
    *
    * @param lazy whether W is replaced by (W + I)/2: exact diffusion
    */

@@ -27,7 +27,7 @@ public final class DpSgd extends AveragingMethod {
   private boolean pending;
 
   /**
-   * For vectors of one form.
+   * For vectors of that length and precision.
    *
    * @param overlap whether messages rest on the parameters before the local steps
    */

@@ -29,7 +29,7 @@ public final class GradientPush extends AveragingMethod {
   private int done;
 
   /**
-   * For vectors of one form.
+   * For vectors of that length and precision.
    *
    * @param averagings of each round
    */

@@ -20,7 +20,7 @@ import org.estafette.memory.Precision;
  * <p>Part 1 is a share of a sum over the workers, so that no message may be superseded: the two
  * parts of an exchange belong together. Where a message is lost, the weights that are left are
  * scaled to sum 1; the corrections then no longer sum to 0. When the live workers change they begin
- * anew at 0.
+ * again at 0.
  */
 public final class GradientTracking extends AveragingMethod {
   private static final long NONE = Long.MIN_VALUE;
@@ -31,7 +31,7 @@ public final class GradientTracking extends AveragingMethod {
   private long epoch = NONE;
   private boolean first;
 
-  /** For vectors of one form. */
+  /** For vectors of that length and precision. */
   public GradientTracking(long length, Precision precision) {
     super(2, Averaging.Missing.RESCALE, length, precision);
     this.correction = precision.zeros(length);

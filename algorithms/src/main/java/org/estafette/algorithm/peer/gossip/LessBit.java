@@ -37,7 +37,7 @@ import org.estafette.memory.Precision;
  * diverges.
  *
  * <p>A message is the parameters of the sender's turn, from the front of the vector on; its mass is
- * 1 + the turn, or m more while the sender learns its neighbours' shifts anew. When the live
+ * 1 + the turn, or m more while the sender learns its neighbours' shifts again. When the live
  * workers change, all do, and prices begin at 0. Where a message is lost, prices no longer sum to
  * 0, and an error of that size stays.
  */

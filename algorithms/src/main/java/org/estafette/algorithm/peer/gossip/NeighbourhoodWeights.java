@@ -5,7 +5,7 @@ import java.util.List;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Neighbourhood;
 
-/** Other weights for a worker's place in the graph. */
+/** Transforms the mixing weights of a neighbourhood. */
 final class NeighbourhoodWeights {
   private NeighbourhoodWeights() {}
 

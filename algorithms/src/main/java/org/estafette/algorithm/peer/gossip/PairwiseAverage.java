@@ -26,7 +26,7 @@ public final class PairwiseAverage {
     return x;
   }
 
-  /** The question: this worker's model as it is now. */
+  /** Writes the request: this worker's current model. */
   public void ask(FlatVector into) {
     into.copyFrom(x);
   }
@@ -44,12 +44,12 @@ public final class PairwiseAverage {
     return distance;
   }
 
-  /** The answer to this worker's question: x ← x + half. */
+  /** Applies the reply to this worker's request: x ← x + half. */
   public void take(FlatVector half) {
     x.axpy(1, half);
   }
 
-  /** A gradient that rests on an older model: x ← x − Δ. */
+  /** Applies a gradient that was computed on an older model: x ← x − Δ. */
   public void trained(FlatVector delta) {
     x.axpy(-1, delta);
   }

@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
  * bipartite in that order, as an even ring or a chain is.
  *
  * <p>A question has a number, and its answer counts once. A question that is not answered within
- * the patience is asked again under the same number; who answered it already repeats the answer. So
+ * the timeout is asked again under the same number; who answered it already repeats the answer. So
  * no loss, doubling or delay changes the sum of all models.
  */
 public final class PairwiseWorker implements Peer {
@@ -64,14 +64,14 @@ public final class PairwiseWorker implements Peer {
   private static final int QUESTION = 0;
   private static final int ANSWER = 1;
 
-  /** What a neighbour was answered last: its life, its question, and the half that it was given. */
+  /** The last reply to a neighbour: its incarnation, its request, and the half that it got. */
   private record Answered(int incarnation, long number, Lease half) {
     boolean to(Header question) {
       return question.incarnation() == incarnation && question.round() == number;
     }
   }
 
-  /** A question: of which life, and its number. */
+  /** Identifies a request by the sender's incarnation and a sequence number. */
   private record Asked(int incarnation, long number) {
     boolean covers(Header question) {
       return question.incarnation() < incarnation
@@ -87,7 +87,7 @@ public final class PairwiseWorker implements Peer {
   private final boolean joins;
   private final Map<PeerId, Answered> answered = new TreeMap<>();
 
-  /** The newest question of each other worker, also of those whose answers are forgotten. */
+  /** The newest request of each other worker, even if the reply is no longer kept. */
   private final Map<PeerId, Asked> newest = new TreeMap<>();
 
   private PeerId self = PeerId.SERVER;
@@ -122,7 +122,7 @@ public final class PairwiseWorker implements Peer {
   /**
    * A worker that is there from the beginning.
    *
-   * @param plan run, steps, rounds and patience; the pace says nothing here
+   * @param plan run, steps, rounds and timeout; the pace says nothing here
    * @param x the parameters to begin from; the worker's own from now on
    * @param seed of the choice of neighbours
    */
@@ -131,7 +131,7 @@ public final class PairwiseWorker implements Peer {
     return new PairwiseWorker(plan, graphView, x, seed, false);
   }
 
-  /** A worker that comes while others train: it asks one of them for parameters first. */
+  /** A worker that joins an active run: it first asks another one for parameters. */
   public static PairwiseWorker joining(
       PeerPlan plan, GraphView graphView, FlatVector x, long seed) {
     return new PairwiseWorker(plan, graphView, x, seed, true);
@@ -395,7 +395,7 @@ public final class PairwiseWorker implements Peer {
     reply(probe, now, effects);
   }
 
-  /** The asker's life and question come back to it, so that it knows its own. */
+  /** Echoes the incarnation and number of the request, so that its sender can match the reply. */
   private void reply(PeerId probe, Answered to, Effects effects) {
     effects.send(
         probe,
@@ -445,7 +445,7 @@ public final class PairwiseWorker implements Peer {
     effects.decided(new Decision.Refused(h, why, detail));
   }
 
-  /** Whether {@link #state} can be taken: no question is open. */
+  /** Whether {@link #state} can be called: no request is pending. */
   public boolean atRest() {
     return partner == null && !joining;
   }
@@ -454,7 +454,7 @@ public final class PairwiseWorker implements Peer {
    * What must survive. Answers that are kept for being asked again are not part of it: take it of
    * all workers when all are at rest.
    *
-   * @throws IllegalStateException where the worker is not {@linkplain #atRest at rest}
+   * @throws IllegalStateException if the worker is not {@linkplain #atRest at rest}
    */
   public PeerState state() {
     if (!atRest()) {
@@ -477,9 +477,9 @@ public final class PairwiseWorker implements Peer {
   }
 
   /**
-   * Takes up a saved state, before any event; {@code Started} goes on with the next round.
+   * Restores a saved state, before any event; {@code Started} goes on with the next round.
    *
-   * @throws IllegalArgumentException where the state is of another form or model
+   * @throws IllegalArgumentException if the state is of another form or model
    */
   public void restore(PeerState saved) {
     saved.checkFits(x.length());
@@ -505,7 +505,7 @@ public final class PairwiseWorker implements Peer {
     return round >= plan.rounds();
   }
 
-  /** Gives back the answers that are kept for being asked again. */
+  /** Releases the replies that are kept for retries. */
   @Override
   public void close() {
     for (PeerId worker : List.copyOf(answered.keySet())) {

@@ -38,7 +38,7 @@ final class PowerEdge {
     reset(0);
   }
 
-  /** Begins anew from the basis of that count. */
+  /** Restarts from the basis of that count. */
   void reset(long newCount) {
     count = newCount;
     orthonormal = false;
@@ -74,7 +74,7 @@ final class PowerEdge {
     return all;
   }
 
-  /** Takes up saved {@link #factors} of an edge that had done {@code done} iterations. */
+  /** Restores saved {@link #factors} of an edge that had done {@code done} iterations. */
   void restore(FlatVector factors, long done) {
     long at = 0;
     for (double[][] side : new double[][][] {p, q}) {
@@ -88,7 +88,7 @@ final class PowerEdge {
     orthonormal = false;
   }
 
-  /** X·q in an iteration of odd count, Xᵀ·p in one of even count: written behind one another. */
+  /** Concatenates the products: X·q in odd iterations, Xᵀ·p in even ones. */
   void compose(FlatVector x, FlatVector into) {
     boolean odd = count % 2 == 1;
     long at = 0;

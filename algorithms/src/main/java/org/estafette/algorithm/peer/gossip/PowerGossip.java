@@ -30,7 +30,7 @@ import org.estafette.memory.TensorSpec;
  *
  * <p>A message is r·m or r·c numbers a matrix and the other parameters, from the front of the
  * vector on; its mass is 1 + the iterations that its sender has done on this edge. Where the two
- * ends differ in that, because a message was lost, both begin anew from the basis of the larger
+ * ends differ in that, because a message was lost, both restart from the basis of the larger
  * count: factors of unequal ends would tear the workers apart.
  */
 public final class PowerGossip implements PeerMethod {
@@ -200,7 +200,7 @@ public final class PowerGossip implements PeerMethod {
     return more;
   }
 
-  /** Plain gossip of what is no matrix; returns the sum of squared distances. */
+  /** Plain gossip of the tensors that are not matrices; returns the sum of squared distances. */
   private double averageOthers() {
     double squares = 0;
     List<FlatVector> messages = new ArrayList<>();

@@ -44,7 +44,7 @@ public final class PushSum extends AbstractPushSum {
 
   private double given;
 
-  /** For vectors of one form. */
+  /** For vectors of that length and precision. */
   public PushSum(long length, Precision precision, Step step) {
     super(length, precision, step);
   }

@@ -36,7 +36,7 @@ public final class RelayGrad implements PeerMethod {
   private double mass = 1;
   private boolean composed;
 
-  /** For vectors of one form. */
+  /** For vectors of that length and precision. */
   public RelayGrad(long length, Precision precision) {
     this.delta = precision.zeros(length);
   }
@@ -85,7 +85,7 @@ public final class RelayGrad implements PeerMethod {
     tree.add(from, count, values);
   }
 
-  /** What was passed on is passed on to all; what was applied as well is done with. */
+  /** Drops the messages that have been both relayed and applied. */
   private void sweep() {
     if (!composed) {
       return;
@@ -126,7 +126,7 @@ public final class RelayGrad implements PeerMethod {
     return mass;
   }
 
-  /** Gradients tell nothing of how far the neighbours are. */
+  /** Gradients say nothing about the distance to the neighbours. */
   @Override
   public double spread() {
     return Double.NaN;
@@ -172,7 +172,7 @@ public final class RelayGrad implements PeerMethod {
   /** {@code estafette.relay.form = "gradient"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
-    /** Rounds of delay from which on step sizes have to be smaller. */
+    /** Delay, in rounds, from which step sizes must be smaller. */
     private static final int DEEP = 4;
 
     @Override

@@ -51,7 +51,7 @@ public final class RelaySgd implements PeerMethod {
   private double spread = Double.NaN;
 
   /**
-   * For vectors of one form.
+   * For vectors of that length and precision.
    *
    * @param keep a in [0, 1): how much of its own parameters a worker keeps out of the average; 0
    *     for RelaySGD itself
@@ -157,7 +157,7 @@ public final class RelaySgd implements PeerMethod {
     return false;
   }
 
-  /** But for HOLD a message that did not come is gone, for the average and for the relay. */
+  /** Except with HOLD, a missing message is left out of both the average and the relayed sums. */
   private void deleteLost(RelaySums tree) {
     if (fill == Fill.HOLD) {
       return;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * from both ends make the cost linear in the degree.
  */
 final class RelaySums implements AutoCloseable {
-  /** Up to so many neighbours are summed directly: that reads less memory. */
+  /** Up to this many neighbours are summed directly: that reads less memory. */
   private static final int DIRECT = 6;
 
   /** A message that is held. */
@@ -52,7 +52,7 @@ final class RelaySums implements AutoCloseable {
   private int next;
   private boolean current;
 
-  /** Another tree: what is held counts no more. */
+  /** Switches to another tree and discards the held messages. */
   void rewire(List<PeerId> now) {
     close();
     neighbours = List.copyOf(now);
@@ -83,7 +83,7 @@ final class RelaySums implements AutoCloseable {
     return i;
   }
 
-  /** Takes a message in place of the former one. */
+  /** Replaces the neighbour's previous message. */
   void replace(PeerId from, double count, Lease values) {
     List<Entry> edge = edges.get(index(from));
     edge.forEach(e -> e.lease.close());
@@ -92,7 +92,7 @@ final class RelaySums implements AutoCloseable {
     current = false;
   }
 
-  /** Takes a message beside the former ones. */
+  /** Adds a message to the neighbour's previous ones. */
   void add(PeerId from, double count, Lease values) {
     edges.get(index(from)).add(new Entry(values, count));
     current = false;
@@ -224,7 +224,7 @@ final class RelaySums implements AutoCloseable {
     return count;
   }
 
-  /** Gives back all that is held. */
+  /** Releases all held messages. */
   @Override
   public void close() {
     for (List<Entry> edge : edges) {

@@ -46,7 +46,7 @@ final class Perceptron {
     this.seed = seed;
   }
 
-  /** Loss and accuracy on held-out rows after so many steps at a constant rate. */
+  /** Loss and accuracy on held-out rows after that many steps at a constant rate. */
   Score train(InnerOptimizer optimizer, double rate, int steps) {
     Mlp model = new Mlp(device, config, batch);
     Float32Vector x = Float32Vector.allocate(config.layout().length());
