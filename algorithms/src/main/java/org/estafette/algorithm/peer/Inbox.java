@@ -1,6 +1,5 @@
 package org.estafette.algorithm.peer;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -84,10 +83,6 @@ final class Inbox {
     this.method = method;
     this.graphView = graphView;
     this.async = plan.pace() == Pace.ASYNCHRONOUS;
-  }
-
-  Collection<IncomingEdge> edges() {
-    return edges.values();
   }
 
   /** The worker's edge; null if there is none. */
@@ -415,7 +410,7 @@ final class Inbox {
 
   /** What is known about each neighbour. */
   List<PeerState.Neighbour> savedNeighbours() {
-    return edges().stream()
+    return edges.values().stream()
         .map(e ->
             new PeerState.Neighbour(
                 e.id.slot(),
@@ -435,14 +430,15 @@ final class Inbox {
 
   /** The queued messages; their vectors are not copied. */
   List<PeerState.Kept> savedMessages() {
-    return edges().stream()
+    return edges.values().stream()
         .flatMap(e -> e.waiting.stream())
         .map(w -> new PeerState.Kept(w.header(), w.tag(), w.lease().vector()))
         .toList();
   }
 
   /** Restores a saved inbox, after it was rewired to the graph it belongs to. */
-  void restore(PeerState saved, int parts, Precision precision) {
+  void restore(PeerState saved, Precision precision) {
+    int parts = method.parts();
     for (PeerState.Neighbour n : saved.neighbours()) {
       if (n.taken().size() != parts) {
         throw new IllegalArgumentException(

@@ -326,7 +326,7 @@ public final class PeerWorker implements Peer {
     Neighbourhood now = here.enter(saved.epoch(), then, saved.tick());
     method.rewire(now, here.epoch);
     inbox.rewire(now, here.live, here.epoch, (header, why, detail) -> {});
-    inbox.restore(saved, method.parts(), x.precision());
+    inbox.restore(saved, x.precision());
     method.begin(x);
     method.restore(saved.vectors());
     rounds.busy(true);
