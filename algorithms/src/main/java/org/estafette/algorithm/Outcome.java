@@ -16,8 +16,8 @@ public sealed interface Outcome {
     }
 
     /** Whether the parameters include that push of the worker, if it was a good one. */
-    public boolean includes(int life, long sequence) {
-      return life == incarnation && sequence <= applied;
+    public boolean includes(int senderIncarnation, long sequence) {
+      return senderIncarnation == incarnation && sequence <= applied;
     }
   }
 

@@ -110,7 +110,7 @@ public final class ActiveFaults {
   }
 
   /** How often that fault has taken effect since the last call; 0 if it is unknown. */
-  public long met(long id) {
+  public long takeEffectCount(long id) {
     for (Active a : active) {
       if (a.id == id) {
         long met = a.met;
@@ -144,7 +144,7 @@ public final class ActiveFaults {
           a.met++;
           return lost("cut off");
         }
-        case Fault.Partition p when p.parts(from, to) -> {
+        case Fault.Partition p when p.separates(from, to) -> {
           a.met++;
           return lost("cut off");
         }
@@ -191,18 +191,18 @@ public final class ActiveFaults {
   }
 
   /** The corruptions that currently apply to a worker's pseudo-gradients. */
-  public List<Fault.Venom> venoms(double at, PeerId who) {
+  public List<Fault.Corruption> corruptions(double at, PeerId who) {
     if (active.isEmpty()) {
       return List.of();
     }
-    List<Fault.Venom> venoms = new ArrayList<>();
+    List<Fault.Corruption> corruptions = new ArrayList<>();
     for (Active a : active) {
       if (a.until > at && a.fault instanceof Fault.Poison p && p.who().equals(who)) {
         a.met++;
-        venoms.add(p.venom());
+        corruptions.add(p.venom());
       }
     }
-    return venoms;
+    return corruptions;
   }
 
   /** Whether a cut or partition blocks this direction; random faults are ignored. */
@@ -211,7 +211,7 @@ public final class ActiveFaults {
       boolean between =
           switch (a.fault) {
             case Fault.Cut c -> c.from().equals(from) && c.to().equals(to);
-            case Fault.Partition p -> p.parts(from, to);
+            case Fault.Partition p -> p.separates(from, to);
             default -> false;
           };
       if (between && a.until > at) {

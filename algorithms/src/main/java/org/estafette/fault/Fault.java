@@ -72,7 +72,7 @@ public sealed interface Fault {
     }
 
     /** Whether it separates the two. */
-    public boolean parts(PeerId one, PeerId other) {
+    public boolean separates(PeerId one, PeerId other) {
       return side.contains(one) != side.contains(other);
     }
   }
@@ -127,7 +127,7 @@ public sealed interface Fault {
   }
 
   /** A worker's pseudo-gradients are corrupted before it sends them. */
-  record Poison(PeerId who, Venom venom, double seconds) implements Fault {
+  record Poison(PeerId who, Corruption venom, double seconds) implements Fault {
     /** Checks the number. */
     public Poison {
       finite("seconds", seconds);
@@ -165,7 +165,7 @@ public sealed interface Fault {
   }
 
   /** How a pseudo-gradient is corrupted. Fault plans call this {@code venom}. */
-  enum Venom {
+  enum Corruption {
     /** One element is not a number. */
     NAN,
     /** One element is infinite. */
@@ -176,7 +176,7 @@ public sealed interface Fault {
     SIGN;
 
     /** Corrupts a vector in place. */
-    public void spoil(FlatVector delta) {
+    public void apply(FlatVector delta) {
       switch (this) {
         case NAN -> delta.set(delta.length() / 2, Double.NaN);
         case INFINITE -> delta.set(delta.length() / 2, Double.POSITIVE_INFINITY);

@@ -62,7 +62,7 @@ public final class FaultTracker {
   }
 
   /** Adds to the number of times that a fault has taken effect. */
-  public void met(long id, long times) {
+  public void addEffects(long id, long times) {
     Entry entry = open.get(id);
     if (entry != null) {
       entry.met += times;
@@ -80,7 +80,7 @@ public final class FaultTracker {
         id,
         fault,
         FaultEvent.Phase.EFFECT,
-        FaultKind.of(fault).met(times) + ", told of late",
+        FaultKind.of(fault).describeEffects(times) + ", told of late",
         times);
   }
 
@@ -94,13 +94,13 @@ public final class FaultTracker {
           id,
           entry.fault,
           FaultEvent.Phase.ENDED,
-          "over: " + FaultKind.of(entry.fault).met(entry.met),
+          "over: " + FaultKind.of(entry.fault).describeEffects(entry.met),
           entry.met);
     }
   }
 
   /** A participant has joined, which ends the fault that killed it, if any. */
-  public void back(double at, PeerId who, int incarnation) {
+  public void joined(double at, PeerId who, int incarnation) {
     Death death = dead.remove(who);
     if (death == null) {
       return;

@@ -90,7 +90,7 @@ public record RandomFaultMix(
           case DUPLICATE -> new Fault.Duplicate(probability, time);
           case REORDER -> new Fault.Reorder(probability, time / 2, time);
           case CORRUPT -> new Fault.Corrupt(probability, time);
-          case POISON -> new Fault.Poison(worker, venom(key), time);
+          case POISON -> new Fault.Poison(worker, corruption(key), time);
           case FILL_DISK -> new Fault.FillDisk(time);
           case FILL_SHM -> new Fault.FillShm(time);
           case KILL_DRIVER -> new Fault.KillDriver(worker);
@@ -100,8 +100,8 @@ public record RandomFaultMix(
     to.add(new FaultPlan.Timed(at, fault));
   }
 
-  private static Fault.Venom venom(long key) {
-    Fault.Venom[] all = Fault.Venom.values();
+  private static Fault.Corruption corruption(long key) {
+    Fault.Corruption[] all = Fault.Corruption.values();
     return all[(int) CounterRandom.below(key, 6, all.length)];
   }
 }

@@ -66,7 +66,7 @@ public record RandomFaultPlans(
               new FaultPlan.Timed(
                   at,
                   poison && CounterRandom.below(key, 7, 2) == 0
-                      ? new Fault.Poison(worker(key), Fault.Venom.NAN, time)
+                      ? new Fault.Poison(worker(key), Fault.Corruption.NAN, time)
                       : new Fault.Corrupt(probability, time)));
     }
   }

@@ -23,7 +23,7 @@ import org.estafette.algorithm.codec.SentPush;
 import org.estafette.algorithm.server.EncodingWorker;
 import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.ServerWorker;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -167,7 +167,7 @@ public final class ErrorFeedbackCheck {
         if (!(Math.abs(kept[i] - expected) <= ROUNDING * Math.max(1, account.largest))) {
           violations.add(
               new Violation(
-                  Promise.MASS_CONSERVED,
+                  Guarantee.MASS_CONSERVED,
                   at,
                   String.format(
                       Locale.ROOT,
@@ -249,11 +249,11 @@ public final class ErrorFeedbackCheck {
         if (fate == Fate.RETURNED && at != null) {
           all.add(
               new Violation(
-                  Promise.MASS_CONSERVED, at, push + " was applied, and sent again with others"));
+                  Guarantee.MASS_CONSERVED, at, push + " was applied, and sent again with others"));
         } else if (fate == Fate.APPLIED && !ever.contains(push)) {
           all.add(
               new Violation(
-                  Promise.MASS_CONSERVED,
+                  Guarantee.MASS_CONSERVED,
                   Double.NaN,
                   push + " was never applied (expected, as its worker does not keep it)"));
         }

@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 
 /** Checks a history against the guarantees, in a single pass. */
 public final class HistoryChecker {
@@ -46,7 +46,7 @@ public final class HistoryChecker {
   public static List<Violation> check(
       List<HistoryEvent> facts, boolean oneByOne, List<PushId> underWay) {
     HistoryChecker checker = new HistoryChecker(oneByOne);
-    facts.forEach(checker::see);
+    facts.forEach(checker::accept);
     checker.account(underWay);
     return List.copyOf(checker.violations);
   }
@@ -54,17 +54,17 @@ public final class HistoryChecker {
   /** The pushes behind the present parameters: those that no restart of the server has undone. */
   static List<HistoryEvent.Applied> lineage(History history) {
     HistoryChecker checker = new HistoryChecker(false);
-    history.facts().forEach(checker::see);
+    history.facts().forEach(checker::accept);
     return List.copyOf(checker.lineage);
   }
 
-  private void see(HistoryEvent fact) {
+  private void accept(HistoryEvent fact) {
     switch (fact) {
       case HistoryEvent.Sent f -> {
         copies(f.name()).sent++;
         Long before = digests.putIfAbsent(f.name(), f.digest());
         if (before != null && before != f.digest()) {
-          violation(Promise.UNALTERED, f.at(), f.name() + " was sent again with another vector");
+          violation(Guarantee.UNALTERED, f.at(), f.name() + " was sent again with another vector");
         }
       }
       case HistoryEvent.Doubled f -> copies(f.name()).sent++;
@@ -73,10 +73,10 @@ public final class HistoryChecker {
         copies(f.name()).received++;
         Long sent = digests.get(f.name());
         if (sent == null) {
-          violation(Promise.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " came but was never sent");
+          violation(Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " came but was never sent");
         } else if (sent != f.digest()) {
           violation(
-              Promise.UNALTERED, f.at(), f.name() + " came with another vector than was sent");
+              Guarantee.UNALTERED, f.at(), f.name() + " came with another vector than was sent");
         }
       }
       case HistoryEvent.Applied f -> applied(f);
@@ -94,14 +94,14 @@ public final class HistoryChecker {
     Copies c = copies(f.name());
     c.ended++;
     if (c.received == 0) {
-      violation(Promise.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " was applied but had not come");
+      violation(Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " was applied but had not come");
     }
     if (!applied.add(f.name())) {
-      violation(Promise.APPLIED_AT_MOST_ONCE, f.at(), f.name() + " was applied again");
+      violation(Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.name() + " was applied again");
     }
     if (!serving || f.epoch() != epoch) {
       violation(
-          Promise.ONE_EPOCH_ACCEPTS,
+          Guarantee.ONE_EPOCH_ACCEPTS,
           f.at(),
           f.name()
               + " of epoch "
@@ -114,7 +114,7 @@ public final class HistoryChecker {
     long expected = same ? version : version + 1;
     if (f.version() != expected) {
       violation(
-          Promise.VERSIONS_INCREASE,
+          Guarantee.VERSIONS_INCREASE,
           f.at(),
           f.name() + " made version " + f.version() + " (expected " + expected + ")");
     }
@@ -125,7 +125,7 @@ public final class HistoryChecker {
   private void serving(HistoryEvent.Serving f) {
     if (serving || f.epoch() <= epoch) {
       violation(
-          Promise.ONE_EPOCH_ACCEPTS,
+          Guarantee.ONE_EPOCH_ACCEPTS,
           f.at(),
           "a server of epoch "
               + f.epoch()
@@ -135,7 +135,7 @@ public final class HistoryChecker {
     }
     if (f.version() > version) {
       violation(
-          Promise.VERSIONS_INCREASE,
+          Guarantee.VERSIONS_INCREASE,
           f.at(),
           "a server goes on from version " + f.version() + " (expected at most " + version + ")");
     }
@@ -156,7 +156,7 @@ public final class HistoryChecker {
       int known = left.getOrDefault(name, 0);
       if (open != known) {
         violation(
-            Promise.ACCOUNTED_FOR,
+            Guarantee.ACCOUNTED_FOR,
             Double.NaN,
             name
                 + ": sent "
@@ -174,7 +174,7 @@ public final class HistoryChecker {
     return copies.computeIfAbsent(name, n -> new Copies());
   }
 
-  private void violation(Promise promise, double at, String detail) {
+  private void violation(Guarantee promise, double at, String detail) {
     violations.add(new Violation(promise, at, detail));
   }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.estafette.algorithm.outer.OuterOptimizer;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public final class Replay {
     for (HistoryEvent.Applied a : HistoryChecker.lineage(history)) {
       if (history.vector(a.name()) == null) {
         return new Violation(
-            Promise.PARAMETERS_ARE_THE_REPLAY,
+            Guarantee.PARAMETERS_ARE_THE_REPLAY,
             a.at(),
             a.name() + " was applied (expected one whose vector is in the history)");
       }
@@ -48,7 +48,7 @@ public final class Replay {
     for (long i = 0; i < present.length(); i++) {
       if (Double.doubleToLongBits(first.get(i)) != Double.doubleToLongBits(present.get(i))) {
         return new Violation(
-            Promise.PARAMETERS_ARE_THE_REPLAY,
+            Guarantee.PARAMETERS_ARE_THE_REPLAY,
             Double.NaN,
             "element " + i + " is " + present.get(i) + " (expected " + first.get(i) + ")");
       }

@@ -7,9 +7,9 @@ package org.estafette.history;
  * @param at when; NaN if it is a matter of the whole run
  * @param detail what was seen, and what was expected
  */
-public record Violation(Promise promise, double at, String detail) {
+public record Violation(Guarantee promise, double at, String detail) {
   /** What Estafette guarantees for a run. */
-  public enum Promise {
+  public enum Guarantee {
     /** A push changes the model once, or not at all; so does a message between workers. */
     APPLIED_AT_MOST_ONCE,
     /** What is applied was sent, and arrived. */

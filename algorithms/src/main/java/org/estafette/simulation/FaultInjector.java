@@ -66,13 +66,13 @@ final class FaultInjector {
   /** Reports the faults that have ended by then. */
   void endExpired(double time) {
     for (ActiveFaults.Over over : simulator.activeFaults.over(time)) {
-      tracker.met(over.id(), over.met());
+      tracker.addEffects(over.id(), over.met());
       tracker.ended(over.at(), over.id());
     }
     if (!frozen.isEmpty()) {
       for (Frozen f : frozen) {
         if (f.until() <= time) {
-          tracker.met(f.id(), 1);
+          tracker.addEffects(f.id(), 1);
           tracker.ended(f.until(), f.id());
         }
       }
@@ -84,7 +84,7 @@ final class FaultInjector {
   void endAll() {
     endExpired(simulator.now);
     for (ActiveFaults.Over over : simulator.activeFaults.over(Double.POSITIVE_INFINITY)) {
-      tracker.met(over.id(), over.met());
+      tracker.addEffects(over.id(), over.met());
       tracker.ended(simulator.now, over.id());
     }
     frozen.forEach(f -> tracker.ended(simulator.now, f.id()));
@@ -93,6 +93,6 @@ final class FaultInjector {
 
   /** The replacement of a dead participant has started. */
   void replaced(PeerId who, int incarnation) {
-    tracker.back(simulator.now, who, incarnation);
+    tracker.joined(simulator.now, who, incarnation);
   }
 }

@@ -122,7 +122,7 @@ public final class PeerSimulator extends Simulator<Peer> {
   @Override
   void deliver(SimulatedNode<Peer> node, Event event) {
     if (event instanceof Event.RoundTrained t) {
-      activeFaults.venoms(now, node.id).forEach(venom -> venom.spoil(t.delta().vector()));
+      activeFaults.corruptions(now, node.id).forEach(venom -> venom.apply(t.delta().vector()));
     }
     Peer peer = node.setup().participant();
     history.beforeEvent(now, node.id, node.incarnation, event);

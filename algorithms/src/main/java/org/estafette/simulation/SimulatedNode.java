@@ -121,8 +121,8 @@ final class SimulatedNode<P extends Participant> implements Effects {
     }
     sentIncarnation = h.incarnation();
     sentSequence = h.sequence();
-    for (Fault.Venom venom : simulator.activeFaults.venoms(simulator.now, id)) {
-      venom.spoil(push.delta().vector());
+    for (Fault.Corruption venom : simulator.activeFaults.corruptions(simulator.now, id)) {
+      venom.apply(push.delta().vector());
       EncodedVector.changed(push.delta());
     }
   }
@@ -187,11 +187,11 @@ final class SimulatedNode<P extends Participant> implements Effects {
   @Override
   public void rebase(long round, @Nullable TrainOrder ahead) {
     SimulatedOverlap c = overlapped;
-    if (c == null || c.round != round || !c.baseless()) {
+    if (c == null || c.round != round || !c.awaitsBase()) {
       throw new IllegalStateException(
           id + " got the base of round " + round + ", which it has not begun provisionally");
     }
-    c.based(simulator.now, ahead);
+    c.baseArrived(simulator.now, ahead);
     if (c.late) {
       simulator.schedule(simulator.now, id, incarnation, c.end);
     }
@@ -206,9 +206,9 @@ final class SimulatedNode<P extends Participant> implements Effects {
     overlapped = null;
     era++;
     int steps = c.stepsBy(simulator.now);
-    if (c.baseless() && steps > 0) {
+    if (c.awaitsBase() && steps > 0) {
       freeAt = c.late ? simulator.now : c.doneAt(steps);
-      TrainedRound result = c.trainInVain(setup().trainer(), steps);
+      TrainedRound result = c.trainAbandoned(setup().trainer(), steps);
       simulator.schedule(freeAt, id, incarnation, new ScheduledEvent.Dropped(c.round, result, why));
     }
   }

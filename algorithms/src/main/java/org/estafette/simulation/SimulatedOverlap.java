@@ -46,12 +46,12 @@ final class SimulatedOverlap {
   }
 
   /** Whether it still waits for its base parameters. */
-  boolean baseless() {
+  boolean awaitsBase() {
     return provisional && before < 0;
   }
 
   /** Its base parameters have arrived at virtual second {@code now}. */
-  void based(double now, @Nullable TrainOrder next) {
+  void baseArrived(double now, @Nullable TrainOrder next) {
     before = stepsBy(now);
     ahead = next;
   }
@@ -96,7 +96,7 @@ final class SimulatedOverlap {
   }
 
   /** Runs the first steps of an abandoned round, whose effect on the inner optimizer remains. */
-  TrainedRound trainInVain(LocalTrainer trainer, int steps) {
+  TrainedRound trainAbandoned(LocalTrainer trainer, int steps) {
     trainer.goOn();
     int[] taken = {0};
     return trainer.train(order, () -> taken[0]++ == steps);

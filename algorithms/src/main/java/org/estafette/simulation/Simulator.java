@@ -226,7 +226,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     }
     SimulatedOverlap overlapped =
         node.overlapped != null && node.overlapped.end == t ? node.overlapped : null;
-    if (overlapped != null && overlapped.baseless()) {
+    if (overlapped != null && overlapped.awaitsBase()) {
       overlapped.late = true;
       return;
     }

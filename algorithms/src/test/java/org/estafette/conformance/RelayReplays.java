@@ -40,7 +40,7 @@ final class RelayReplays {
     GraphView graphView = graphView(file, name);
     PeerPlan plan =
         PeerPlan.of(1, 1, Long.MAX_VALUE)
-            .withPatience(1)
+            .withTimeout(1)
             .withPace(parameters.path("overlap").asBoolean() ? Pace.OVERLAPPED : Pace.SYNCHRONOUS);
     LockStep.Step step =
         RelayGossipFile.nesterov(file.gradients(scenario), parameters.path("mu").asDouble(0));

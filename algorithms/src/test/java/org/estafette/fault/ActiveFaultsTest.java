@@ -59,8 +59,8 @@ final class ActiveFaultsTest {
       held += later > 0 ? 1 : 0;
     }
     assertThat(held).isBetween(60, 140);
-    assertThat(activeFaults.met(1)).isEqualTo(held);
-    assertThat(activeFaults.met(1)).as("since it was asked last").isZero();
+    assertThat(activeFaults.takeEffectCount(1)).isEqualTo(held);
+    assertThat(activeFaults.takeEffectCount(1)).as("since it was asked last").isZero();
   }
 
   @Test
@@ -102,12 +102,12 @@ final class ActiveFaultsTest {
     long lose = book.began(1, new Fault.Lose(0.5, 2));
     book.began(2, new Fault.Kill(A, 3));
     book.refused(2, new Fault.FillShm(1), "there is none");
-    book.met(lose, 4);
+    book.addEffects(lose, 4);
     book.ended(3, lose);
     book.ended(3, lose);
     book.late(4, lose, 2);
-    book.back(5.5, A, 2);
-    book.back(6, A, 3);
+    book.joined(5.5, A, 2);
+    book.joined(6, A, 3);
     assertThat(told)
         .containsExactly(
             "1.0 1 BEGAN: 50 % of the messages lost for 2 s",

@@ -13,7 +13,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
@@ -60,7 +60,7 @@ class HistoryCheckerTest {
     history.beforeEvent(sequence, PeerId.SERVER, 1, new Event.TimerFired("", sequence));
   }
 
-  private List<Promise> broken() {
+  private List<Guarantee> broken() {
     return HistoryChecker.check(history, true, history.undecided()).stream()
         .map(Violation::promise)
         .toList();
@@ -91,7 +91,7 @@ class HistoryCheckerTest {
     history.decided(1, PeerId.SERVER, applied(1, 1, 1));
     received(1, 1);
     history.decided(2, PeerId.SERVER, applied(1, 1, 2));
-    assertThat(broken()).containsExactly(Promise.APPLIED_AT_MOST_ONCE);
+    assertThat(broken()).containsExactly(Guarantee.APPLIED_AT_MOST_ONCE);
   }
 
   @Test
@@ -114,7 +114,7 @@ class HistoryCheckerTest {
     sent(1, 1);
     received(1, 1 + 1e-15);
     history.decided(1, PeerId.SERVER, applied(1, 1, 1));
-    assertThat(broken()).containsExactly(Promise.UNALTERED);
+    assertThat(broken()).containsExactly(Guarantee.UNALTERED);
   }
 
   @Test
@@ -123,14 +123,14 @@ class HistoryCheckerTest {
     sent(1, 1);
     received(1, 1);
     history.decided(1, PeerId.SERVER, applied(1, 1, 2));
-    assertThat(broken()).containsExactly(Promise.VERSIONS_INCREASE);
+    assertThat(broken()).containsExactly(Guarantee.VERSIONS_INCREASE);
   }
 
   @Test
   void twoServersAtATimeShouldBeNoticed() {
     history.serverStarted(0, 1, 0);
     history.serverStarted(1, 2, 0);
-    assertThat(broken()).containsExactly(Promise.ONE_EPOCH_ACCEPTS);
+    assertThat(broken()).containsExactly(Guarantee.ONE_EPOCH_ACCEPTS);
   }
 
   @Test
@@ -138,7 +138,7 @@ class HistoryCheckerTest {
     history.serverStarted(0, 3, 0);
     history.died(1, PeerId.SERVER, 1);
     history.serverStarted(2, 3, 0);
-    assertThat(broken()).containsExactly(Promise.ONE_EPOCH_ACCEPTS);
+    assertThat(broken()).containsExactly(Guarantee.ONE_EPOCH_ACCEPTS);
   }
 
   @Test
@@ -147,14 +147,14 @@ class HistoryCheckerTest {
     sent(1, 1);
     received(1, 1);
     history.decided(1, PeerId.SERVER, applied(1, 1, 1));
-    assertThat(broken()).containsExactly(Promise.ONE_EPOCH_ACCEPTS);
+    assertThat(broken()).containsExactly(Guarantee.ONE_EPOCH_ACCEPTS);
   }
 
   @Test
   void aPushThatVanishesShouldBeNoticed() {
     history.serverStarted(0, 1, 0);
     sent(1, 1);
-    assertThat(broken()).containsExactly(Promise.ACCOUNTED_FOR);
+    assertThat(broken()).containsExactly(Guarantee.ACCOUNTED_FOR);
   }
 
   @Test
@@ -162,7 +162,7 @@ class HistoryCheckerTest {
     history.serverStarted(0, 1, 0);
     received(1, 1);
     history.decided(1, PeerId.SERVER, applied(1, 1, 1));
-    assertThat(broken()).contains(Promise.APPLIED_ONLY_WHAT_CAME);
+    assertThat(broken()).contains(Guarantee.APPLIED_ONLY_WHAT_CAME);
   }
 
   @Test
@@ -193,7 +193,7 @@ class HistoryCheckerTest {
     x.set(1, Math.nextUp(x.get(1)));
     Violation v = Replay.compare(history, Float64Vector.zeros(2), outer(), false, x);
     assertThat(v).isNotNull();
-    assertThat(v.promise()).isEqualTo(Promise.PARAMETERS_ARE_THE_REPLAY);
+    assertThat(v.promise()).isEqualTo(Guarantee.PARAMETERS_ARE_THE_REPLAY);
     assertThat(v.detail()).startsWith("element 1 ");
   }
 

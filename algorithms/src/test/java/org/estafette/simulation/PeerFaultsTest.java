@@ -42,7 +42,7 @@ class PeerFaultsTest {
     for (Fault f : faults) {
       plan.add(new FaultPlan.Timed(10.5, f));
     }
-    PeerPlan rules = PeerPlan.of(1, 1, rounds).withPatience(0.5);
+    PeerPlan rules = PeerPlan.of(1, 1, rounds).withTimeout(0.5);
     GraphView chain =
         GraphView.relay(RelayTree.of(Topologies.named("chain", N, TopologyOptions.defaults()), 0));
     VectorPool pool = VectorPool.unbounded("weather", Precision.FLOAT64, 2);
@@ -145,7 +145,7 @@ class PeerFaultsTest {
 
   @Test
   void poisonShouldLeaveTheWorkersModelAsItWas() {
-    run(40, new Fault.Poison(PeerId.worker(1), Fault.Venom.NAN, 3));
+    run(40, new Fault.Poison(PeerId.worker(1), Fault.Corruption.NAN, 3));
     assertThat(seen)
         .anyMatch(s ->
             s.who().slot() == 1

@@ -161,7 +161,7 @@ class PeerSimulatorTest {
 
   @Test
   void aLostMessageShouldBeWaitedForNoLongerThanThePatience() {
-    PeerPlan plan = PeerPlan.of(1, 1, 50).withPatience(0.5);
+    PeerPlan plan = PeerPlan.of(1, 1, 50).withTimeout(0.5);
     try (Run run = new Run(plan, network().losing(MessageLoss.of(0.1, 9)), TASK).finished()) {
       double share = run.messages.lost / (double) run.messages.sent;
       assertThat(share).isBetween(0.05, 0.16);
@@ -173,7 +173,7 @@ class PeerSimulatorTest {
   @Test
   void survivorsShouldLearnOfADeathAndReachTheirOwnOptimum() {
     RandomQuadratics rest = TASK.only(0, 1, 2, 4, 5, 6);
-    PeerPlan plan = PeerPlan.of(1, 1, 400).withPatience(0.5);
+    PeerPlan plan = PeerPlan.of(1, 1, 400).withTimeout(0.5);
     SimulationPlan dying =
         network().dying(3, List.of(new SimulationPlan.Death(20.2, 3, Double.POSITIVE_INFINITY)));
     try (Run run = new Run(plan, dying, TASK).finished()) {

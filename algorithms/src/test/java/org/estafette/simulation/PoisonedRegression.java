@@ -149,8 +149,8 @@ final class PoisonedRegression {
         !poisoned
             ? List.of()
             : switch (attack) {
-              case SIGN -> List.of(poison(from, Fault.Venom.SIGN));
-              case SCALE -> List.of(poison(from, Fault.Venom.SCALE));
+              case SIGN -> List.of(poison(from, Fault.Corruption.SIGN));
+              case SCALE -> List.of(poison(from, Fault.Corruption.SCALE));
               case LABELS -> List.of();
             };
     VectorPool pool = VectorPool.unbounded("attack", Precision.FLOAT64, DIMENSION);
@@ -190,7 +190,7 @@ final class PoisonedRegression {
         t -> rate);
   }
 
-  private FaultPlan.Timed poison(double from, Fault.Venom venom) {
+  private FaultPlan.Timed poison(double from, Fault.Corruption venom) {
     return new FaultPlan.Timed(from, new Fault.Poison(wrong(), venom, 1e9));
   }
 }

@@ -37,7 +37,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   volatile BooleanSupplier streamsBlocked = () -> false;
 
   final ChannelCounters counters = new ChannelCounters();
-  private final Standstill standstill;
+  private final SuspendAwareClock clientClock;
   private final AdaptiveIdleStrategy idle;
   private final Queue<OutgoingFrame> incoming = new ManyToOneConcurrentLinkedQueue<>();
   private final Queue<Endpoint> forgotten = new ManyToOneConcurrentLinkedQueue<>();
@@ -68,7 +68,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     this.listener = listener;
     this.hooks = hooks;
     this.idle = new AdaptiveIdleStrategy(config.idle());
-    this.standstill = new Standstill(config);
+    this.clientClock = new SuspendAwareClock(config);
   }
 
   /**
@@ -110,7 +110,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
             .useConductorAgentInvoker(true)
             .driverTimeoutMs(config.driverTimeout().toMillis())
             .epochClock(SteadyClock.INSTANCE)
-            .nanoClock(standstill)
+            .nanoClock(clientClock)
             .errorHandler(this)
             .subscriberErrorHandler(this);
     if (config.driver() != ChannelConfig.Driver.ELSEWHERE) {
@@ -300,7 +300,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
 
   private int runConductors(Aeron client) {
     if (driverInvoker != null && controlFile != null) {
-      standstill.turn(controlFile);
+      clientClock.beforeDutyCycle(controlFile);
     }
     int work = client.conductorAgentInvoker().invoke();
     if (driverInvoker != null) {

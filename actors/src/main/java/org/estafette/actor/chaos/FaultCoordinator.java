@@ -149,7 +149,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private Behavior<Message> onJoined(Joined m) {
     RegisteredWorker worker = m.worker();
     workers.put(worker.id(), worker);
-    book.back(now(), worker.id(), worker.incarnation());
+    book.joined(now(), worker.id(), worker.incarnation());
     active.forEach((id, a) -> {
       if (concerns(a.fault(), worker.id()) && !(a.fault() instanceof Fault.Freeze)) {
         tell(worker, id, a);
@@ -167,7 +167,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   }
 
   private Behavior<Message> onVersion(Version m) {
-    triggers.reached(m.version()).forEach(this::strike);
+    triggers.reached(m.version()).forEach(this::dispatch);
     run.awaits(triggers.next());
     return this;
   }
@@ -184,12 +184,12 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     if (clock.getAsDouble() < m.at() - EARLY) {
       arm(m); // The run was paused since the timer was started.
     } else {
-      strike(m.fault());
+      dispatch(m.fault());
     }
     return this;
   }
 
-  private void strike(Fault fault) {
+  private void dispatch(Fault fault) {
     switch (fault) {
       case Fault.Kill k when k.who().isServer() -> killServer(k);
       case Fault.Kill k -> killWorker(k);
@@ -290,7 +290,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private Behavior<Message> onReported(Reported m) {
     if (active.containsKey(m.id())) {
-      book.met(m.id(), m.met());
+      book.addEffects(m.id(), m.met());
     } else {
       book.late(now(), m.id(), m.met());
     }
@@ -300,7 +300,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private Behavior<Message> over(long id) {
     Active a = active.remove(id);
     long here = run.activeFaults().met(id);
-    book.met(id, a != null && a.fault() instanceof Fault.Freeze ? 1 : here);
+    book.addEffects(id, a != null && a.fault() instanceof Fault.Freeze ? 1 : here);
     book.ended(now(), id);
     return this;
   }

@@ -44,7 +44,7 @@ public final class FencingEpochs {
   public record Claim(Path folder, long epoch, String holder) {
     /** Tells standby nodes on other machines that the server is alive. */
     public void alive() throws IOException {
-      SignOfLife.give(folder.resolveSibling(""));
+      HeartbeatFile.beat(folder.resolveSibling(""));
     }
 
     /**

@@ -40,7 +40,7 @@ final class Conversation {
   }
 
   /** Answers every line until there are no more. */
-  void go(BufferedReader in, PrintStream out, Answer answer) throws IOException {
+  void run(BufferedReader in, PrintStream out, Answer answer) throws IOException {
     while (true) {
       out.print("> ");
       out.flush();

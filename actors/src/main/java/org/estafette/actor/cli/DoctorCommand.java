@@ -98,21 +98,21 @@ final class DoctorCommand implements Callable<Integer> {
     data();
     files();
     if (join != null) {
-      JoinDiagnostics.look(join, host, conf, settings, this::say);
+      JoinDiagnostics.diagnose(join, host, conf, settings, this::report);
     }
     System.out.println(
         problems == 0 ? "all well" : problems + (problems == 1 ? " problem" : " problems"));
     return problems == 0 ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
   }
 
-  private void say(boolean ok, String what, String found) {
+  private void report(boolean ok, String what, String found) {
     System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", ok ? "ok" : "BAD", what, found);
     problems += ok ? 0 : 1;
   }
 
   private void jdk() {
     int feature = Runtime.version().feature();
-    say(
+    report(
         feature == 25,
         "JDK",
         Runtime.version()
@@ -125,13 +125,13 @@ final class DoctorCommand implements Callable<Integer> {
     boolean vector = VectorModule.load();
     boolean exported =
         Object.class.getModule().isExported("jdk.internal.misc", getClass().getModule());
-    say(
+    report(
         vector,
         "vector flag",
         vector
             ? "jdk.incubator.vector is there"
             : "missing: add --add-modules=jdk.incubator.vector, or start with ./estafette");
-    say(
+    report(
         exported,
         "Agrona's flag",
         exported
@@ -141,7 +141,7 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void processors() {
-    say(
+    report(
         true,
         "processors",
         Runtime.getRuntime().availableProcessors()
@@ -157,7 +157,7 @@ final class DoctorCommand implements Callable<Integer> {
             Math.max(
                 config.channel().shm(),
                 ShmCheck.needed(config.workers().count() + 1, config.channel().term())));
-    say(
+    report(
         check.enough(),
         "/dev/shm",
         check.enough()
@@ -170,7 +170,7 @@ final class DoctorCommand implements Callable<Integer> {
     List<Path> stale = StaleDirectories.find();
     if (!stale.isEmpty()) {
       long bytes = stale.stream().mapToLong(StaleDirectories::bytes).sum();
-      say(
+      report(
           true,
           "left over",
           String.format(
@@ -190,9 +190,9 @@ final class DoctorCommand implements Callable<Integer> {
     for (int port : all) {
       try (ServerSocket socket = new ServerSocket()) {
         socket.bind(new InetSocketAddress(InetAddress.getByName(config.cluster().host()), port));
-        say(true, "port " + port, "free on " + config.cluster().host());
+        report(true, "port " + port, "free on " + config.cluster().host());
       } catch (IOException e) {
-        say(
+        report(
             false,
             "port " + port,
             e.getMessage()
@@ -202,17 +202,17 @@ final class DoctorCommand implements Callable<Integer> {
       }
     }
     if (all.isEmpty()) {
-      say(true, "ports", "any free one is taken (estafette.cluster.port = 0)");
+      report(true, "ports", "any free one is taken (estafette.cluster.port = 0)");
     }
   }
 
   private void keys(RunConfig config) {
     if (config.security().keys().isEmpty()) {
-      say(true, "keys", "none (security.keys): nodes trust their network");
+      report(true, "keys", "none (security.keys): nodes trust their network");
       return;
     }
     KeyInspection found = KeyFolder.inspect(Path.of(config.security().keys()));
-    found.problems().forEach(problem -> say(false, "keys", problem));
+    found.problems().forEach(problem -> report(false, "keys", problem));
     found
         .warnings()
         .forEach(warning ->
@@ -221,7 +221,7 @@ final class DoctorCommand implements Callable<Integer> {
       found
           .certificates()
           .forEach(c ->
-              say(
+              report(
                   true,
                   "keys",
                   found.folder().resolve(c.file())
@@ -234,7 +234,7 @@ final class DoctorCommand implements Callable<Integer> {
 
   private void products() {
     for (GemmProvider p : GemmProviders.all()) {
-      say(p.available() || !p.name().equals("java"), p.name(), p.reason());
+      report(p.available() || !p.name().equals("java"), p.name(), p.reason());
     }
   }
 
@@ -246,12 +246,12 @@ final class DoctorCommand implements Callable<Integer> {
             Locale.ROOT, "  %-4s %-14s %s%n", f.there() ? "ok" : "note", f.what(), f.found());
       }
     }
-    say(true, "device", Devices.autoReason());
+    report(true, "device", Devices.autoReason());
   }
 
   private void data() {
     try {
-      say(true, "JDK sources", CorpusReader.jdkSources().toString());
+      report(true, "JDK sources", CorpusReader.jdkSources().toString());
     } catch (UnreadableDataException e) {
       System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", "note", "JDK sources", e.getMessage());
     }
@@ -260,7 +260,7 @@ final class DoctorCommand implements Callable<Integer> {
   private void files() {
     long limit = openFiles();
     if (limit >= 0) {
-      say(
+      report(
           limit >= FEWEST_FILES,
           "open files",
           limit >= FEWEST_FILES

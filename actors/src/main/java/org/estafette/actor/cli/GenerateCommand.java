@@ -139,7 +139,7 @@ final class GenerateCommand implements Callable<Integer> {
     if (prompt.isEmpty()) {
       BufferedReader in =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-      conversation.go(in, out, answer);
+      conversation.run(in, out, answer);
     } else {
       conversation.say(prompt, answer);
     }

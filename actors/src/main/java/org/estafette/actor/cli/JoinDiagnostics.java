@@ -22,8 +22,8 @@ final class JoinDiagnostics {
   private static final int PROBE_MILLIS = 3000;
 
   /** Receives the findings. */
-  interface Says {
-    void say(boolean ok, String what, String found);
+  interface Listener {
+    void report(boolean ok, String what, String found);
   }
 
   private JoinDiagnostics() {}
@@ -34,29 +34,29 @@ final class JoinDiagnostics {
    * @param conf configuration of this node; null for the defaults
    * @param settings of this node
    */
-  static void look(
-      String where, String host, @Nullable Path conf, Map<String, String> settings, Says says) {
+  static void diagnose(
+      String where, String host, @Nullable Path conf, Map<String, String> settings, Listener listener) {
     RunConfig first = ConfigReader.read(conf, settings);
     List<HostPort> found;
     try (AddressSource source = AddressSources.parse(where, first.source())) {
       found = source.look();
-      says.say(true, "addresses", found.toString());
+      listener.report(true, "addresses", found.toString());
     } catch (LookupException e) {
-      says.say(false, "addresses", String.valueOf(e.getMessage()));
+      listener.report(false, "addresses", String.valueOf(e.getMessage()));
       return;
     }
     for (HostPort one : found) {
-      look(one, host, conf, settings, says);
+      diagnose(one, host, conf, settings, listener);
     }
   }
 
-  private static void look(
-      HostPort one, String host, @Nullable Path conf, Map<String, String> settings, Says says) {
+  private static void diagnose(
+      HostPort one, String host, @Nullable Path conf, Map<String, String> settings, Listener listener) {
     String self;
     try {
       self = host.equals("auto") ? LocalAddress.towards(one) : host;
     } catch (JoinException e) {
-      says.say(false, one.toString(), String.valueOf(e.getMessage()));
+      listener.report(false, one.toString(), String.valueOf(e.getMessage()));
       return;
     }
     Map<String, String> own = new LinkedHashMap<>(settings);
@@ -66,12 +66,12 @@ final class JoinDiagnostics {
     RunConfig config = ConfigReader.read(conf, own);
     boolean tls = !config.security().keys().isEmpty();
     ProbeResult finding = new AddressProbe(self, tls, PROBE_MILLIS).look(one);
-    says.say(finding.well(), "port", finding.sentence());
-    if (finding.well()) {
+    listener.report(finding.isOk(), "port", finding.sentence());
+    if (finding.isOk()) {
       JoinCheck.of(one, self, config)
           .forEach(f ->
-              says.say(
-                  f.well(),
+              listener.report(
+                  f.isOk(),
                   f.kind() == ProbeResult.Kind.NO_TENSORS ? "tensors" : "coordinator",
                   f.sentence()));
     }

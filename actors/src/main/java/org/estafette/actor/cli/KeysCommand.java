@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     })
 final class KeysCommand {
   /** Options of the commands that create keys. */
-  abstract static class Making implements Callable<Integer> {
+  abstract static class CreationOptions implements Callable<Integer> {
     @Option(
         names = "--host",
         paramLabel = "NAME_OR_IP",
@@ -71,7 +71,7 @@ final class KeysCommand {
         "  estafette keys create",
         "  estafette keys create --host 192.168.1.10 --host trainer.local --out keys",
       })
-  static final class Create extends Making {
+  static final class Create extends CreationOptions {
     @Option(
         names = "--out",
         paramLabel = "DIR",
@@ -106,7 +106,7 @@ final class KeysCommand {
         "  estafette keys add --host 192.168.1.11",
         "  estafette keys add --host 192.168.1.11 --out keys-b --force    renews it",
       })
-  static final class Add extends Making {
+  static final class Add extends CreationOptions {
     @Option(
         names = "--keys",
         paramLabel = "DIR",

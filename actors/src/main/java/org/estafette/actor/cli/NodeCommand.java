@@ -181,8 +181,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
   /** Their output goes to the folder of this node's log. */
   private Processes processes(String name, @Nullable Path log, long run) {
     String own = System.getProperty("estafette.log");
-    Path beside = log != null ? log : Path.of(own != null ? own : "estafette.log");
-    Path folder = beside.toAbsolutePath().resolveSibling("");
+    Path logFile = log != null ? log : Path.of(own != null ? own : "estafette.log");
+    Path folder = logFile.toAbsolutePath().resolveSibling("");
     // Under a launcher the folder is the run's; otherwise other runs may follow there.
     String prefix =
         own != null && log == null ? name : "node-" + name + "-" + Long.toHexString(run);

@@ -80,7 +80,7 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
   }
 
   @Override
-  public ServerHost.Inheritance succeed(long epoch) throws IOException {
+  public ServerHost.TakeoverState succeed(long epoch) throws IOException {
     if (outdated()) {
       throw new RunFailedException(
           folder.config() + " was changed since this process has read it; another is to go on");
@@ -109,7 +109,7 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
                   ? " begins anew: nothing was saved before"
                   : " goes on from " + from.path() + ", version " + from.version()));
     }
-    return new ServerHost.Inheritance(
+    return new ServerHost.TakeoverState(
         run.monitor(),
         resumed == null ? null : resumed.state(),
         run.context(),

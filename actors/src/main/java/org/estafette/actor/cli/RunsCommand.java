@@ -81,7 +81,7 @@ final class RunsCommand implements Callable<Integer> {
     if (runs != null && !Files.isDirectory(runs)) {
       throw new ConfigException("there is no folder " + runs + " (expected one with run folders)");
     }
-    List<RunOverview> found = new ArrayList<>(RunOverview.in(folder, ManagementFile::goesOn));
+    List<RunOverview> found = new ArrayList<>(RunOverview.in(folder, ManagementFile::isRunning));
     found.sort(order.comparator.thenComparing(NEWEST));
     if (json) {
       System.out.println(Json.LINES.writerWithDefaultPrettyPrinter().writeValueAsString(found));

@@ -24,7 +24,7 @@ import org.estafette.actor.record.RunFolder;
 final class ServerSupervisor implements AutoCloseable {
   private static final int MOST_IN_A_ROW = 20;
   private static final long LONGEST_PAUSE_SECONDS = 30;
-  private static final long FAREWELL_SECONDS = 15;
+  private static final long SHUTDOWN_SECONDS = 15;
 
   private final RunFolder folder;
   private final List<String> options;
@@ -213,7 +213,7 @@ final class ServerSupervisor implements AutoCloseable {
     }
     restarts.shutdownNow();
     left.forEach(Process::destroy);
-    long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(FAREWELL_SECONDS);
+    long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(SHUTDOWN_SECONDS);
     for (Process p : left) {
       try {
         if (!p.waitFor(Math.max(1, until - System.nanoTime()), TimeUnit.NANOSECONDS)) {

@@ -125,7 +125,7 @@ final class SimulateCommand implements Callable<Integer> {
         }
         display.close();
         metrics.sync();
-        Summary summary = farewell(folder, factory, monitor, checkpoint, out);
+        Summary summary = summarize(folder, factory, monitor, checkpoint, out);
         if (!interrupted.get() && !run.finished()) {
           throw tooEarly(summary, config, monitor.hopeless());
         }
@@ -142,7 +142,7 @@ final class SimulateCommand implements Callable<Integer> {
     display.message("  run       " + folder.path() + " (seconds are virtual)");
   }
 
-  private Summary farewell(
+  private Summary summarize(
       RunFolder folder, RunFactory factory, RunMonitor monitor, Path checkpoint, PrintStream out)
       throws IOException {
     RunConfig config = factory.config();

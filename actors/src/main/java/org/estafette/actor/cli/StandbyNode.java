@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.checkpoint.FencingEpochs;
-import org.estafette.actor.checkpoint.SignOfLife;
+import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.cluster.ServerHost;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.HostPort;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While its cluster is up, the cluster decides where the server goes. A machine that dies may
  * take the cluster with it: the majority of its nodes, or the oldest, without which the others give
  * up. Then this node goes on in a cluster of its own, unless somebody still gives a {@link
- * SignOfLife}. If that was a mistake, because the server's machine was only frozen, {@link
+ * HeartbeatFile}. If that was a mistake, because the server's machine was only frozen, {@link
  * FencingEpochs} ends the older server.
  */
 final class StandbyNode {
@@ -43,7 +43,7 @@ final class StandbyNode {
   private final String join;
   private final int port;
   private final Map<String, String> own;
-  private final SignOfLife sign;
+  private final HeartbeatFile heartbeat;
   private final AtomicBoolean told = new AtomicBoolean();
 
   private StandbyNode(Path run, RunFolder folder, String join, int port, Map<String, String> own) {
@@ -52,7 +52,7 @@ final class StandbyNode {
     this.join = join;
     this.port = port;
     this.own = own;
-    this.sign = new SignOfLife(folder.checkpoints(), System::nanoTime);
+    this.heartbeat = new HeartbeatFile(folder.checkpoints(), System::nanoTime);
   }
 
   /**
@@ -101,12 +101,12 @@ final class StandbyNode {
                   told.set(true);
                   stop.run();
                 }),
-            host -> look(host, began));
+            host -> checkJoinAttempt(host, began));
       } catch (ServerHostProcess.OutdatedException e) {
         continue;
       } catch (Exception e) {
         String why = lost(e);
-        if (why.isEmpty() || sign.silence().isEmpty()) {
+        if (why.isEmpty() || heartbeat.silence().isEmpty()) {
           throw e;
         }
         System.out.println("  lost      " + why);
@@ -120,8 +120,8 @@ final class StandbyNode {
   }
 
   /** Ends an attempt to join a cluster that does not answer, if there may be a better one. */
-  private void look(ServerHost host, long began) {
-    Optional<Duration> silence = sign.silence();
+  private void checkJoinAttempt(ServerHost host, long began) {
+    Optional<Duration> silence = heartbeat.silence();
     if (silence.isEmpty() || host.isMember()) {
       return;
     }
@@ -155,7 +155,7 @@ final class StandbyNode {
         System.out.println("  the run is over");
         return null;
       }
-      Duration silence = sign.silence().orElse(Duration.ZERO);
+      Duration silence = heartbeat.silence().orElse(Duration.ZERO);
       if (silence.compareTo(SILENCE) >= 0) {
         System.out.println(
             "  server    no sign of life for " + silence.toSeconds() + " s: the run goes on here");

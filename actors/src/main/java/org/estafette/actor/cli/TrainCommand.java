@@ -269,7 +269,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
                   coordinator::died)) {
         coordinator.processes(children::kill);
         InterruptHandler.onFirst(() -> {
-          children.restartNoMore(); // Ctrl+C in a terminal reaches the child processes, too.
+          children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
           factory.startNoMore();
           coordinator.stop("interrupted");
         });
@@ -303,12 +303,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
     FaultPrinter.show(display, metric);
     if (metric instanceof Metric.WorkerEvent e && e.kind() != Metric.Kind.JOINED) {
       display.message("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
-    } else if (metric instanceof Metric.RunEvent e && news(e.kind())) {
+    } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
       display.message("  run " + e.kind().json() + ": " + e.text());
     }
   }
 
-  private static boolean news(Metric.RunKind kind) {
+  private static boolean isWorthShowing(Metric.RunKind kind) {
     return switch (kind) {
       case PAUSED, RESUMED, CHANGED, CHECKPOINT_FAILED -> true;
       case CHECKPOINT, STOPPING, MEMBER, NOTE -> false;

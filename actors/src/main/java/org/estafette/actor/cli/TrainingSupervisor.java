@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.estafette.actor.checkpoint.SignOfLife;
+import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.cluster.LauncherNode;
 import org.estafette.actor.config.ConfigException;
@@ -84,7 +84,7 @@ final class TrainingSupervisor {
             new WorkerSupervisor(
                 node.address(), config, folder.logs(), program, out::println, node::died)) {
       InterruptHandler.onFirst(() -> {
-        workers.restartNoMore();
+        workers.stopRestarting();
         servers.end();
       });
       servers.start(standby);
@@ -92,7 +92,7 @@ final class TrainingSupervisor {
         workers.start(config.workers().count());
       }
       int status = await(servers, node, driver, folder, out);
-      workers.restartNoMore();
+      workers.stopRestarting();
       return status;
     }
   }
@@ -154,7 +154,7 @@ final class TrainingSupervisor {
       try {
         return servers.result().get(1, TimeUnit.SECONDS);
       } catch (TimeoutException e) {
-        alive(folder);
+        heartbeat(folder);
         if (!node.alive()) {
           throw new RunFailedException(
               "this process is no longer in the cluster that it began; see the log for why, and go"
@@ -170,9 +170,9 @@ final class TrainingSupervisor {
   }
 
   /** Writes a heartbeat: as long as this process runs, it restarts the server here. */
-  private static void alive(RunFolder folder) {
+  private static void heartbeat(RunFolder folder) {
     try {
-      SignOfLife.give(folder.checkpoints());
+      HeartbeatFile.beat(folder.checkpoints());
     } catch (IOException e) {
       // The first server has not made the folder yet, or reports that it cannot be written.
     }

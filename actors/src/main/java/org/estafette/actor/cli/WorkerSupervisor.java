@@ -168,7 +168,7 @@ final class WorkerSupervisor implements AutoCloseable {
   }
 
   /** The run is ending: processes that end from now on are not replaced. */
-  void restartNoMore() {
+  void stopRestarting() {
     ending = true;
   }
 

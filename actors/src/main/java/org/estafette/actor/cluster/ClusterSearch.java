@@ -71,7 +71,7 @@ final class ClusterSearch {
   void begin() {
     timers.startSingleTimer(new NodeMessage.TooLong(), own.cluster().timeout());
     timers.startSingleTimer(new NodeMessage.Diagnose(), FIRST_DIAGNOSIS);
-    look();
+    lookUp();
   }
 
   /** The run's actor has described the run. */
@@ -81,7 +81,7 @@ final class ClusterSearch {
   }
 
   /** Looks up addresses; a message follows. */
-  void look() {
+  void lookUp() {
     if (found) {
       return;
     }
@@ -113,14 +113,14 @@ final class ClusterSearch {
       if (!seeds.isEmpty()) {
         context.getLog().info("joining by {}", seeds);
         Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(seeds));
-        doubt(m.all());
+        checkTls(m.all());
       }
     }
     timers.startSingleTimer(new NodeMessage.LookAgain(), LOOK_AGAIN);
   }
 
   /** Akka only logs that a connection has failed, not that the reason was the TLS handshake. */
-  private void doubt(List<HostPort> seeds) {
+  private void checkTls(List<HostPort> seeds) {
     if (!doubting) {
       doubting = true;
       TlsDiagnosis.watch(
@@ -190,7 +190,7 @@ final class ClusterSearch {
     for (HostPort target : targets) {
       ProbeResult finding = probe.look(target);
       sentences.add(
-          (finding.well() ? AddressAliases.unanswered(target, probe.host(), PROBE_MILLIS) : finding)
+          (finding.isOk() ? AddressAliases.unanswered(target, probe.host(), PROBE_MILLIS) : finding)
               .sentence());
     }
     return String.join("\n", sentences);

@@ -48,10 +48,10 @@ final class DowningWait {
    * @param dead the dead node, {@code host:port}; null if unknown
    */
   void await(@Nullable String dead, Runnable then) {
-    look(members(), System.nanoTime() + longest, dead, then);
+    poll(members(), System.nanoTime() + longest, dead, then);
   }
 
-  private void look(Set<UniqueAddress> before, long until, @Nullable String dead, Runnable then) {
+  private void poll(Set<UniqueAddress> before, long until, @Nullable String dead, Runnable then) {
     if (!members().containsAll(before) || decided(dead) || System.nanoTime() - until >= 0) {
       then.run();
       return;
@@ -59,7 +59,7 @@ final class DowningWait {
     try {
       system
           .scheduler()
-          .scheduleOnce(EVERY, () -> look(before, until, dead, then), system.executionContext());
+          .scheduleOnce(EVERY, () -> poll(before, until, dead, then), system.executionContext());
     } catch (IllegalStateException e) {
       then.run(); // The scheduler has ended with the actor system.
     }

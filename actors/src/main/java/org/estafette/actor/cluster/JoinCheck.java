@@ -110,7 +110,7 @@ public final class JoinCheck {
     ChannelConfig config =
         ChannelSettings.own(own, run.run(), "doctor-" + ProcessHandle.current().pid());
     CompletableFuture<String> outcome = new CompletableFuture<>();
-    try (TensorChannel channel = TensorChannel.open(config, new Deaf())) {
+    try (TensorChannel channel = TensorChannel.open(config, new IgnoringListener())) {
       channel.send(
           to,
           new FrameHeader(run.run(), NOBODY, 1, 1, NOBODY),
@@ -136,7 +136,7 @@ public final class JoinCheck {
             + " channel.advertise names the one that is; channel.mtu must fit the network (1408)");
   }
 
-  private static final class Deaf implements ChannelListener {
+  private static final class IgnoringListener implements ChannelListener {
     @Override
     public @Nullable Lease lease(FrameHeader header, long payloadBytes) {
       return null;

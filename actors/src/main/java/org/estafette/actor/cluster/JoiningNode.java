@@ -99,7 +99,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
             Subscribe.create(
                 context.messageAdapter(
                     ClusterEvent.MemberRemoved.class,
-                    e -> new NodeMessage.MemberLeft(e.member().address(), isOut(e))),
+                    e -> new NodeMessage.MemberLeft(e.member().address(), wasDowned(e))),
                 ClusterEvent.MemberRemoved.class));
     search.begin();
   }
@@ -109,7 +109,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     return newReceiveBuilder()
         .onMessage(NodeMessage.Addresses.class, told(search::onAddresses))
         .onMessage(NodeMessage.NoAddresses.class, told(search::onNoAddresses))
-        .onMessage(NodeMessage.LookAgain.class, told(m -> search.look()))
+        .onMessage(NodeMessage.LookAgain.class, told(m -> search.lookUp()))
         .onMessage(NodeMessage.Diagnose.class, m -> orFail(search.diagnose(false)))
         .onMessage(NodeMessage.Diagnosed.class, m -> orFail(search.onDiagnosed(m)))
         .onMessage(NodeMessage.Servers.class, this::onServers)
@@ -184,7 +184,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
    * Whether it is this node that leaves the cluster. It is then notified that all other members are
    * removed, though they were neither downed nor leaving.
    */
-  private static boolean isOut(ClusterEvent.MemberRemoved e) {
+  private static boolean wasDowned(ClusterEvent.MemberRemoved e) {
     return !e.previousStatus().equals(MemberStatus.down())
         && !e.previousStatus().equals(MemberStatus.exiting());
   }

@@ -29,7 +29,7 @@ final class ManagementLocator {
   sealed interface Message {}
 
   /** Asks for the URL. */
-  record Where(ActorRef<Message> replyTo) implements Message, ControlMessage {}
+  record Locate(ActorRef<Message> replyTo) implements Message, ControlMessage {}
 
   /**
    * Where the management is.
@@ -37,22 +37,22 @@ final class ManagementLocator {
    * @param url of the management
    * @param host of its node in the cluster; the URL may name a loopback address
    */
-  record There(String url, String host) implements Message, ControlMessage {}
+  record Located(String url, String host) implements Message, ControlMessage {}
 
   /** Actors that know the URL and can be reached. */
   private record Signs(Receptionist.Listing listing) implements Message {}
 
   /** Announces this node's management. */
-  static void putUp(ActorSystem<?> system, String url) {
+  static void announce(ActorSystem<?> system, String url) {
     String host = host(system);
     Behavior<Message> sign =
         Behaviors.setup(context -> {
           context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
           return Behaviors.receive(Message.class)
               .onMessage(
-                  Where.class,
+                  Locate.class,
                   m -> {
-                    m.replyTo().tell(new There(url, host));
+                    m.replyTo().tell(new Located(url, host));
                     return Behaviors.same();
                   })
               .build();
@@ -77,11 +77,11 @@ final class ManagementLocator {
                     if (signs.isEmpty()) {
                       place.set(null);
                     }
-                    signs.forEach(sign -> sign.tell(new Where(context.getSelf())));
+                    signs.forEach(sign -> sign.tell(new Locate(context.getSelf())));
                     return Behaviors.same();
                   })
               .onMessage(
-                  There.class,
+                  Located.class,
                   m -> {
                     place.set(ManagedNode.Elsewhere.from(own, m.url(), m.host()));
                     return Behaviors.same();

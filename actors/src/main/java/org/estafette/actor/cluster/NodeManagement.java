@@ -46,7 +46,7 @@ final class NodeManagement implements AutoCloseable {
         start(
             system, config, () -> parts, checks -> ManagedNode.run(checks, checks, view, control));
     if (own.management != null) {
-      ManagementLocator.putUp(system, own.management.url());
+      ManagementLocator.announce(system, own.management.url());
     }
     return own;
   }

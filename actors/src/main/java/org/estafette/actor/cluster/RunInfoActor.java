@@ -19,8 +19,7 @@ import org.estafette.actor.protocol.ServerMessage;
  * the coordinator's address.
  */
 final class RunInfoActor {
-  /** Name of the actor below the guardian. */
-  // Nodes of earlier releases look the actor up by this name.
+  /** Name of the actor below the guardian. Nodes of earlier releases look it up by this name. */
   static final String NAME = "door";
 
   private RunInfoActor() {}

@@ -99,7 +99,7 @@ public final class ServerHost implements AutoCloseable {
      * @param epoch claimed for it
      * @throws IOException if the run's folder cannot be read or written; the node then ends
      */
-    Inheritance succeed(long epoch) throws IOException;
+    TakeoverState succeed(long epoch) throws IOException;
 
     /** Whether the run has ended, and there is nothing to take over. */
     boolean over();
@@ -113,7 +113,7 @@ public final class ServerHost implements AutoCloseable {
    * @param home name and folder of the run
    * @param behind how far the former server had come
    */
-  public record Inheritance(
+  public record TakeoverState(
       RunMonitor monitor, @Nullable ServerState resume, RunContext home, ResumePosition behind) {}
 
   /**
@@ -125,7 +125,7 @@ public final class ServerHost implements AutoCloseable {
    */
   public record TakenOver(long epoch, RunMonitor monitor, RunView view, RunControl control) {}
 
-  private record Here(
+  private record LocalServer(
       RunDescription description, RunClock clock, ResumePosition behind, long nextFault) {}
 
   private ServerHost(Plan plan, TensorPort port, @Nullable RunFaults faults) {
@@ -224,7 +224,7 @@ public final class ServerHost implements AutoCloseable {
                                       .withRemovalMargin(REMOVAL_MARGIN))));
               return Behaviors.receive(Object.class)
                   .onMessage(
-                      Here.class,
+                      LocalServer.class,
                       m -> {
                         context.spawn(RunInfoActor.create(m::description), RunInfoActor.NAME);
                         if (faults != null) {
@@ -257,7 +257,7 @@ public final class ServerHost implements AutoCloseable {
     // Claim first: from now on the former server can no longer write what is read here.
     FencingEpochs.Claim claim = plan.checkpoints().claim(FailoverNotice.holder(at), plan.run());
     EpochMonitor.begin(at, claim, result::completeExceptionally);
-    Inheritance from = plan.succeed().succeed(claim.epoch());
+    TakeoverState from = plan.succeed().succeed(claim.epoch());
     RunMonitor monitor = from.monitor();
     RunClock clock = new RunClock(monitor.now().seconds());
     LiveRun live =
@@ -274,7 +274,7 @@ public final class ServerHost implements AutoCloseable {
       plan.checkpoints().diskFull(faults.activeFaults()::diskFull);
     }
     guardian.tell(
-        new Here(
+        new LocalServer(
             RunDescription.of(plan.run(), config, port.endpoint(), port.keys(), at),
             clock,
             from.behind(),

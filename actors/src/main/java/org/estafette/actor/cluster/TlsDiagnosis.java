@@ -21,7 +21,7 @@ final class TlsDiagnosis {
   /** Usually enough to join. */
   private static final Duration AFTER = Duration.ofSeconds(3);
 
-  private static final int PATIENCE_MILLIS = 1000;
+  private static final int TIMEOUT_MILLIS = 1000;
 
   private TlsDiagnosis() {}
 
@@ -38,10 +38,10 @@ final class TlsDiagnosis {
         system.dispatchers().lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
     system
         .scheduler()
-        .scheduleOnce(AFTER, () -> look(system, security, join, refused), asContext(io));
+        .scheduleOnce(AFTER, () -> probe(system, security, join, refused), asContext(io));
   }
 
-  private static void look(
+  private static void probe(
       ActorSystem<?> system, RunConfig.Security security, String join, Consumer<String> refused) {
     MemberStatus status = Cluster.get(system).selfMember().status();
     if (system.getWhenTerminated().toCompletableFuture().isDone()
@@ -55,7 +55,7 @@ final class TlsDiagnosis {
     InetSocketAddress at =
         InetSocketAddress.createUnresolved(host, Integer.parseInt(join.substring(colon + 1)));
     try {
-      TlsProbe.look(KeyFolder.of(security).orElse(null), at, PATIENCE_MILLIS)
+      TlsProbe.probe(KeyFolder.of(security).orElse(null), at, TIMEOUT_MILLIS)
           .ifPresentOrElse(
               why -> {
                 system.log().error("this node cannot join: {}", why);

@@ -70,8 +70,8 @@ final class WireNames {
           entry("org.estafette.actor.node.WorkerMessage$Welcome", WorkerMessage.Registered.class),
           // Between nodes that may have the server, and between nodes with management.
           entry("org.estafette.actor.node.Succession$RunOver", FailoverNotice.RunOver.class),
-          entry("org.estafette.actor.node.RunSign$There", ManagementLocator.There.class),
-          entry("org.estafette.actor.node.RunSign$Where", ManagementLocator.Where.class));
+          entry("org.estafette.actor.node.RunSign$There", ManagementLocator.Located.class),
+          entry("org.estafette.actor.node.RunSign$Where", ManagementLocator.Locate.class));
 
   private static final Map<Class<?>, String> NAMES =
       MESSAGES.entrySet().stream()

@@ -59,7 +59,7 @@ public final class PauseController {
       e.actor().tell(new WorkerMessage.Pause(pause));
     }
     timers.startSingleTimer(new ServerMessage.PauseOverdue(pause), TIMEOUT);
-    answerIfStill();
+    answerIfAllPaused();
   }
 
   public void resume(ServerMessage.Resume m, Collection<RegisteredWorker> workers) {
@@ -89,13 +89,13 @@ public final class PauseController {
   }
 
   /** A worker has reported that it has paused. */
-  public void standing(ServerMessage.WorkerPaused m, @Nullable RegisteredWorker worker) {
+  public void workerPaused(ServerMessage.WorkerPaused m, @Nullable RegisteredWorker worker) {
     if (worker == null || worker.incarnation() != m.incarnation()) {
       return;
     }
     if (paused() && m.pause() == pause) {
       moving.remove(worker.id());
-      answerIfStill();
+      answerIfAllPaused();
     } else if (!paused()) {
       worker.actor().tell(new WorkerMessage.Resume(pause)); // It has not received the first one.
     }
@@ -103,7 +103,7 @@ public final class PauseController {
 
   public void gone(PeerId worker) {
     moving.remove(worker);
-    answerIfStill();
+    answerIfAllPaused();
   }
 
   public void overdue(ServerMessage.PauseOverdue m) {
@@ -113,7 +113,7 @@ public final class PauseController {
     }
   }
 
-  private void answerIfStill() {
+  private void answerIfAllPaused() {
     if (paused() && moving.isEmpty()) {
       answer(new Outcome.Done("paused by " + by + ": all workers stand still"));
     }

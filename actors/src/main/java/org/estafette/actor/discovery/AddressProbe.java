@@ -33,7 +33,7 @@ public record AddressProbe(String host, boolean tls, int timeout) {
     ProbeResult last = null;
     for (InetAddress address : addresses) {
       ProbeResult finding = connect(target, address);
-      if (finding.well()) {
+      if (finding.isOk()) {
         return finding;
       }
       last = last == null || last.kind() == Kind.NO_ROUTE ? finding : last;
@@ -48,7 +48,7 @@ public record AddressProbe(String host, boolean tls, int timeout) {
             : target + " (" + address.getHostAddress() + ")";
     InetSocketAddress socket = new InetSocketAddress(address, target.port());
     try {
-      ArteryDetector.Heard heard = ArteryDetector.hear(socket, timeout);
+      ArteryDetector.Protocol heard = ArteryDetector.hear(socket, timeout);
       return heard(heard, at, address);
     } catch (SocketTimeoutException e) {
       return new ProbeResult(
@@ -87,10 +87,10 @@ public record AddressProbe(String host, boolean tls, int timeout) {
         "look at `ip route get` of that address");
   }
 
-  private ProbeResult heard(ArteryDetector.Heard heard, String at, InetAddress address) {
+  private ProbeResult heard(ArteryDetector.Protocol heard, String at, InetAddress address) {
     return switch (heard) {
       case PLAIN, TLS -> {
-        boolean theirs = heard == ArteryDetector.Heard.TLS;
+        boolean theirs = heard == ArteryDetector.Protocol.TLS;
         if (theirs && !tls) {
           yield new ProbeResult(
               Kind.TLS_THERE,

@@ -20,7 +20,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 final class ArteryDetector {
   /** What listens at the port. */
-  enum Heard {
+  enum Protocol {
     /** Artery over TCP. */
     PLAIN,
     /** TLS; only a node with the keys can tell what is behind it. */
@@ -39,12 +39,12 @@ final class ArteryDetector {
    * @param timeout for a connection, and a quarter of it for each answer [ms]
    * @throws IOException if no connection can be established
    */
-  static Heard hear(InetSocketAddress address, int timeout) throws IOException {
+  static Protocol hear(InetSocketAddress address, int timeout) throws IOException {
     Answer toMagic = answer(address, ARTERY, timeout);
     if (toMagic == Answer.SILENCE) {
-      return answer(address, OTHER, timeout) == Answer.HANGS_UP ? Heard.PLAIN : Heard.OTHER;
+      return answer(address, OTHER, timeout) == Answer.HANGS_UP ? Protocol.PLAIN : Protocol.OTHER;
     }
-    return speaksTls(address, timeout) ? Heard.TLS : Heard.OTHER;
+    return speaksTls(address, timeout) ? Protocol.TLS : Protocol.OTHER;
   }
 
   private enum Answer {

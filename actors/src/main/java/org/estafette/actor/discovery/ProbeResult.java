@@ -40,7 +40,7 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
   }
 
   /** Whether there is no problem. */
-  public boolean well() {
+  public boolean isOk() {
     return kind == Kind.WELL;
   }
 

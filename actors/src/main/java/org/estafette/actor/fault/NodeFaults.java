@@ -80,8 +80,8 @@ public final class NodeFaults {
   }
 
   /** The faults that poison a worker's pseudo-gradients now. */
-  public synchronized List<Fault.Venom> venoms(PeerId who) {
-    return activeFaults == null ? List.of() : activeFaults.venoms(clock.getAsDouble(), who);
+  public synchronized List<Fault.Corruption> corruptions(PeerId who) {
+    return activeFaults == null ? List.of() : activeFaults.corruptions(clock.getAsDouble(), who);
   }
 
   /** Whether writes to this node's disk fail. */
@@ -108,6 +108,6 @@ public final class NodeFaults {
     }
     w.over(clock.getAsDouble()).forEach(o -> met.merge(o.id(), o.met(), Long::sum));
     Long past = met.remove(id);
-    return w.met(id) + (past == null ? 0 : past);
+    return w.takeEffectCount(id) + (past == null ? 0 : past);
   }
 }

@@ -30,13 +30,13 @@ import org.estafette.history.Violation;
 public final class RunHistory {
   private final List<ProcessHistory> processes;
   private final List<HistoryEvent> facts = new ArrayList<>();
-  private final Map<PushId, Life> seen = new LinkedHashMap<>();
+  private final Map<PushId, Copies> seen = new LinkedHashMap<>();
   private int inferred;
   private int sessions;
   private boolean interrupted;
 
   /** Counts the copies of one push in all files. */
-  private static final class Life {
+  private static final class Copies {
     int sent;
     int received;
     int ended;
@@ -118,11 +118,11 @@ public final class RunHistory {
           Sender sender = Sender.of(s.name());
           newest.merge(sender, s.name().sequence(), Math::max);
           closed.merge(sender, p.closed(), Boolean::logicalAnd);
-          life(s.name()).sent++;
-          life(s.name()).digest = s.digest();
+          copiesOf(s.name()).sent++;
+          copiesOf(s.name()).digest = s.digest();
           facts.add(s);
         } else if (f instanceof HistoryEvent.Doubled d) {
-          life(d.name()).sent++;
+          copiesOf(d.name()).sent++;
           facts.add(d);
         } else if (HistoryRecorder.notSent(f)) {
           lostBySenders.add(f);
@@ -158,57 +158,57 @@ public final class RunHistory {
     return verdict(underWay, HistoryChecker.check(facts, oneByOne, underWay));
   }
 
-  private Life life(PushId name) {
-    return seen.computeIfAbsent(name, n -> new Life());
+  private Copies copiesOf(PushId name) {
+    return seen.computeIfAbsent(name, n -> new Copies());
   }
 
   private void count(HistoryEvent fact) {
     switch (fact) {
       case HistoryEvent.Received f -> {
-        Life life = life(f.name());
-        life.received++;
-        life.digest = life.sent == 0 ? f.digest() : life.digest;
+        Copies copies = copiesOf(f.name());
+        copies.received++;
+        copies.digest = copies.sent == 0 ? f.digest() : copies.digest;
       }
-      case HistoryEvent.Applied f -> life(f.name()).ended++;
+      case HistoryEvent.Applied f -> copiesOf(f.name()).ended++;
       case HistoryEvent.Refused f -> {
-        Life life = seen.get(f.name());
-        if (life != null) { // Otherwise it was a pull, which has no vector.
-          life.ended++;
+        Copies copies = seen.get(f.name());
+        if (copies != null) { // Otherwise it was a pull, which has no vector.
+          copies.ended++;
         }
       }
-      case HistoryEvent.Lost f -> life(f.name()).ended++;
+      case HistoryEvent.Lost f -> copiesOf(f.name()).ended++;
       default -> {}
     }
   }
 
   /** Adds the sending of received pushes that is missing from the files. */
   private void infer(List<Session> all, Map<Sender, Long> newest, Map<Sender, Boolean> closed) {
-    seen.forEach((name, life) -> {
+    seen.forEach((name, copies) -> {
       Sender sender = Sender.of(name);
       boolean lags = !closed.getOrDefault(sender, false);
       boolean unknown = !newest.containsKey(sender);
       boolean newer = lags && name.sequence() >= newest.getOrDefault(sender, -1L);
-      while (life.sent < life.received && (unknown || newer)) {
-        life.sent++;
+      while (copies.sent < copies.received && (unknown || newer)) {
+        copies.sent++;
         inferred++;
-        facts.add(new HistoryEvent.Sent(0, name, 0, life.digest));
+        facts.add(new HistoryEvent.Sent(0, name, 0, copies.digest));
       }
     });
   }
 
   private List<PushId> underWay() {
     Map<Sender, Long> came = new HashMap<>();
-    seen.forEach((name, life) -> {
-      if (life.received > 0) {
+    seen.forEach((name, copies) -> {
+      if (copies.received > 0) {
         came.merge(Sender.of(name), name.sequence(), Math::max);
       }
     });
     List<PushId> underWay = new ArrayList<>();
-    seen.forEach((name, life) -> {
+    seen.forEach((name, copies) -> {
       boolean last = name.sequence() >= came.getOrDefault(Sender.of(name), -1L);
       // For pushes that arrived, the server's file has an outcome for every copy.
-      for (int open = life.sent - life.ended; open > 0; open--) {
-        if ((last || sessions > 1 || interrupted) && life.sent > life.received) {
+      for (int open = copies.sent - copies.ended; open > 0; open--) {
+        if ((last || sessions > 1 || interrupted) && copies.sent > copies.received) {
           underWay.add(name);
         }
       }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
  * Converts Akka Management's errors, which are plain text or its own JSON, to problem documents.
  */
 final class AkkaErrors {
-  private static final long PATIENCE_MILLIS = 5000;
+  private static final long TIMEOUT_MILLIS = 5000;
 
   private AkkaErrors() {}
 
@@ -22,7 +22,7 @@ final class AkkaErrors {
     }
     return response
         .entity()
-        .toStrict(PATIENCE_MILLIS, materializer)
+        .toStrict(TIMEOUT_MILLIS, materializer)
         .thenApply(entity -> {
           String text = entity.getData().decodeString(StandardCharsets.UTF_8).strip();
           HttpResponse problem =

@@ -190,8 +190,8 @@ final class ProcessTrainer implements LocalTrainer {
       return Double.POSITIVE_INFINITY;
     }
     return longestStep == 0
-        ? FIRST_STEP * plan.patience()
-        : 5 * plan.patience() + TIMES_LONGEST * longestStep;
+        ? FIRST_STEP * plan.timeout()
+        : 5 * plan.timeout() + TIMES_LONGEST * longestStep;
   }
 
   @Override

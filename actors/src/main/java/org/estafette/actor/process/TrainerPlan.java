@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param highestRate of the schedule
  * @param shards training shards of the run
  * @param preparation processes pseudo-gradients; null for none
- * @param patience seconds that a worker waits for an answer; a process gets a multiple
+ * @param timeout seconds that a worker waits for an answer; a process gets a multiple
  * @param trained told the steps of each round and their tokens
  */
 public record TrainerPlan(
@@ -26,7 +26,7 @@ public record TrainerPlan(
     double highestRate,
     int shards,
     @Nullable PushPreparation preparation,
-    double patience,
+    double timeout,
     Trained trained) {
   /** Receives the tokens of a round. */
   @FunctionalInterface

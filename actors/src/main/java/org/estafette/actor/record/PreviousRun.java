@@ -39,13 +39,13 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
   public static PreviousRun of(RunFolder run) {
     try {
       Path own = run.path().toAbsolutePath().normalize();
-      Path beside = own.getParent();
-      if (beside == null || !Files.exists(run.config())) {
+      Path parent = own.getParent();
+      if (parent == null || !Files.exists(run.config())) {
         return NONE;
       }
       FileTime began = Files.getLastModifiedTime(run.config());
       ConfigObject data = data(run);
-      for (Candidate candidate : endedBefore(began, own, beside)) {
+      for (Candidate candidate : endedBefore(began, own, parent)) {
         if (data.equals(data(candidate.folder()))) {
           List<Metric.ProgressPoint> progress = MetricsLog.progress(candidate.folder().metrics());
           if (progress.size() > 1) {

@@ -153,7 +153,7 @@ public final class RunFactory implements AutoCloseable {
     ConfiguredMethods.checkRounds(config, processes != null);
     ConfigReader.formerNames(config).forEach(hint -> notices.accept("note      " + hint));
     UnusedKeys.tell(config, notices);
-    FieldGuide.advise(config, notices);
+    ConfigAdvice.advise(config, notices);
     WorkerDevices devices =
         WorkerDevices.open(
             config.model().computedElsewhere() ? RunConfig.Processors.CPU : config.device(),
@@ -309,33 +309,33 @@ public final class RunFactory implements AutoCloseable {
   public DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
     RunConfig.Overlap overlap = config.exchange().overlap();
     // Copies on the CPU take place between two steps, and need no buffer.
-    boolean copiesBeside =
+    boolean asyncCopies =
         overlap == RunConfig.Overlap.ON
             || overlap == RunConfig.Overlap.AUTO && !devices.of(index).name().equals("cpu");
-    return newTrainer(index, encoder, copiesBeside);
+    return newTrainer(index, encoder, asyncCopies);
   }
 
-  private DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder, boolean beside) {
+  private DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder, boolean asyncCopies) {
     Device device = devices.of(index);
     try {
-      return newTrainer(device, encoder, beside);
+      return newTrainer(device, encoder, asyncCopies);
     } catch (DeviceMemoryException e) {
       if (model.fewerActivations().isEmpty()) {
         throw e;
       }
       recompute();
-      return newTrainer(device, encoder, beside);
+      return newTrainer(device, encoder, asyncCopies);
     }
   }
 
-  private DeviceTrainer newTrainer(Device device, @Nullable PushEncoder encoder, boolean beside) {
+  private DeviceTrainer newTrainer(Device device, @Nullable PushEncoder encoder, boolean asyncCopies) {
     return new DeviceTrainer(
         device,
         model.create(device),
         dataset,
         config.model().stepBatch(),
         ConfiguredMethods.trainer(config, budget(), encoder),
-        beside);
+        asyncCopies);
   }
 
   private void recompute() {

@@ -31,7 +31,7 @@ public final class TlsProbe {
    * @param keys of this node; null if it has none
    * @param timeout for each step [ms]
    */
-  public static Optional<String> look(@Nullable KeyFolder keys, InetSocketAddress at, int timeout) {
+  public static Optional<String> probe(@Nullable KeyFolder keys, InetSocketAddress at, int timeout) {
     String there = Endpoint.at(at.getHostString(), at.getPort());
     try {
       X509Certificate theirs = certificate(at, timeout);
@@ -75,7 +75,7 @@ public final class TlsProbe {
   private static @Nullable X509Certificate certificate(InetSocketAddress at, int timeout)
       throws IOException {
     AtomicReference<X509Certificate> shown = new AtomicReference<>();
-    try (SSLSocket socket = connect(Looker.keeping(shown), at, timeout)) {
+    try (SSLSocket socket = connect(RecordingTrustManager.keeping(shown), at, timeout)) {
       socket.startHandshake();
     } catch (SSLException | SocketException | SocketTimeoutException e) {
       // Either the certificate was received and then rejected, or the server does not use TLS.
@@ -126,15 +126,15 @@ public final class TlsProbe {
    * Records the server's certificate and then rejects it, so nothing is ever sent to an untrusted
    * server.
    */
-  private static final class Looker extends X509ExtendedTrustManager {
+  private static final class RecordingTrustManager extends X509ExtendedTrustManager {
     private final AtomicReference<X509Certificate> shown;
 
-    private Looker(AtomicReference<X509Certificate> shown) {
+    private RecordingTrustManager(AtomicReference<X509Certificate> shown) {
       this.shown = shown;
     }
 
     static SSLContext keeping(AtomicReference<X509Certificate> shown) {
-      return KeyFolder.context(null, new TrustManager[] {new Looker(shown)});
+      return KeyFolder.context(null, new TrustManager[] {new RecordingTrustManager(shown)});
     }
 
     private void keep(X509Certificate[] chain) throws CertificateException {

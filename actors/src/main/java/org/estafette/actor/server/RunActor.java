@@ -124,7 +124,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     model.start();
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);
-    goOn();
+    runDueWork();
     context
         .getSystem()
         .receptionist()
@@ -163,7 +163,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.DescribeRun m -> m.replyTo().tell(description());
       case ServerMessage.Command m -> command(m);
       case ServerMessage.WorkerPaused m ->
-          pauses.standing(m, workers.find(PeerId.worker(m.slot())));
+          pauses.workerPaused(m, workers.find(PeerId.worker(m.slot())));
       case ServerMessage.PauseOverdue m -> pauses.overdue(m);
       case ServerMessage.Member m -> {
         nodes.on(m);
@@ -190,12 +190,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.StopRun m -> end(m.reason());
       default -> model.on(message);
     }
-    goOn();
+    runDueWork();
     return over ? Behaviors.stopped() : this;
   }
 
   /** After each message: does what has become due by it. */
-  private void goOn() {
+  private void runDueWork() {
     if (ending.isEmpty()) {
       setup.faults().version(monitor.now().version());
       if (model.finished() || tokensUsedUp()) {

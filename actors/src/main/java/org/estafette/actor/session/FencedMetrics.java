@@ -36,7 +36,7 @@ public final class FencedMetrics implements Consumer<Metric> {
   @Override
   public synchronized void accept(Metric metric) {
     if (!superseded && (epoch == 0 || nanos.getAsLong() - looked > TRUSTED.toNanos())) {
-      look();
+      checkEpoch();
     }
     if (!superseded) {
       to.accept(metric);
@@ -44,7 +44,7 @@ public final class FencedMetrics implements Consumer<Metric> {
   }
 
   /** A server claims its epoch before it writes its first line. */
-  private void look() {
+  private void checkEpoch() {
     try {
       long newest = FencingEpochs.newestIn(checkpoints);
       if (epoch == 0) {

@@ -49,12 +49,12 @@ final class OverlappedRound implements AutoCloseable {
   }
 
   /** Processes whatever copies have completed. */
-  void look() {
+  void pollCopies() {
     if (leaving.arrived()) {
       depart();
     }
     if (base != null && coming.arrived()) {
-      takeUpBase();
+      applyBase();
     }
   }
 
@@ -70,7 +70,7 @@ final class OverlappedRound implements AutoCloseable {
 
   /** Receives the base parameters. Those of another round are released. */
   void base(TrainingThread.Rebase r) {
-    if (!baseless()
+    if (!awaitsBase()
         || r.registration() != before.registration()
         || r.round() != before.round() + 1) {
       r.close();
@@ -82,7 +82,7 @@ final class OverlappedRound implements AutoCloseable {
     coming = trainer.bring(r.base().vector());
   }
 
-  private void takeUpBase() {
+  private void applyBase() {
     Lease lease = base;
     if (lease != null) {
       coming.await();
@@ -96,7 +96,7 @@ final class OverlappedRound implements AutoCloseable {
   /** Ends the round at once if it has no base yet; otherwise completes it, and no other follows. */
   void giveUp(String why) {
     ahead = null;
-    if (baseless() && givenUp == null) {
+    if (awaitsBase() && givenUp == null) {
       givenUp = why;
     }
   }
@@ -106,7 +106,7 @@ final class OverlappedRound implements AutoCloseable {
   }
 
   /** Whether the round still waits for its base parameters. */
-  boolean baseless() {
+  boolean awaitsBase() {
     return !based && base == null && givenUp == null;
   }
 
@@ -121,7 +121,7 @@ final class OverlappedRound implements AutoCloseable {
    * @return whether its steps are discarded
    */
   boolean end(TrainedRound result) {
-    takeUpBase();
+    applyBase();
     if (based) {
       return false;
     }

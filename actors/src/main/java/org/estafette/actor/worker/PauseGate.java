@@ -11,22 +11,22 @@ final class PauseGate {
   private boolean closed;
   private boolean inRound;
   private boolean held;
-  private @Nullable Runnable standing;
+  private @Nullable Runnable onPaused;
 
   /**
    * Closes the gate.
    *
-   * @param told called once, when no step is running any more
+   * @param callback called once, when no step is running any more
    */
-  synchronized void close(Runnable told) {
+  synchronized void close(Runnable callback) {
     closed = true;
-    standing = told;
-    tellIfStanding();
+    onPaused = callback;
+    notifyIfPaused();
   }
 
   synchronized void open() {
     closed = false;
-    standing = null;
+    onPaused = null;
     notifyAll();
   }
 
@@ -38,11 +38,11 @@ final class PauseGate {
   /** Called when a round has ended. */
   synchronized void leave() {
     inRound = false;
-    tellIfStanding();
+    notifyIfPaused();
   }
 
   /** Makes a blocked thread check again whether its round is over. */
-  synchronized void look() {
+  synchronized void wakeUp() {
     notifyAll();
   }
 
@@ -59,7 +59,7 @@ final class PauseGate {
     held = true;
     try {
       while (closed && !over.getAsBoolean()) {
-        tellIfStanding();
+        notifyIfPaused();
         wait();
       }
     } catch (InterruptedException e) {
@@ -70,11 +70,11 @@ final class PauseGate {
     return System.nanoTime() - began;
   }
 
-  private void tellIfStanding() {
-    Runnable told = standing;
-    if (closed && told != null && (held || !inRound)) {
-      standing = null;
-      told.run();
+  private void notifyIfPaused() {
+    Runnable callback = onPaused;
+    if (closed && callback != null && (held || !inRound)) {
+      onPaused = null;
+      callback.run();
     }
   }
 }

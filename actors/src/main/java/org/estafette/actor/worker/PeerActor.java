@@ -88,7 +88,7 @@ final class PeerActor extends TrainingActor {
   @Override
   protected ReceiveBuilder<WorkerMessage> understand(ReceiveBuilder<WorkerMessage> builder) {
     return builder
-        .onMessage(WorkerMessage.PeerRegistered.class, this::onAdmitted)
+        .onMessage(WorkerMessage.PeerRegistered.class, this::onRegistered)
         .onMessage(WorkerMessage.LiveWorkers.class, this::onNeighbours)
         .onMessage(WorkerMessage.SetPace.class, this::onPace)
         .onMessage(WorkerMessage.Deliver.class, this::onDeliver)
@@ -105,7 +105,7 @@ final class PeerActor extends TrainingActor {
     return peer;
   }
 
-  private Behavior<WorkerMessage> onAdmitted(WorkerMessage.PeerRegistered a) {
+  private Behavior<WorkerMessage> onRegistered(WorkerMessage.PeerRegistered a) {
     if (a.first() != WorkerMessage.First.SENT) {
       welcomed(); // Otherwise the worker keeps registering until its initial parameters arrive.
     }
@@ -341,7 +341,7 @@ final class PeerActor extends TrainingActor {
    */
   @Override
   protected void trained(FlatVector delta) {
-    faults().spoil(delta);
+    faults().corrupt(delta);
   }
 
   @Override

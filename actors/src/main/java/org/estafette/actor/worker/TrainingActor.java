@@ -100,7 +100,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     setup.threads().start(thread);
     this.evaluations =
         setup.factory().trainsInProcesses() ? new EvaluationRequests(setup.port(), thread) : null;
-    this.pause = new WorkerPause(timers, own, thread, this::halted);
+    this.pause = new WorkerPause(timers, own, thread, this::reportPaused);
     this.server = new ServerRegistration(context, timers, setup);
   }
 
@@ -151,7 +151,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
         .onMessage(WorkerMessage.TimerDue.class, this::onTimer)
         .onMessage(WorkerMessage.Pause.class, this::onHalt)
         .onMessage(WorkerMessage.Resume.class, this::onGoOn)
-        .onMessage(WorkerMessage.InjectFault.class, this::onMishap)
+        .onMessage(WorkerMessage.InjectFault.class, this::onInjectFault)
         .onMessage(WorkerMessage.FaultOver.class, this::onFaultOver)
         .onMessage(WorkerMessage.Kill.class, this::onKill)
         .onMessage(WorkerMessage.RunOver.class, m -> onRunOver(m.reason()))
@@ -171,7 +171,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Arrived m -> {
         if (leaving) {
           m.update().discard(); // The last push has been answered.
-          goodbye(null);
+          deregister(null);
           return Behaviors.stopped();
         }
         if (m.update() instanceof GlobalModel model && model.assignment() == null) {
@@ -192,15 +192,15 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
       }
       case WorkerMessage.RoundDropped m -> dropped(m);
       case WorkerMessage.Evaluated m -> evaluated(m);
-      case WorkerMessage.Paused m -> pause.standing(m.pause());
+      case WorkerMessage.Paused m -> pause.threadPaused(m.pause());
       // Stops this actor with a failure, so that its node does not take it for the end of the run.
       case WorkerMessage.TrainingFailed m -> {
         ProcessFailure process = ProcessFailure.in(m.cause());
         if (process != null && process.orderly()) {
-          goodbye(null);
+          deregister(null);
           return Behaviors.stopped();
         }
-        goodbye(m.what().lines().findFirst().orElse("")); // The others see a single line.
+        deregister(m.what().lines().findFirst().orElse("")); // The others see a single line.
         throw new IllegalStateException(setup.key() + " cannot train: " + m.what(), m.cause());
       }
       case null, default -> {}
@@ -290,22 +290,22 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   }
 
   private Behavior<WorkerMessage> onHalt(WorkerMessage.Pause m) {
-    pause.halt(m, inbox(getContext().getSelf()));
+    pause.pause(m, inbox(getContext().getSelf()));
     return this;
   }
 
-  private void halted(long inPause) {
+  private void reportPaused(long inPause) {
     if (self != null) {
       tellServer(new ServerMessage.WorkerPaused(self.slot(), incarnation, inPause));
     }
   }
 
   private Behavior<WorkerMessage> onGoOn(WorkerMessage.Resume m) {
-    pause.goOn(m);
+    pause.resume(m);
     return this;
   }
 
-  private Behavior<WorkerMessage> onMishap(WorkerMessage.InjectFault m) {
+  private Behavior<WorkerMessage> onInjectFault(WorkerMessage.InjectFault m) {
     faults.on(m, (again, after) -> timers.startSingleTimer(again, again, after));
     return this;
   }
@@ -355,22 +355,22 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   }
 
   /** Whether the worker should wait for the answer to its current round before it leaves. */
-  protected boolean handsIn() {
+  protected boolean submitsBeforeLeaving() {
     return false;
   }
 
   private Behavior<WorkerMessage> onStop() {
     // During a pause no round ends, so there is nothing to wait for.
-    leaving = !own.paused() && handsIn();
+    leaving = !own.paused() && submitsBeforeLeaving();
     if (leaving) {
       giveUp("the worker leaves");
       return this;
     }
-    goodbye(null);
+    deregister(null);
     return Behaviors.stopped();
   }
 
-  private void goodbye(@Nullable String failure) {
+  private void deregister(@Nullable String failure) {
     if (failure == null) {
       errors.delete();
     }
@@ -381,7 +381,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private Behavior<WorkerMessage> onPostStop() {
     if (leaving) {
-      goodbye(null); // The node did not wait any longer for the last answer.
+      deregister(null); // The node did not wait any longer for the last answer.
     }
     release();
     if (evaluations != null) {

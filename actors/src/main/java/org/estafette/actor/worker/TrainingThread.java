@@ -113,7 +113,7 @@ final class TrainingThread extends Thread {
       List<Lease> moments) {
     this.registration = registration;
     tasks.add(new Train(registration, round, order, ahead, start, moments));
-    gate.look();
+    gate.wakeUp();
   }
 
   /**
@@ -154,16 +154,16 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Pauses before the next step, until {@link #goOn}.
+   * Pauses before the next step, until {@link #resume}.
    *
-   * @param standing called once, when no step is running any more
+   * @param onPaused called once, when no step is running any more
    */
-  void halt(Runnable standing) {
-    gate.close(standing);
+  void pause(Runnable onPaused) {
+    gate.close(onPaused);
   }
 
-  /** Resumes after {@link #halt}. */
-  void goOn() {
+  /** Resumes after {@link #pause}. */
+  void resume() {
     gate.open();
   }
 
@@ -186,7 +186,7 @@ final class TrainingThread extends Thread {
     ending = true;
     tasks.add(new End());
     LockSupport.unpark(this);
-    gate.look();
+    gate.wakeUp();
   }
 
   @Override
@@ -261,7 +261,7 @@ final class TrainingThread extends Thread {
       order = ahead;
       try (OverlappedRound next = new OverlappedRound(t, leases, tell, done)) {
         pace = new Pace(task.registration());
-        result = t.train(order, new Beside(t, pace, next)::betweenSteps);
+        result = t.train(order, new StepInterleaver(t, pace, next)::betweenSteps);
         done = new FinishedRound(task.registration(), done.round() + 1, result, pace.end());
         stepsTaken += result.steps();
         awaitBase(t, next, task.registration());
@@ -295,20 +295,20 @@ final class TrainingThread extends Thread {
   private void awaitBase(LocalTrainer t, OverlappedRound round, int of)
       throws InterruptedException {
     round.depart();
-    if (!round.baseless() || over(of)) {
+    if (!round.awaitsBase() || over(of)) {
       return;
     }
     gate.leave();
     try {
-      while (round.baseless() && !over(of)) {
-        heed(t, round, tasks.take());
+      while (round.awaitsBase() && !over(of)) {
+        handleBetweenSteps(t, round, tasks.take());
       }
     } finally {
       gate.enter();
     }
   }
 
-  private void heed(LocalTrainer trainer, OverlappedRound round, Task task) {
+  private void handleBetweenSteps(LocalTrainer trainer, OverlappedRound round, Task task) {
     switch (task) {
       case Rebase r -> round.base(r);
       case GiveUp g -> round.giveUp(g.why());
@@ -325,12 +325,12 @@ final class TrainingThread extends Thread {
   }
 
   /** Handles the tasks that arrive between two steps of a provisional round. */
-  private final class Beside {
+  private final class StepInterleaver {
     private final LocalTrainer trainer;
     private final Pace pace;
     private final OverlappedRound round;
 
-    Beside(LocalTrainer trainer, Pace pace, OverlappedRound round) {
+    StepInterleaver(LocalTrainer trainer, Pace pace, OverlappedRound round) {
       this.trainer = trainer;
       this.pace = pace;
       this.round = round;
@@ -343,9 +343,9 @@ final class TrainingThread extends Thread {
         if (task == null) {
           break;
         }
-        heed(trainer, round, task);
+        handleBetweenSteps(trainer, round, task);
       }
-      round.look();
+      round.pollCopies();
       return over || round.givenUp();
     }
   }

@@ -150,7 +150,7 @@ final class WorkerActor extends TrainingActor {
 
   /** The round is completed, pushed and answered first. */
   @Override
-  protected boolean handsIn() {
+  protected boolean submitsBeforeLeaving() {
     return participant != null && roundUnderWay;
   }
 
@@ -172,7 +172,7 @@ final class WorkerActor extends TrainingActor {
   private void poison(Update update) {
     if (update instanceof PseudoGradient push && push.header().sequence() > sent) {
       sent = push.header().sequence();
-      if (faults().spoil(push.delta().vector())) {
+      if (faults().corrupt(push.delta().vector())) {
         EncodedVector.changed(push.delta());
       }
     }

@@ -125,11 +125,11 @@ final class WorkerFaults {
    *
    * @return whether it was changed
    */
-  boolean spoil(FlatVector delta) {
+  boolean corrupt(FlatVector delta) {
     NodeFaults w = activeFaults;
     PeerId me = self;
-    List<Fault.Venom> venoms = w == null || me == null ? List.of() : w.venoms(me);
-    venoms.forEach(venom -> venom.spoil(delta));
-    return !venoms.isEmpty();
+    List<Fault.Corruption> corruptions = w == null || me == null ? List.of() : w.corruptions(me);
+    corruptions.forEach(venom -> venom.apply(delta));
+    return !corruptions.isEmpty();
   }
 }

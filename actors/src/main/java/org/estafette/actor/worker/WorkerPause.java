@@ -12,27 +12,27 @@ import org.estafette.actor.protocol.WorkerMessage;
  * Reports this repeatedly until the worker is resumed. Used by the worker's actor.
  */
 final class WorkerPause {
-  private static final String HALTED = "halted";
-  private static final Duration STILL_HALTED = Duration.ofSeconds(3);
+  private static final String REPORT_TIMER = "halted";
+  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(3);
 
   private final TimerScheduler<WorkerMessage> timers;
   private final PausableTimers<WorkerMessage> own;
   private final TrainingThread thread;
-  private final LongConsumer halted;
+  private final LongConsumer reportPaused;
   private long pause;
 
   /**
-   * @param halted reports to the run's actor that the worker has paused
+   * @param reportPaused reports to the run's actor that the worker has paused
    */
   WorkerPause(
       TimerScheduler<WorkerMessage> timers,
       PausableTimers<WorkerMessage> own,
       TrainingThread thread,
-      LongConsumer halted) {
+      LongConsumer reportPaused) {
     this.timers = timers;
     this.own = own;
     this.thread = thread;
-    this.halted = halted;
+    this.reportPaused = reportPaused;
   }
 
   /**
@@ -40,36 +40,36 @@ final class WorkerPause {
    *
    * @param deliver called by the training thread when no step is running any more
    */
-  void halt(WorkerMessage.Pause m, Consumer<WorkerMessage> deliver) {
+  void pause(WorkerMessage.Pause m, Consumer<WorkerMessage> deliver) {
     if (m.pause() > pause) {
       pause = m.pause();
       own.pause();
-      thread.halt(() -> deliver.accept(new WorkerMessage.Paused(m.pause())));
+      thread.pause(() -> deliver.accept(new WorkerMessage.Paused(m.pause())));
     }
   }
 
   /** The training thread has paused. */
-  void standing(long inPause) {
+  void threadPaused(long inPause) {
     if (inPause == pause && own.paused()) {
-      halted.accept(inPause);
-      timers.startSingleTimer(HALTED, new WorkerMessage.TimerDue(HALTED), STILL_HALTED);
+      reportPaused.accept(inPause);
+      timers.startSingleTimer(REPORT_TIMER, new WorkerMessage.TimerDue(REPORT_TIMER), REPORT_INTERVAL);
     }
   }
 
   /** A timer has fired; false if it is not this object's. */
   boolean due(String timer) {
-    if (!timer.equals(HALTED)) {
+    if (!timer.equals(REPORT_TIMER)) {
       return false;
     }
-    standing(pause);
+    threadPaused(pause);
     return true;
   }
 
-  void goOn(WorkerMessage.Resume m) {
+  void resume(WorkerMessage.Resume m) {
     if (m.pause() >= pause && own.paused()) {
-      timers.cancel(HALTED);
+      timers.cancel(REPORT_TIMER);
       own.resume();
-      thread.goOn();
+      thread.resume();
     }
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerRestarter {
   /** After this many lost processes in a row without a completed round, there is no replacement. */
-  private static final int HOPELESS = 4;
+  private static final int MAX_FAILED_STARTS = 4;
 
   private static final long LONGEST_PAUSE_SECONDS = 30;
 
@@ -28,7 +28,7 @@ final class WorkerRestarter {
   private final TimerScheduler<WorkerMessage> timers;
   private final Function<Integer, ActorRef<WorkerMessage>> start;
   private @Nullable ActorRef<WorkerMessage> worker;
-  private int lives;
+  private int incarnations;
   private int lostInRow;
 
   private WorkerRestarter(
@@ -55,7 +55,7 @@ final class WorkerRestarter {
   }
 
   private void begin() {
-    ActorRef<WorkerMessage> next = start.apply(lives++);
+    ActorRef<WorkerMessage> next = start.apply(incarnations++);
     context.watch(next);
     worker = next;
   }
@@ -99,7 +99,7 @@ final class WorkerRestarter {
     ProcessFailure process = ProcessFailure.in(failed.cause());
     if (process != null) {
       lostInRow = process.worked() ? 1 : lostInRow + 1;
-      if (lostInRow < HOPELESS) {
+      if (lostInRow < MAX_FAILED_STARTS) {
         long pause = lostInRow <= 2 ? 0 : Math.min(LONGEST_PAUSE_SECONDS, 1L << (lostInRow - 2));
         context.getLog().warn("{}\nAnother starts in {} s.", process.getMessage(), pause);
         timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(pause));

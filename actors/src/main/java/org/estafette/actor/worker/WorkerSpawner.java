@@ -29,7 +29,7 @@ public final class WorkerSpawner {
             ? start(context, setup, setup.key())
             : context.spawn(
                 WorkerRestarter.create(
-                    place -> lives -> start(place, setup, "incarnation-" + (lives + 1))),
+                    place -> earlier -> start(place, setup, "incarnation-" + (earlier + 1))),
                 setup.key());
     context.watch(worker);
     return worker;

@@ -143,9 +143,9 @@ final class FailoverTest {
   private ServerHost.Successor heir(RunFactory factory, RunCheckpoints checkpoints) {
     return new ServerHost.Successor() {
       @Override
-      public ServerHost.Inheritance succeed(long epoch) throws IOException {
+      public ServerHost.TakeoverState succeed(long epoch) throws IOException {
         StoredCheckpoint from = checkpoints.latest().checkpoint();
-        return new ServerHost.Inheritance(
+        return new ServerHost.TakeoverState(
             new RunMonitor(factory.config().tokens(), metrics::add),
             from == null ? null : checkpoints.read(from),
             RunContext.none("tiny"),

@@ -111,12 +111,12 @@ final class SecureClusterTest {
     KeyFolderGenerator.add(keys, other, List.of("127.0.0.1"), 30, false);
     try (RunFactory factory = factory(keys, FOR_EVER);
         Coordinator coordinator = coordinator(factory)) {
-      assertThat(TlsProbe.look(null, address(coordinator), 2000))
+      assertThat(TlsProbe.probe(null, address(coordinator), 2000))
           .as("what a stranger sees")
           .get()
           .asString()
           .contains("speaks TLS");
-      assertThat(TlsProbe.look(KeyFolder.open(other), address(coordinator), 2000)).isEmpty();
+      assertThat(TlsProbe.probe(KeyFolder.open(other), address(coordinator), 2000)).isEmpty();
       try (WorkerNode node = join(coordinator, other)) {
         await()
             .atMost(Duration.ofSeconds(30))

@@ -38,7 +38,7 @@ final class FaultPlanReaderTest {
         new Fault.Duplicate(0.125, 3),
         new Fault.Reorder(0.125, 0.5, 3),
         new Fault.Corrupt(0.125, 3),
-        new Fault.Poison(W1, Fault.Venom.SIGN, 3),
+        new Fault.Poison(W1, Fault.Corruption.SIGN, 3),
         new Fault.FillDisk(3),
         new Fault.FillShm(3),
         new Fault.KillDriver(W1),

@@ -109,7 +109,7 @@ final class AddressProbeTest {
           (Integer)
               ((akka.actor.ExtendedActorSystem) system).provider().getDefaultAddress().port().get();
       HostPort node = new HostPort("127.0.0.1", port);
-      assertThat(plain.look(node)).satisfies(f -> assertThat(f.well()).as(f.sentence()).isTrue());
+      assertThat(plain.look(node)).satisfies(f -> assertThat(f.isOk()).as(f.sentence()).isTrue());
       ProbeResult secured = new AddressProbe("127.0.0.1", true, TIMEOUT).look(node);
       assertThat(secured.kind()).isEqualTo(Kind.TLS_HERE);
       assertThat(secured.sentence()).contains("security.keys");

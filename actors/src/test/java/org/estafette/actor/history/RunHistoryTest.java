@@ -16,7 +16,7 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.history.Violation;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.junit.jupiter.api.Test;
@@ -55,7 +55,7 @@ class RunHistoryTest {
     return RunHistory.read(List.of(dir)).check();
   }
 
-  private List<Promise> broken() throws IOException {
+  private List<Guarantee> broken() throws IOException {
     return check().violations().stream().map(Violation::promise).distinct().toList();
   }
 
@@ -108,7 +108,7 @@ class RunHistoryTest {
       applies(server, push(0, 2), 2); // Its file does not have it.
       server.serverGone(3);
     }
-    assertThat(broken()).containsExactly(Promise.APPLIED_ONLY_WHAT_CAME, Promise.ACCOUNTED_FOR);
+    assertThat(broken()).containsExactly(Guarantee.APPLIED_ONLY_WHAT_CAME, Guarantee.ACCOUNTED_FOR);
     killed("one");
     RunHistory.Verdict v = check();
     assertThat(v.violations()).isEmpty();
@@ -133,7 +133,7 @@ class RunHistoryTest {
     assertThat(v.violations())
         .singleElement()
         .satisfies(x -> {
-          assertThat(x.promise()).isEqualTo(Promise.ACCOUNTED_FOR);
+          assertThat(x.promise()).isEqualTo(Guarantee.ACCOUNTED_FOR);
           assertThat(x.detail()).contains("worker-0.1#2");
         });
     assertThat(v.underWay()).isEqualTo(1);
@@ -179,7 +179,7 @@ class RunHistoryTest {
     }
     assertThat(broken())
         .containsExactly(
-            Promise.APPLIED_AT_MOST_ONCE, Promise.VERSIONS_INCREASE, Promise.ACCOUNTED_FOR);
+            Guarantee.APPLIED_AT_MOST_ONCE, Guarantee.VERSIONS_INCREASE, Guarantee.ACCOUNTED_FOR);
   }
 
   @Test

@@ -136,10 +136,10 @@ final class PauseTest {
     while (told.get() < 2) {
       Thread.onSpinWait();
     }
-    gate.look();
+    gate.wakeUp();
     assertThat(passed.await(100, TimeUnit.MILLISECONDS)).as("it holds").isFalse();
     over.set(true);
-    gate.look();
+    gate.wakeUp();
     step.join();
     assertThat(told).hasValue(2);
   }

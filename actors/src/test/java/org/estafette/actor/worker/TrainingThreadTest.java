@@ -260,9 +260,9 @@ final class TrainingThreadTest {
   void aPauseShouldNotWaitForWhoWaitsForItsBase() throws Exception {
     step(8);
     done(1, true);
-    thread.halt(() -> told.add(new WorkerMessage.Paused(1)));
+    thread.pause(() -> told.add(new WorkerMessage.Paused(1)));
     next(WorkerMessage.Paused.class);
-    thread.goOn();
+    thread.resume();
     thread.rebase(1, 2, null, lease(100));
     done(2, false);
   }

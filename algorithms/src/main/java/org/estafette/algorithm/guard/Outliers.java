@@ -42,7 +42,7 @@ public final class Outliers {
 
   private static final double ORDINARY = 2.5;
 
-  private static final int TIMEOUT = 4;
+  private static final int CONSECUTIVE_PUSHES = 4;
   private static final int LEAST = 3;
 
   private final DirectionHistory directions;
@@ -63,8 +63,8 @@ public final class Outliers {
     boolean isLong;
 
     Worker(boolean against, boolean tooLong) {
-      direction = new Hysteresis(TIMEOUT, against);
-      length = new Hysteresis(TIMEOUT, tooLong);
+      direction = new Hysteresis(CONSECUTIVE_PUSHES, against);
+      length = new Hysteresis(CONSECUTIVE_PUSHES, tooLong);
     }
 
     boolean marked() {

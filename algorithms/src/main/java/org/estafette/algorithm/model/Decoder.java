@@ -32,7 +32,7 @@ public abstract class Decoder<T> implements LanguageModel {
      *
      * @param largest the largest pass
      */
-    DecoderPasses<T> make(Layout layout, PassShape largest, Cutter cut);
+    DecoderPasses<T> make(Layout layout, PassShape largest, SliceAllocator allocator);
   }
 
   /** Allocates nothing on the device. */
@@ -49,9 +49,9 @@ public abstract class Decoder<T> implements LanguageModel {
         new ModelWorkspace<>(
             device,
             "activations of " + config + " for " + largest.rows() + " tokens",
-            Cutter.elements(cut -> passes.make(layout, largest, cut)),
+            SliceAllocator.elements(allocator -> passes.make(layout, largest, allocator)),
             memory -> {
-              DecoderPasses<T> made = passes.make(layout, largest, new Cutter(memory));
+              DecoderPasses<T> made = passes.make(layout, largest, new SliceAllocator(memory));
               made.prepare();
               return made;
             });

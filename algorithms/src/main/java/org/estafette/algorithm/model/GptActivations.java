@@ -52,33 +52,33 @@ final class GptActivations {
    *     gradient
    */
   GptActivations(
-      Device device, GptConfig config, AttentionShape shape, boolean recompute, Cutter cut) {
+      Device device, GptConfig config, AttentionShape shape, boolean recompute, SliceAllocator allocator) {
     int rows = shape.rows();
     long width = (long) rows * config.width();
     long inner = (long) rows * config.inner();
-    inputs = cut.next(rows);
-    targets = cut.next(rows);
+    inputs = allocator.next(rows);
+    targets = allocator.next(rows);
     blocks = new Block[config.layers()];
     for (int l = 0; l < blocks.length; l++) {
       blocks[l] =
           new Block(
-              cut,
+              allocator,
               rows,
               width,
               inner,
               device.attentionKept(shape),
               recompute && l > 0 ? blocks[0] : null);
     }
-    residual = cut.next(width);
-    norm = cut.next(width);
-    normMean = cut.next(rows);
-    normRstd = cut.next(rows);
-    logits = cut.next((long) rows * config.vocabulary());
-    branch = cut.next(width);
-    dResidual = cut.next(width);
-    dQkv = cut.next(3 * width);
-    dHidden = cut.next(inner);
-    scratch = cut.next(device.attentionScratch(shape));
+    residual = allocator.next(width);
+    norm = allocator.next(width);
+    normMean = allocator.next(rows);
+    normRstd = allocator.next(rows);
+    logits = allocator.next((long) rows * config.vocabulary());
+    branch = allocator.next(width);
+    dResidual = allocator.next(width);
+    dQkv = allocator.next(3 * width);
+    dHidden = allocator.next(inner);
+    scratch = allocator.next(device.attentionScratch(shape));
   }
 
   /** What one transformer block keeps for its gradient. */
@@ -115,8 +115,8 @@ final class GptActivations {
      * @param shared the block whose activations this one uses, too, except for {@link #in}; null if
      *     it has its own
      */
-    private Block(Cutter cut, int rows, long width, long inner, long kept, @Nullable Block shared) {
-      in = cut.next(width);
+    private Block(SliceAllocator allocator, int rows, long width, long inner, long kept, @Nullable Block shared) {
+      in = allocator.next(width);
       if (shared != null) {
         norm1 = shared.norm1;
         mean1 = shared.mean1;
@@ -132,18 +132,18 @@ final class GptActivations {
         hidden = shared.hidden;
         return;
       }
-      norm1 = cut.next(width);
-      mean1 = cut.next(rows);
-      rstd1 = cut.next(rows);
-      qkv = cut.next(3 * width);
-      this.kept = cut.next(kept);
-      attended = cut.next(width);
-      middle = cut.next(width);
-      norm2 = cut.next(width);
-      mean2 = cut.next(rows);
-      rstd2 = cut.next(rows);
-      up = cut.next(inner);
-      hidden = cut.next(inner);
+      norm1 = allocator.next(width);
+      mean1 = allocator.next(rows);
+      rstd1 = allocator.next(rows);
+      qkv = allocator.next(3 * width);
+      this.kept = allocator.next(kept);
+      attended = allocator.next(width);
+      middle = allocator.next(width);
+      norm2 = allocator.next(width);
+      mean2 = allocator.next(rows);
+      rstd2 = allocator.next(rows);
+      up = allocator.next(inner);
+      hidden = allocator.next(inner);
     }
   }
 }

@@ -26,13 +26,13 @@ final class GptPasses implements DecoderPasses<GptTensors> {
       Layout layout,
       PassShape largest,
       boolean recompute,
-      Cutter cut) {
+      SliceAllocator allocator) {
     this.device = device;
     this.config = config;
     this.layout = layout;
     this.recompute = recompute;
-    this.a = new GptActivations(device, config, largest.block(0), recompute, cut);
-    this.unread = cut.next(TensorSlices.ofFrozen(layout));
+    this.a = new GptActivations(device, config, largest.block(0), recompute, allocator);
+    this.unread = allocator.next(TensorSlices.ofFrozen(layout));
   }
 
   @Override

@@ -35,7 +35,7 @@ final class BootstrapPeers {
   }
 
   /** Records that {@code worker} is joining too and cannot answer. */
-  void asksToo(PeerId worker) {
+  void markJoining(PeerId worker) {
     joining.add(worker);
   }
 

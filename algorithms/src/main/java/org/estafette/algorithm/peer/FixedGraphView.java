@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * is not in the graph is attached to the live worker with the fewest neighbours.
  */
 final class FixedGraphView implements GraphView {
-  private record Place(int[] slots, MixingMatrix weights, DirectedGraph arcs) {}
+  private record LiveGraph(int[] slots, MixingMatrix weights, DirectedGraph arcs) {}
 
   /** Cache of the last result. It depends only on the live set, so races are harmless. */
-  private record Found(SortedSet<PeerId> live, Place place) {}
+  private record Found(SortedSet<PeerId> live, LiveGraph place) {}
 
   private final @Nullable Graph graph;
   private final @Nullable DirectedGraph directed;
@@ -44,7 +44,7 @@ final class FixedGraphView implements GraphView {
 
   @Override
   public Neighbourhood around(PeerId self, SortedSet<PeerId> live, long round, int exchange) {
-    Place place = place(live);
+    LiveGraph place = place(live);
     int i = Arrays.binarySearch(place.slots, self.slot());
     if (i < 0) {
       throw new IllegalArgumentException(self + " is not live (expected one of " + live + ")");
@@ -65,7 +65,7 @@ final class FixedGraphView implements GraphView {
         self, place.slots.length, to, from, place.weights.weight(i, i), fromWeights, toWeights);
   }
 
-  private Place place(SortedSet<PeerId> live) {
+  private LiveGraph place(SortedSet<PeerId> live) {
     return lookUp(live).place;
   }
 
@@ -83,14 +83,14 @@ final class FixedGraphView implements GraphView {
     return last;
   }
 
-  private Place find(SortedSet<PeerId> live) {
+  private LiveGraph find(SortedSet<PeerId> live) {
     int[] slots = live.stream().mapToInt(PeerId::slot).toArray();
     if (directed != null) {
       DirectedGraph rest = restOf(directed, slots);
-      return new Place(slots, MixingMatrix.columnStochastic(rest), rest);
+      return new LiveGraph(slots, MixingMatrix.columnStochastic(rest), rest);
     }
     Graph rest = restOf(java.util.Objects.requireNonNull(graph), slots);
-    return new Place(slots, weights.apply(rest), DirectedGraph.of(rest));
+    return new LiveGraph(slots, weights.apply(rest), DirectedGraph.of(rest));
   }
 
   /** The graph over the live slots, renumbered by rank. */

@@ -156,7 +156,7 @@ final class IncomingEdge {
   }
 
   /** Whether a message of that round has been received, or the round is too old to tell. */
-  boolean came(int part, long round) {
+  boolean wasReceived(int part, long round) {
     long back = newest[part] - round;
     return back >= 0 && (back >= Long.SIZE || (seen[part] >> back & 1) != 0);
   }

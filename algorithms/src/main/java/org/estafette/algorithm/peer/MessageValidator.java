@@ -145,7 +145,7 @@ final class MessageValidator {
   private Outcome.@Nullable Refused again(IncomingEdge e, Header h, ExchangeTag p) {
     int part = p.part();
     if (async) {
-      if (e.came(part, h.version())) {
+      if (e.wasReceived(part, h.version())) {
         return duplicate(h);
       }
       return method.conflatable() && h.version() < e.newest[part] ? late(h) : null;

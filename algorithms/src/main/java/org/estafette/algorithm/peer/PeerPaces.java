@@ -22,7 +22,7 @@ public final class PeerPaces {
   private final Map<PeerId, RoundPace> given = new HashMap<>();
 
   /** A worker's latest round: seconds of a step, its end, and the seconds besides its steps. */
-  private record Reported(double secondsPerStep, double at, double beside) {}
+  private record Reported(double secondsPerStep, double at, double overhead) {}
 
   /**
    * @param schedule chooses the steps; the others wait for the slowest worker
@@ -56,8 +56,8 @@ public final class PeerPaces {
   public Map<PeerId, RoundPace> finished(PeerId worker, RoundReport report, int live, double at) {
     Reported before = workers.get(worker);
     // A first round has begun at an unknown time.
-    double beside = before == null ? 0 : Math.max(0, at - before.at - report.seconds());
-    workers.put(worker, new Reported(report.secondsPerStep(), at, beside));
+    double overhead = before == null ? 0 : Math.max(0, at - before.at - report.seconds());
+    workers.put(worker, new Reported(report.secondsPerStep(), at, overhead));
     return workers.size() < live ? Map.of() : changes();
   }
 
@@ -69,7 +69,7 @@ public final class PeerPaces {
       fastest = Math.max(fastest, 1 / r.secondsPerStep);
       slowest = Math.min(slowest, 1 / r.secondsPerStep);
       // Whoever waits least waits for the messages only.
-      exchange = Math.min(exchange, r.beside);
+      exchange = Math.min(exchange, r.overhead);
     }
     Map<PeerId, Integer> steps = new TreeMap<>();
     int most = 0;

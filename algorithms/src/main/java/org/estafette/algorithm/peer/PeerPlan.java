@@ -63,7 +63,7 @@ public record PeerPlan(
   }
 
   /** This plan with another timeout, in seconds. */
-  public PeerPlan withPatience(double seconds) {
+  public PeerPlan withTimeout(double seconds) {
     return new PeerPlan(run, steps, rounds, pace, seconds, askAgain, ordered, scheduleStride);
   }
 

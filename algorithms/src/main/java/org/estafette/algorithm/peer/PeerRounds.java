@@ -96,7 +96,7 @@ final class PeerRounds {
   }
 
   /** Starts or resumes training from x. */
-  void go(Effects effects) {
+  void startTraining(Effects effects) {
     boolean restored = here.phase == Phase.RESTORED;
     if (!restored) {
       method.begin(x);
@@ -226,8 +226,8 @@ final class PeerRounds {
   }
 
   /** Completes exchanges and rounds as long as all required messages are there. */
-  void advance(boolean outOfPatience, Effects effects) {
-    boolean now = outOfPatience;
+  void advance(boolean timedOut, Effects effects) {
+    boolean now = timedOut;
     while (here.phase == Phase.WAITING && (now || alone || complete())) {
       now = false;
       stopWaiting(effects);

@@ -122,7 +122,7 @@ public final class PeerWorker implements Peer {
     } else if (joins && !restored) {
       join(effects);
     } else {
-      rounds.go(effects);
+      rounds.startTraining(effects);
     }
   }
 
@@ -175,7 +175,7 @@ public final class PeerWorker implements Peer {
   private void ask(Effects effects) {
     PeerId whom = bootstrap.ask();
     if (whom == null) {
-      rounds.go(effects); // No other worker is live.
+      rounds.startTraining(effects); // No other worker is live.
       return;
     }
     effects.send(whom, new Pull(here.header(here.round), Double.NaN));
@@ -187,10 +187,10 @@ public final class PeerWorker implements Peer {
     if (h.run() != plan.run()) {
       refused(h, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + plan.run() + ")", effects);
     } else if (here.phase == Phase.JOINING) {
-      bootstrap.asksToo(h.sender());
+      bootstrap.markJoining(h.sender());
       if (bootstrap.nobodyKnows(here.self)) {
         effects.cancelTimer(ASK);
-        rounds.go(effects);
+        rounds.startTraining(effects);
       }
     } else if (here.phase == Phase.TRAINING
         || here.phase == Phase.WAITING
@@ -212,7 +212,7 @@ public final class PeerWorker implements Peer {
       effects.cancelTimer(ASK);
       effects.decided(new Decision.Joined(here.self, here.incarnation));
       answer.discard();
-      rounds.go(effects);
+      rounds.startTraining(effects);
       return;
     }
     answer.discard(); // A second answer is normal.

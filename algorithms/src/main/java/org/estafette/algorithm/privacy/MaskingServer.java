@@ -75,23 +75,23 @@ public final class MaskingServer extends ForwardingServer {
 
   @Override
   public void on(Event event, Effects effects) {
-    Giving giving = new Giving(effects);
+    AssignmentTracker tracker = new AssignmentTracker(effects);
     switch (event) {
-      case Event.Received e -> received(e, giving);
+      case Event.Received e -> received(e, tracker);
       case Event.PeersChanged e -> {
         for (int slot : participants) {
           if (!e.view().live().contains(PeerId.worker(slot))) {
             gone.add(slot);
           }
         }
-        super.on(event, giving);
+        super.on(event, tracker);
       }
-      default -> super.on(event, giving);
+      default -> super.on(event, tracker);
     }
-    goOn(event.at(), giving);
+    advance(event.at(), tracker);
   }
 
-  private void received(Event.Received e, Giving giving) {
+  private void received(Event.Received e, AssignmentTracker tracker) {
     switch (e.message()) {
       case KeyMessage m -> {
         int slot = m.header().sender().slot();
@@ -102,7 +102,7 @@ public final class MaskingServer extends ForwardingServer {
         }
       }
       case Pull pull when !publicKeys.containsKey(pull.header().sender().slot()) ->
-          giving.decided(
+          tracker.decided(
               new Decision.Refused(
                   pull.header(),
                   Refusal.UNKNOWN_WORKER,
@@ -113,15 +113,15 @@ public final class MaskingServer extends ForwardingServer {
         if (participants.contains(slot)) {
           gone.add(slot); // It begins anew, or its round diverged.
         }
-        super.on(e, giving);
+        super.on(e, tracker);
       }
-      case PseudoGradient push -> pushed(push, e.at(), giving);
-      case MergedPush merged -> merged.members().forEach(push -> pushed(push, e.at(), giving));
-      case org.estafette.algorithm.Update other -> super.on(e, giving);
+      case PseudoGradient push -> pushed(push, e.at(), tracker);
+      case MergedPush merged -> merged.members().forEach(push -> pushed(push, e.at(), tracker));
+      case org.estafette.algorithm.Update other -> super.on(e, tracker);
     }
   }
 
-  private void pushed(PseudoGradient push, double at, Giving giving) {
+  private void pushed(PseudoGradient push, double at, AssignmentTracker tracker) {
     Header h = push.header();
     int slot = h.sender().slot();
     if (h.epoch() == round.epoch()
@@ -133,16 +133,16 @@ public final class MaskingServer extends ForwardingServer {
     } else {
       // Late or repeated. The inner server must never see a masked push.
       push.discard();
-      super.on(new Event.Rejected(h, Refusal.ROUND_OVER, at), giving);
+      super.on(new Event.Rejected(h, Refusal.ROUND_OVER, at), tracker);
     }
   }
 
   /** Notices who is given a round. */
-  private final class Giving extends ForwardingEffects {
+  private final class AssignmentTracker extends ForwardingEffects {
     final SortedSet<Integer> given = new TreeSet<>();
     Header latest = round;
 
-    Giving(Effects to) {
+    AssignmentTracker(Effects to) {
       super(to);
     }
 
@@ -157,41 +157,41 @@ public final class MaskingServer extends ForwardingServer {
   }
 
   /** Takes the round's next step, until it has to wait for workers. */
-  private void goOn(double at, Giving giving) {
+  private void advance(double at, AssignmentTracker tracker) {
     do {
-      announce(giving);
-    } while (summed(at, giving));
+      announce(tracker);
+    } while (summed(at, tracker));
   }
 
-  private void announce(Giving giving) {
-    if (giving.given.isEmpty()) {
+  private void announce(AssignmentTracker tracker) {
+    if (tracker.given.isEmpty()) {
       return;
     }
-    Header h = giving.latest;
+    Header h = tracker.latest;
     if (participants.isEmpty() || h.version() != round.version() || h.epoch() != round.epoch()) {
       clear();
-      participants.addAll(giving.given);
+      participants.addAll(tracker.given);
       round =
           new Header(
               h.run(), PeerId.SERVER, 0, h.sequence(), h.epoch(), h.version(), round.round() + 1);
     }
     SortedMap<Integer, byte[]> keys = new TreeMap<>();
     participants.forEach(slot -> keys.put(slot, publicKeys.get(slot)));
-    for (int slot : giving.given) {
-      giving.send(PeerId.worker(slot), new KeyMessage(round, Topic.PARTICIPANTS, keys));
+    for (int slot : tracker.given) {
+      tracker.send(PeerId.worker(slot), new KeyMessage(round, Topic.PARTICIPANTS, keys));
     }
-    giving.given.clear();
+    tracker.given.clear();
   }
 
   /** Whether something has changed for the inner server. */
-  private boolean summed(double at, Giving giving) {
+  private boolean summed(double at, AssignmentTracker tracker) {
     SortedSet<Integer> present = new TreeSet<>(participants);
     present.removeAll(gone);
     if (pushes.isEmpty() || !pushes.keySet().containsAll(present)) {
       return false;
     }
     if (present.size() < MaskingWorker.LEAST) {
-      refuse(present, at, giving);
+      refuse(present, at, tracker);
       return !present.isEmpty();
     }
     if (!present.equals(asked)) {
@@ -210,22 +210,22 @@ public final class MaskingServer extends ForwardingServer {
               round.version(),
               round.round());
       present.forEach(
-          slot -> giving.send(PeerId.worker(slot), new KeyMessage(h, Topic.PRESENT, names)));
+          slot -> tracker.send(PeerId.worker(slot), new KeyMessage(h, Topic.PRESENT, names)));
       return false;
     }
     if (!seeds.keySet().containsAll(present)) {
       return false;
     }
-    hand(mean(present, giving), present, at, giving);
+    submitMean(mean(present, tracker), present, at, tracker);
     return true;
   }
 
   /** Too few are left to hide each other: the round is repeated. */
-  private void refuse(SortedSet<Integer> present, double at, Giving giving) {
+  private void refuse(SortedSet<Integer> present, double at, AssignmentTracker tracker) {
     List<Header> all = present.stream().map(slot -> push(slot).header()).toList();
     clear();
     for (Header header : all) {
-      super.on(new Event.Rejected(header, Refusal.ROUND_OVER, at), giving);
+      super.on(new Event.Rejected(header, Refusal.ROUND_OVER, at), tracker);
     }
   }
 
@@ -243,7 +243,7 @@ public final class MaskingServer extends ForwardingServer {
   }
 
   /** Gives the inner server the mean as the push of each worker that is in it. */
-  private void hand(Lease mean, SortedSet<Integer> present, double at, Giving giving) {
+  private void submitMean(Lease mean, SortedSet<Integer> present, double at, AssignmentTracker tracker) {
     List<PseudoGradient> whole = new ArrayList<>();
     for (int slot : present) {
       PseudoGradient push = push(slot);
@@ -252,7 +252,7 @@ public final class MaskingServer extends ForwardingServer {
     mean.close();
     clear();
     for (PseudoGradient push : whole) {
-      super.on(new Event.Received(push, at), giving);
+      super.on(new Event.Received(push, at), tracker);
     }
   }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.Ending;
 import org.estafette.history.VectorDigest;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 
 /** Checks that each message is sent, then received, and has exactly one outcome. */
 final class DeliveryCheck implements PeerHistoryCheck {
@@ -62,7 +62,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     last = fact.at();
     switch (fact) {
       case PeerHistoryEvent.Sent f -> {
@@ -73,7 +73,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
           c.sent++;
           findings.hold(
               c.digest == VectorDigest.of(f.vector()),
-              Promise.UNALTERED,
+              Guarantee.UNALTERED,
               f.at(),
               () -> f.messageId() + " was sent again with another vector");
         }
@@ -112,12 +112,12 @@ final class DeliveryCheck implements PeerHistoryCheck {
     Copies c = copies.get(f.messageId());
     if (c == null) {
       findings.broken(
-          Promise.APPLIED_ONLY_WHAT_CAME, f.at(), f.messageId() + " came but was never sent");
+          Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.messageId() + " came but was never sent");
       return;
     }
     findings.hold(
         c.digest == f.digest(),
-        Promise.UNALTERED,
+        Guarantee.UNALTERED,
         f.at(),
         () -> f.messageId() + " came with another vector than was sent");
     c.waiting++;
@@ -153,7 +153,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
     List<MessageId> there = waiting.get(by);
     if (c == null || there == null || !there.remove(messageId)) {
       findings.broken(
-          Promise.APPLIED_ONLY_WHAT_CAME, at, messageId + " had an end but does not wait at " + by);
+          Guarantee.APPLIED_ONLY_WHAT_CAME, at, messageId + " had an end but does not wait at " + by);
       return;
     }
     c.waiting--;
@@ -162,7 +162,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
 
   private void ended(PeerHistoryEvent.Ended f) {
     if (f.ending() == Ending.AVERAGED && averaged.contains(f.messageId())) {
-      findings.broken(Promise.APPLIED_AT_MOST_ONCE, f.at(), f.messageId() + " was averaged again");
+      findings.broken(Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.messageId() + " was averaged again");
       return;
     }
     end(f.messageId(), f.by(), f.at());
@@ -175,14 +175,14 @@ final class DeliveryCheck implements PeerHistoryCheck {
       case Ending.AVERAGED ->
           findings.hold(
               averaged.add(f.messageId()),
-              Promise.APPLIED_AT_MOST_ONCE,
+              Guarantee.APPLIED_AT_MOST_ONCE,
               f.at(),
               () -> f.messageId() + " was averaged again");
       case Ending.SUPERSEDED -> {
         PeerHistoryEvent.Sent by = newest.get(edge(s, f.by()));
         findings.hold(
             s.conflatable() && by != null && newer(by, s),
-            Promise.SUPERSEDED_BY_NEWER,
+            Guarantee.SUPERSEDED_BY_NEWER,
             f.at(),
             () ->
                 f.messageId()
@@ -193,7 +193,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
       case Ending.HEARD ->
           findings.hold(
               s.tag().isAnswer() || questions,
-              Promise.ACCOUNTED_FOR,
+              Guarantee.ACCOUNTED_FOR,
               f.at(),
               () -> f.messageId() + " was heard and nothing else (expected it in an average)");
     }
@@ -204,7 +204,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
     copies.forEach((messageId, c) ->
         findings.hold(
             c.sent == c.ended + c.waiting,
-            Promise.ACCOUNTED_FOR,
+            Guarantee.ACCOUNTED_FOR,
             last,
             () ->
                 messageId
@@ -218,7 +218,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
     waiting.forEach((who, letters) ->
         findings.hold(
             letters.size() == held.getOrDefault(who, 0),
-            Promise.ACCOUNTED_FOR,
+            Guarantee.ACCOUNTED_FOR,
             last,
             () ->
                 who

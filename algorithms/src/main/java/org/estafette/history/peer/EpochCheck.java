@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.estafette.algorithm.Ending;
 import org.estafette.algorithm.Header;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 
 /** Checks that averaged messages belong to the current graph, and that rounds never go back. */
 final class EpochCheck implements PeerHistoryCheck {
@@ -22,13 +22,13 @@ final class EpochCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     switch (fact) {
       case PeerHistoryEvent.Wired f -> {
         PeerHistoryEvent.Wired before = graphs.put(f.who(), f);
         findings.hold(
             before == null || f.epoch() >= before.epoch(),
-            Promise.EPOCHS_FENCE,
+            Guarantee.EPOCHS_FENCE,
             f.at(),
             () -> f.who() + " went to epoch " + f.epoch() + " after a later one");
       }
@@ -37,7 +37,7 @@ final class EpochCheck implements PeerHistoryCheck {
         long[] before = places.put(f.who(), now);
         findings.hold(
             before == null || java.util.Arrays.compare(before, now) <= 0,
-            Promise.VERSIONS_INCREASE,
+            Guarantee.VERSIONS_INCREASE,
             f.at(),
             () -> f.messageId() + " is of an earlier round than its sender's message before it");
       }
@@ -54,7 +54,7 @@ final class EpochCheck implements PeerHistoryCheck {
     boolean fenced =
         findings.hold(
             graph != null && graph.epoch() == h.epoch(),
-            Promise.EPOCHS_FENCE,
+            Guarantee.EPOCHS_FENCE,
             f.at(),
             () ->
                 f.messageId()
@@ -70,7 +70,7 @@ final class EpochCheck implements PeerHistoryCheck {
         graph == null
             || graph.around().from().contains(h.sender())
                 && graph.around().carries(h.sender(), s.tag().part()),
-        Promise.EPOCHS_FENCE,
+        Guarantee.EPOCHS_FENCE,
         f.at(),
         () -> f.messageId() + " was averaged, and there is no such edge in the graph");
     if (s.conflatable()) {
@@ -79,7 +79,7 @@ final class EpochCheck implements PeerHistoryCheck {
       long[] before = averaged.put(edge, now);
       findings.hold(
           before == null || java.util.Arrays.compare(before, now) < 0,
-          Promise.VERSIONS_INCREASE,
+          Guarantee.VERSIONS_INCREASE,
           f.at(),
           () -> f.messageId() + " was averaged after a newer one of its edge");
     }

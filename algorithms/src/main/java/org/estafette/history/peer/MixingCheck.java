@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +67,7 @@ final class MixingCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     switch (fact) {
       case PeerHistoryEvent.Wired f -> worker(f.who()).graph = f;
       case PeerHistoryEvent.Trained f -> {
@@ -153,7 +153,7 @@ final class MixingCheck implements PeerHistoryCheck {
     long i = PeerHistoryCheck.differs(e.out, e.in);
     findings.hold(
         i < 0,
-        Promise.MEAN_CONSERVED,
+        Guarantee.MEAN_CONSERVED,
         at,
         () ->
             "round "
@@ -172,7 +172,7 @@ final class MixingCheck implements PeerHistoryCheck {
     long i = PeerHistoryCheck.differs(sum, expected);
     return findings.hold(
         i < 0,
-        Promise.CORRECTIONS_CANCEL,
+        Guarantee.CORRECTIONS_CANCEL,
         at,
         () ->
             "round "

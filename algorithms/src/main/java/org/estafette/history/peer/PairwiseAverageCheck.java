@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.Ending;
 import org.estafette.history.VectorDigest;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 
 /**
@@ -19,12 +19,12 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
   private final Findings findings;
   private final DeliveryCheck letters;
   private final Map<WorkerIncarnation, FlatVector> expected = new HashMap<>();
-  private final Map<Question, Long> answers = new HashMap<>();
-  private final Set<Question> taken = new HashSet<>();
+  private final Map<RequestId, Long> answers = new HashMap<>();
+  private final Set<RequestId> taken = new HashSet<>();
   private final Set<WorkerIncarnation> joined = new HashSet<>();
 
   /** Identifies a request by sender, incarnation, number and recipient. */
-  private record Question(int probe, long incarnation, long number, WorkerIncarnation of) {}
+  private record RequestId(int probe, long incarnation, long number, WorkerIncarnation of) {}
 
   PairwiseAverageCheck(Findings findings, DeliveryCheck letters) {
     this.findings = findings;
@@ -32,7 +32,7 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     switch (fact) {
       case PeerHistoryEvent.Joined f -> joined.add(f.who());
       case PeerHistoryEvent.Stepped f -> {
@@ -46,14 +46,14 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
       case PeerHistoryEvent.Ended f
           when f.ending() == Ending.AVERAGED && letters.known(f.messageId()) ->
           averaged(f, letters.sending(f.messageId()));
-      case PeerHistoryEvent.Stood f -> stood(f);
+      case PeerHistoryEvent.ParametersChanged f -> parametersChanged(f);
       default -> {}
     }
   }
 
   private void answered(PeerHistoryEvent.Sent f) {
-    Question q =
-        new Question(f.messageId().to(), f.header().version(), f.header().round(), f.who());
+    RequestId q =
+        new RequestId(f.messageId().to(), f.header().version(), f.header().round(), f.who());
     long digest = VectorDigest.of(f.vector());
     Long before = answers.putIfAbsent(q, digest);
     if (before == null) {
@@ -64,7 +64,7 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
     } else {
       findings.hold(
           before == digest,
-          Promise.MASS_CONSERVED,
+          Guarantee.MASS_CONSERVED,
           f.at(),
           () -> f.messageId() + " repeats an answer with another half");
     }
@@ -74,11 +74,11 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
     if (s.tag().exchange() != ANSWER) {
       return;
     }
-    Question q =
-        new Question(f.by().id().slot(), s.header().version(), s.header().round(), s.who());
+    RequestId q =
+        new RequestId(f.by().id().slot(), s.header().version(), s.header().round(), s.who());
     findings.hold(
         taken.add(q),
-        Promise.APPLIED_AT_MOST_ONCE,
+        Guarantee.APPLIED_AT_MOST_ONCE,
         f.at(),
         () -> f.messageId() + " answers a question whose answer was taken before");
     FlatVector x = expected.get(f.by());
@@ -87,13 +87,13 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
     }
   }
 
-  private void stood(PeerHistoryEvent.Stood f) {
+  private void parametersChanged(PeerHistoryEvent.ParametersChanged f) {
     FlatVector x = expected.get(f.who());
     if (x != null && !joined.remove(f.who())) {
       long i = PeerHistoryCheck.differs(f.x(), x);
       findings.hold(
           i < 0,
-          Promise.MASS_CONSERVED,
+          Guarantee.MASS_CONSERVED,
           f.at(),
           () -> f.who() + ": " + PeerHistoryCheck.difference(i, f.x(), x));
     }

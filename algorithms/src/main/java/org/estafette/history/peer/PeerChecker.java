@@ -7,7 +7,7 @@ import java.util.function.Function;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the history of a run without a server against the guarantees. */
@@ -36,7 +36,7 @@ public final class PeerChecker {
    * @param violations of promises; of each the first few
    * @param held how many things were held against each promise
    */
-  public record Result(List<Violation> violations, Map<Promise, Long> held) {}
+  public record Result(List<Violation> violations, Map<Guarantee, Long> held) {}
 
   /** Checks a history. */
   public static Result check(List<PeerHistoryEvent> facts, Run run) {
@@ -47,7 +47,7 @@ public final class PeerChecker {
     watches.add(letters);
     if (!pairs) {
       watches.add(new EpochCheck(findings, letters));
-      watches.add(new TakenWatch(findings, letters));
+      watches.add(new TakenCheck(findings, letters));
     }
     switch (run.invariant()) {
       case Invariant.RelayedModels l ->
@@ -62,25 +62,25 @@ public final class PeerChecker {
       watches.add(new ReplayCheck(findings, letters, run.methods()));
     }
     for (PeerHistoryEvent fact : facts) {
-      watches.forEach(w -> w.see(fact));
+      watches.forEach(w -> w.accept(fact));
     }
     watches.forEach(PeerHistoryCheck::end);
     return new Result(findings.violations(), findings.held());
   }
 
   /** Checks that a method receives the message that its worker reports as averaged. */
-  private static final class TakenWatch implements PeerHistoryCheck {
+  private static final class TakenCheck implements PeerHistoryCheck {
     private final Findings findings;
     private final DeliveryCheck letters;
     private PeerHistoryEvent.@Nullable Ended ended;
 
-    TakenWatch(Findings findings, DeliveryCheck letters) {
+    TakenCheck(Findings findings, DeliveryCheck letters) {
       this.findings = findings;
       this.letters = letters;
     }
 
     @Override
-    public void see(PeerHistoryEvent fact) {
+    public void accept(PeerHistoryEvent fact) {
       if (fact instanceof PeerHistoryEvent.Ended e) {
         ended = e;
       } else if (fact instanceof PeerHistoryEvent.Taken t) {
@@ -88,7 +88,7 @@ public final class PeerChecker {
         ended = null;
         if (e == null || !letters.known(e.messageId())) {
           findings.broken(
-              Promise.APPLIED_AT_MOST_ONCE,
+              Guarantee.APPLIED_AT_MOST_ONCE,
               t.at(),
               t.who() + " takes something of " + t.from() + " that is no message's first use");
           return;
@@ -96,7 +96,7 @@ public final class PeerChecker {
         PeerHistoryEvent.Sent s = letters.sending(e.messageId());
         findings.hold(
             VectorDigest.of(s.vector()) == t.digest() && s.tag().mass() == t.mass(),
-            Promise.UNALTERED,
+            Guarantee.UNALTERED,
             t.at(),
             () -> e.messageId() + " is averaged with another vector, or mass, than was sent");
       }

@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes down all that happens in a run without a server, vectors included: for small models. Its
- * owner, who sees everything, calls it at the moment, and puts a {@linkplain #witness witness}
+ * owner, who sees everything, calls it at the moment, and puts a {@linkplain #recording witness}
  * around each worker's method.
  */
 public final class PeerHistory implements HistoryListener {
   private final List<PeerHistoryEvent> facts = new ArrayList<>();
-  private final Map<PeerId, Integer> lives = new HashMap<>();
+  private final Map<PeerId, Integer> incarnations = new HashMap<>();
   private final Map<WorkerIncarnation, FlatVector> stood = new HashMap<>();
   private final Set<WorkerIncarnation> witnessed = new HashSet<>();
   private double now;
 
   /** Wraps a method so that its inputs and results are recorded. */
-  public PeerMethod witness(PeerId who, int incarnation, PeerMethod method) {
+  public PeerMethod recording(PeerId who, int incarnation, PeerMethod method) {
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
     witnessed.add(self);
     return new RecordingPeerMethod(method, self, this);
@@ -51,7 +51,7 @@ public final class PeerHistory implements HistoryListener {
   }
 
   private WorkerIncarnation self(PeerId who) {
-    return new WorkerIncarnation(who, lives.getOrDefault(who, 0));
+    return new WorkerIncarnation(who, incarnations.getOrDefault(who, 0));
   }
 
   @Override
@@ -105,7 +105,7 @@ public final class PeerHistory implements HistoryListener {
   @Override
   public void beforeEvent(double at, PeerId who, int incarnation, Event event) {
     now = at;
-    lives.put(who, incarnation);
+    incarnations.put(who, incarnation);
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
     if (event instanceof Event.RoundTrained t && !witnessed.contains(self)) {
       facts.add(new PeerHistoryEvent.Stepped(at, self, copy(t.delta().vector())));
@@ -122,7 +122,7 @@ public final class PeerHistory implements HistoryListener {
     if (before == null || VectorDigest.of(before) != VectorDigest.of(x)) {
       FlatVector copy = copy(x);
       stood.put(self, copy);
-      facts.add(new PeerHistoryEvent.Stood(at, self, copy));
+      facts.add(new PeerHistoryEvent.ParametersChanged(at, self, copy));
     }
   }
 

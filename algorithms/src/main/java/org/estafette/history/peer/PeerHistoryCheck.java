@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.estafette.history.Violation;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 
 /** A check of a history, which is given each event once, in order. */
@@ -13,7 +13,7 @@ interface PeerHistoryCheck {
   /** Most violations reported per guarantee: one wrong sum breaks all that depend on it. */
   int MOST = 10;
 
-  void see(PeerHistoryEvent fact);
+  void accept(PeerHistoryEvent fact);
 
   /** The history is over. */
   default void end() {}
@@ -21,10 +21,10 @@ interface PeerHistoryCheck {
   /** The violations found, and how much was checked. */
   final class Findings {
     private final List<Violation> violations = new ArrayList<>();
-    private final Map<Promise, Integer> found = new EnumMap<>(Promise.class);
-    private final long[] held = new long[Promise.values().length];
+    private final Map<Guarantee, Integer> found = new EnumMap<>(Guarantee.class);
+    private final long[] held = new long[Guarantee.values().length];
 
-    void broken(Promise promise, double at, String detail) {
+    void broken(Guarantee promise, double at, String detail) {
       if (found.merge(promise, 1, Integer::sum) <= MOST) {
         violations.add(new Violation(promise, at, detail));
       }
@@ -32,7 +32,7 @@ interface PeerHistoryCheck {
 
     /** Checks one instance of a guarantee; returns whether it holds. */
     boolean hold(
-        boolean kept, Promise promise, double at, java.util.function.Supplier<String> detail) {
+        boolean kept, Guarantee promise, double at, java.util.function.Supplier<String> detail) {
       held[promise.ordinal()]++;
       if (!kept) {
         broken(promise, at, detail.get());
@@ -44,9 +44,9 @@ interface PeerHistoryCheck {
       return List.copyOf(violations);
     }
 
-    Map<Promise, Long> held() {
-      Map<Promise, Long> all = new EnumMap<>(Promise.class);
-      for (Promise p : Promise.values()) {
+    Map<Guarantee, Long> held() {
+      Map<Guarantee, Long> all = new EnumMap<>(Guarantee.class);
+      for (Guarantee p : Guarantee.values()) {
         if (held[p.ordinal()] > 0) {
           all.put(p, held[p.ordinal()]);
         }

@@ -17,7 +17,7 @@ public sealed interface PeerHistoryEvent {
   double at();
 
   /** What happens to one message. */
-  sealed interface OfLetter extends PeerHistoryEvent {
+  sealed interface OfMessage extends PeerHistoryEvent {
     /** The message concerned. */
     MessageId messageId();
   }
@@ -40,7 +40,7 @@ public sealed interface PeerHistoryEvent {
       ExchangeTag tag,
       boolean conflatable,
       FlatVector vector)
-      implements OfLetter {
+      implements OfMessage {
     /** The worker that sent it. */
     public WorkerIncarnation who() {
       return new WorkerIncarnation(header.sender(), header.incarnation());
@@ -48,22 +48,22 @@ public sealed interface PeerHistoryEvent {
   }
 
   /** The network duplicated it. */
-  record Doubled(double at, MessageId messageId) implements OfLetter {}
+  record Doubled(double at, MessageId messageId) implements OfMessage {}
 
   /** It will not arrive. */
-  record Lost(double at, MessageId messageId, String why) implements OfLetter {}
+  record Lost(double at, MessageId messageId, String why) implements OfMessage {}
 
   /** It has reached a worker's mailbox. */
   record Received(double at, MessageId messageId, WorkerIncarnation by, long digest)
-      implements OfLetter {}
+      implements OfMessage {}
 
   /** Its recipient refused it. */
   record Refused(double at, MessageId messageId, WorkerIncarnation by, Refusal reason)
-      implements OfLetter {}
+      implements OfMessage {}
 
   /** It was neither refused nor lost. */
   record Ended(double at, MessageId messageId, WorkerIncarnation by, Ending ending)
-      implements OfLetter {}
+      implements OfMessage {}
 
   /** The method begins from these parameters. */
   record Began(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
@@ -96,7 +96,7 @@ public sealed interface PeerHistoryEvent {
       implements OfWorker {}
 
   /** An event has changed the parameters of a worker without rounds. */
-  record Stood(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
+  record ParametersChanged(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
 
   /** A worker without rounds took local steps. */
   record Stepped(double at, WorkerIncarnation who, FlatVector delta) implements OfWorker {}

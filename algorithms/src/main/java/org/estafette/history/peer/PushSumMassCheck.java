@@ -2,7 +2,7 @@ package org.estafette.history.peer;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +46,7 @@ final class PushSumMassCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     switch (fact) {
       case PeerHistoryEvent.Began f -> {
         Account former = accounts.put(f.who(), new Account(f.x()));
@@ -109,18 +109,18 @@ final class PushSumMassCheck implements PeerHistoryCheck {
     long i = PeerHistoryCheck.differs(f.x(), a.x);
     findings.hold(
         i < 0,
-        Promise.MASS_CONSERVED,
+        Guarantee.MASS_CONSERVED,
         f.at(),
         () -> f.who() + ": of its numerators " + PeerHistoryCheck.difference(i, f.x(), a.x));
     double weight = a.weight;
     findings.hold(
         Math.abs(f.mass() - weight) <= 1e-9 * (1 + weight),
-        Promise.MASS_CONSERVED,
+        Guarantee.MASS_CONSERVED,
         f.at(),
         () -> f.who() + ": weight=" + f.mass() + " (expected " + weight + ")");
     findings.hold(
         f.mass() > 0,
-        Promise.WEIGHTS_POSITIVE,
+        Guarantee.WEIGHTS_POSITIVE,
         f.at(),
         () -> f.who() + ": weight=" + f.mass() + " (expected > 0)");
     a.x.copyFrom(f.x());

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.relay.Fill;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +47,7 @@ final class RelaySumCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     switch (fact) {
       case PeerHistoryEvent.Wired f -> {
         Worker w = worker(f.who());
@@ -104,7 +104,7 @@ final class RelaySumCheck implements PeerHistoryCheck {
     long i = PeerHistoryCheck.differs(f.vector(), sum, halves.scale(names));
     findings.hold(
         i < 0,
-        Promise.SUMS_OF_CONTRIBUTIONS,
+        Guarantee.SUMS_OF_CONTRIBUTIONS,
         f.at(),
         () -> f.messageId() + ": " + PeerHistoryCheck.difference(i, f.vector(), sum));
   }
@@ -113,7 +113,7 @@ final class RelaySumCheck implements PeerHistoryCheck {
     List<Integer> twice = Contributions.twice(names);
     return findings.hold(
         twice.isEmpty() && mass == names.size(),
-        Promise.COUNTED_ONCE,
+        Guarantee.COUNTED_ONCE,
         at,
         () ->
             what
@@ -142,12 +142,12 @@ final class RelaySumCheck implements PeerHistoryCheck {
       List<Integer> twice = Contributions.twice(names);
       findings.hold(
           twice.isEmpty(),
-          Promise.COUNTED_ONCE,
+          Guarantee.COUNTED_ONCE,
           f.at(),
           () -> f.who() + "'s average has the slots " + twice + " twice: " + names);
       findings.hold(
           f.at() < calm || names.size() == graph.around().workers(),
-          Promise.ALL_COUNTED,
+          Guarantee.ALL_COUNTED,
           f.at(),
           () ->
               f.who()
@@ -167,14 +167,14 @@ final class RelaySumCheck implements PeerHistoryCheck {
     boolean counted =
         findings.hold(
             f.mass() == least,
-            Promise.COUNTED_ONCE,
+            Guarantee.COUNTED_ONCE,
             f.at(),
             () -> f.who() + "'s average rests on " + f.mass() + " (expected " + least + ")");
     if (counted) {
       long i = PeerHistoryCheck.differs(f.x(), expected, scale);
       findings.hold(
           i < 0,
-          Promise.SUMS_OF_CONTRIBUTIONS,
+          Guarantee.SUMS_OF_CONTRIBUTIONS,
           f.at(),
           () -> f.who() + "'s average: " + PeerHistoryCheck.difference(i, f.x(), expected));
     }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.PeerId;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     switch (fact) {
       case PeerHistoryEvent.Wired f -> {
         Worker w = worker(f.who());
@@ -101,7 +101,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     boolean counted =
         findings.hold(
             once && f.tag().mass() == names.size(),
-            Promise.COUNTED_ONCE,
+            Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
                 f.messageId()
@@ -119,7 +119,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     long i = PeerHistoryCheck.differs(f.vector(), sum, steps.scale(names));
     findings.hold(
         i < 0,
-        Promise.SUMS_OF_CONTRIBUTIONS,
+        Guarantee.SUMS_OF_CONTRIBUTIONS,
         f.at(),
         () -> f.messageId() + ": " + PeerHistoryCheck.difference(i, f.vector(), sum));
   }
@@ -138,7 +138,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     boolean counted =
         findings.hold(
             once && f.mass() == names.size(),
-            Promise.COUNTED_ONCE,
+            Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
                 f.who()
@@ -158,7 +158,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     long i = PeerHistoryCheck.differs(f.x(), expected, scale);
     findings.hold(
         i < 0,
-        Promise.SUMS_OF_CONTRIBUTIONS,
+        Guarantee.SUMS_OF_CONTRIBUTIONS,
         f.at(),
         () -> f.who() + "'s step: " + PeerHistoryCheck.difference(i, f.x(), expected));
   }

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.history.VectorDigest;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +21,12 @@ final class ReplayCheck implements PeerHistoryCheck {
   private final Findings findings;
   private final DeliveryCheck letters;
   private final Function<WorkerIncarnation, PeerMethod> methods;
-  private final Map<WorkerIncarnation, Understudy> understudies = new HashMap<>();
+  private final Map<WorkerIncarnation, Replica> replicas = new HashMap<>();
   private final Set<WorkerIncarnation> unregistered = new HashSet<>();
   private @Nullable MessageId ended;
 
   /** The replica on which a worker's history is replayed. */
-  private static final class Understudy {
+  private static final class Replica {
     final PeerMethod method;
     @Nullable FlatVector x;
     @Nullable FlatVector composed;
@@ -34,7 +34,7 @@ final class ReplayCheck implements PeerHistoryCheck {
     long sequence;
     int part;
 
-    Understudy(PeerMethod method) {
+    Replica(PeerMethod method) {
       this.method = method;
     }
   }
@@ -46,12 +46,12 @@ final class ReplayCheck implements PeerHistoryCheck {
     this.methods = methods;
   }
 
-  private Understudy of(WorkerIncarnation who) {
-    return understudies.computeIfAbsent(who, k -> new Understudy(methods.apply(k)));
+  private Replica of(WorkerIncarnation who) {
+    return replicas.computeIfAbsent(who, k -> new Replica(methods.apply(k)));
   }
 
   @Override
-  public void see(PeerHistoryEvent fact) {
+  public void accept(PeerHistoryEvent fact) {
     if (fact instanceof PeerHistoryEvent.OfWorker f && unregistered.contains(f.who())
         || fact instanceof PeerHistoryEvent.Sent s && unregistered.contains(s.who())) {
       return;
@@ -64,7 +64,7 @@ final class ReplayCheck implements PeerHistoryCheck {
         of(f.who()).method.begin(x);
       }
       case PeerHistoryEvent.Trained f -> {
-        Understudy d = of(f.who());
+        Replica d = of(f.who());
         equal(f.x(), d.x, f.at(), f.who() + "'s parameters before its local steps");
         d.method.trained(PeerHistory.copy(f.x()), PeerHistory.copy(f.delta()), f.rate());
       }
@@ -85,7 +85,7 @@ final class ReplayCheck implements PeerHistoryCheck {
   }
 
   private void sent(PeerHistoryEvent.Sent f) {
-    Understudy d = of(f.who());
+    Replica d = of(f.who());
     FlatVector vector = d.composed;
     boolean again =
         d.method.alike()
@@ -104,7 +104,7 @@ final class ReplayCheck implements PeerHistoryCheck {
   }
 
   private void averaged(PeerHistoryEvent.Averaged f) {
-    Understudy d = of(f.who());
+    Replica d = of(f.who());
     FlatVector x = d.x;
     if (x == null) {
       return;
@@ -120,26 +120,26 @@ final class ReplayCheck implements PeerHistoryCheck {
       for (long i = 0; i < seen.length(); i++) {
         if (Double.doubleToLongBits(seen.get(i)) != Double.doubleToLongBits(expected.get(i))) {
           findings.broken(
-              Promise.PARAMETERS_ARE_THE_REPLAY,
+              Guarantee.PARAMETERS_ARE_THE_REPLAY,
               at,
               what + ": " + PeerHistoryCheck.difference(i, seen, expected));
           return;
         }
       }
     }
-    findings.hold(true, Promise.PARAMETERS_ARE_THE_REPLAY, at, () -> what);
+    findings.hold(true, Guarantee.PARAMETERS_ARE_THE_REPLAY, at, () -> what);
   }
 
   private void equal(double seen, double expected, double at, String what) {
     findings.hold(
         Double.doubleToLongBits(seen) == Double.doubleToLongBits(expected),
-        Promise.PARAMETERS_ARE_THE_REPLAY,
+        Guarantee.PARAMETERS_ARE_THE_REPLAY,
         at,
         () -> what + "=" + seen + " (expected " + expected + ")");
   }
 
   @Override
   public void end() {
-    understudies.values().forEach(d -> d.method.close());
+    replicas.values().forEach(d -> d.method.close());
   }
 }

@@ -31,7 +31,7 @@ import org.estafette.simulation.SimulationPlan;
  */
 record PeerChaosCase(
     long seed,
-    PeerKind kind,
+    PeerScenario kind,
     GraphView graph,
     PeerProvider.Request request,
     SimulationPlan network) {
@@ -43,12 +43,12 @@ record PeerChaosCase(
 
   static PeerChaosCase of(long seed) {
     long key = CounterRandom.key(seed, 0x9EE5);
-    PeerKind kind = PeerKind.ALL.get((int) Math.floorMod(seed, PeerKind.ALL.size()));
+    PeerScenario kind = PeerScenario.ALL.get((int) Math.floorMod(seed, PeerScenario.ALL.size()));
     int n = 2 + (int) CounterRandom.below(key, 0, 6);
     PeerPlan rounds =
         PeerPlan.of(1, 2, ROUNDS)
             .withPace(kind.pace())
-            .withPatience(1 + 3 * CounterRandom.uniform(key, 2));
+            .withTimeout(1 + 3 * CounterRandom.uniform(key, 2));
     List<SimulationPlan.Join> joins = new ArrayList<>();
     for (int slot = 1; slot < n; slot++) {
       if (CounterRandom.below(key, 10 + slot, 6) == 0) {

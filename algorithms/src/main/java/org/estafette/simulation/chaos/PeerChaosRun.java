@@ -37,13 +37,13 @@ public final class PeerChaosRun {
   private static final double CALM = 200;
 
   private final PeerChaosCase run;
-  private final Spoil spoil;
+  private final Mutation mutation;
   private final VectorPool pool =
       VectorPool.unbounded("peer-chaos", Precision.FLOAT64, PeerChaosCase.LAYOUT.length());
   private final PeerHistory history = new PeerHistory();
   private final Map<Integer, LocalTrainer> trainers = new HashMap<>();
   private final Map<Refusal, Integer> refused = new EnumMap<>(Refusal.class);
-  private int lives;
+  private int incarnations;
   private int averages;
 
   /**
@@ -51,38 +51,38 @@ public final class PeerChaosRun {
    *
    * @param known whether the replay knows what the method is made to do
    */
-  record Spoil(
+  record Mutation(
       UnaryOperator<PeerMethod> method,
       UnaryOperator<UpdateQueue> mailbox,
       UnaryOperator<Peer> peer,
       boolean known) {
-    static final Spoil NOTHING = new Spoil(m -> m, q -> q, p -> p, true);
+    static final Mutation NOTHING = new Mutation(m -> m, q -> q, p -> p, true);
 
-    static Spoil method(UnaryOperator<PeerMethod> spoil) {
-      return new Spoil(spoil, q -> q, p -> p, true);
+    static Mutation method(UnaryOperator<PeerMethod> mutation) {
+      return new Mutation(mutation, q -> q, p -> p, true);
     }
 
-    static Spoil mailbox(UnaryOperator<UpdateQueue> spoil) {
-      return new Spoil(m -> m, spoil, p -> p, true);
+    static Mutation mailbox(UnaryOperator<UpdateQueue> mutation) {
+      return new Mutation(m -> m, mutation, p -> p, true);
     }
 
-    static Spoil peer(UnaryOperator<Peer> spoil) {
-      return new Spoil(m -> m, q -> q, spoil, true);
+    static Mutation peer(UnaryOperator<Peer> mutation) {
+      return new Mutation(m -> m, q -> q, mutation, true);
     }
   }
 
-  private PeerChaosRun(PeerChaosCase run, Spoil spoil) {
+  private PeerChaosRun(PeerChaosCase run, Mutation mutation) {
     this.run = run;
-    this.spoil = spoil;
+    this.mutation = mutation;
   }
 
   /** Runs the case of that seed. */
   public static Verdict of(long seed) {
-    return of(PeerChaosCase.of(seed), Spoil.NOTHING);
+    return of(PeerChaosCase.of(seed), Mutation.NOTHING);
   }
 
-  static Verdict of(PeerChaosCase run, Spoil spoil) {
-    return new PeerChaosRun(run, spoil).verdict();
+  static Verdict of(PeerChaosCase run, Mutation mutation) {
+    return new PeerChaosRun(run, mutation).verdict();
   }
 
   private Verdict verdict() {
@@ -121,7 +121,7 @@ public final class PeerChaosRun {
             new PeerChecker.Run(
                 run.kind().invariant(),
                 run.kind().provider() instanceof PeerMethodProvider made
-                    ? who -> method(made, spoil.known())
+                    ? who -> method(made, mutation.known())
                     : null,
                 held,
                 run.calm()));
@@ -130,7 +130,7 @@ public final class PeerChaosRun {
         run.kind().name(),
         finished,
         run.network().faults().faults().size(),
-        lives - run.network().workers() + run.network().joins().size(),
+        incarnations - run.network().workers() + run.network().joins().size(),
         averages,
         refused,
         0,
@@ -140,7 +140,7 @@ public final class PeerChaosRun {
   }
 
   private WorkerSetup<Peer> worker(int slot, int incarnation) {
-    lives++;
+    incarnations++;
     LocalTrainer trainer = run.trainer();
     trainers.put(slot, trainer);
     boolean late =
@@ -151,28 +151,28 @@ public final class PeerChaosRun {
     PeerProvider provider = run.kind().provider();
     if (!(provider instanceof PeerMethodProvider made)) {
       return new WorkerSetup<>(
-          spoil
+          mutation
               .peer()
               .apply(provider.create(run.request(), run.graph(), PeerChaosCase.LAYOUT, x, late)),
           provider.delivery(run.request()).newMailbox(64),
           trainer,
           time);
     }
-    PeerMethod method = history.witness(PeerId.worker(slot), incarnation, method(made, true));
+    PeerMethod method = history.recording(PeerId.worker(slot), incarnation, method(made, true));
     Peer peer =
         late
             ? PeerWorker.joining(run.request().plan(), run.graph(), method, x)
             : PeerWorker.starting(run.request().plan(), run.graph(), method, x);
     return new WorkerSetup<>(
-        spoil.peer().apply(peer),
-        spoil.mailbox().apply(method.delivery(run.kind().pace()).newMailbox(64)),
+        mutation.peer().apply(peer),
+        mutation.mailbox().apply(method.delivery(run.kind().pace()).newMailbox(64)),
         trainer,
         time);
   }
 
   private PeerMethod method(PeerMethodProvider provider, boolean spoilt) {
     PeerMethod method = provider.method(run.request(), PeerChaosCase.LAYOUT, Precision.FLOAT64);
-    return spoilt ? spoil.method().apply(method) : method;
+    return spoilt ? mutation.method().apply(method) : method;
   }
 
   private void decided(double at, PeerId who, Decision decision) {

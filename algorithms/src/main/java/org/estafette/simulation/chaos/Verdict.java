@@ -34,7 +34,7 @@ public record Verdict(
     Map<Refusal, Integer> refused,
     int wasted,
     double loss,
-    Map<Violation.Promise, Long> held,
+    Map<Violation.Guarantee, Long> held,
     List<Violation> violations) {
   /** Whether the run finished without violating a guarantee. */
   public boolean good() {
@@ -47,7 +47,7 @@ public record Verdict(
     if (pool.outstanding() != 0) {
       all.add(
           new Violation(
-              Violation.Promise.ACCOUNTED_FOR,
+              Violation.Guarantee.ACCOUNTED_FOR,
               Double.NaN,
               pool.outstanding() + " vectors were not given back (expected 0)"));
     }

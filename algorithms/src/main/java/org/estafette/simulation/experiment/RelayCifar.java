@@ -50,7 +50,7 @@ import org.estafette.topology.TopologyOptions;
 public final class RelayCifar implements Experiment {
   /** Where images come from. */
   @FunctionalInterface
-  public interface Pictures {
+  public interface ImageSource {
     /** The images, split into that many shards. */
     ImageDataset dataset(int shards, Partition partition, long seed);
   }
@@ -70,7 +70,7 @@ public final class RelayCifar implements Experiment {
   private static final double[] ALPHAS = {1, 0.1, 0.01};
 
   private final Device device;
-  private final Pictures pictures;
+  private final ImageSource pictures;
   private final String source;
 
   /** Makes a worker's side for vectors of a length. */
@@ -123,7 +123,7 @@ public final class RelayCifar implements Experiment {
    * @param device trains
    * @param source what the images are, in words
    */
-  public RelayCifar(Device device, Pictures pictures, String source) {
+  public RelayCifar(Device device, ImageSource pictures, String source) {
     this.device = device;
     this.pictures = pictures;
     this.source = source;

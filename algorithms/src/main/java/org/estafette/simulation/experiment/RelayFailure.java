@@ -63,7 +63,7 @@ public final class RelayFailure implements Experiment {
     Graph graph = Topologies.named("binary-tree", N, TopologyOptions.defaults());
     RelayTree tree = RelayTree.of(graph, 1);
     double rate = 0.1 * tree.correction(RelayTiming.SYNCHRONOUS);
-    PeerPlan plan = PeerPlan.of(1, 1, rounds).withPatience(0.5);
+    PeerPlan plan = PeerPlan.of(1, 1, rounds).withTimeout(0.5);
     List<Double> speeds = Collections.nCopies(N, 1.0);
     QuadraticPeers models = new QuadraticPeers(task, GraphView.relay(tree), plan, rate, speeds);
     QuadraticPeers gradients = new QuadraticPeers(task, GraphView.relay(tree), plan, 0.1, speeds);

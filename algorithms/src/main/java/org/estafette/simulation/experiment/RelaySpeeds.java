@@ -99,7 +99,7 @@ public final class RelaySpeeds implements Experiment {
     PeerPlan plan =
         PeerPlan.of(1, 1, Long.MAX_VALUE)
             .withPace(PeerPlan.Pace.ASYNCHRONOUS)
-            .withPatience(4 * DELAY);
+            .withTimeout(4 * DELAY);
     QuadraticPeers peers = new QuadraticPeers(task, ring, plan, RATE, speeds());
     try (PeerSimulator simulator = peers.pairwise(simulation(effort), effort.seed())) {
       return watch("AD-PSGD", task, zeta2, simulator, horizon, progress);

@@ -94,7 +94,7 @@ class PeerWorkerFuzzTest {
       plan =
           PeerPlan.of(1, 1, 10 + random.nextInt(50))
               .withPace(pace)
-              .withPatience(lossy || kind == 6 ? 3 : Double.POSITIVE_INFINITY);
+              .withTimeout(lossy || kind == 6 ? 3 : Double.POSITIVE_INFINITY);
     }
 
     Graph shape(String kind) {

@@ -154,7 +154,7 @@ class PeerWorkerNetTest {
     Map<Fill, Double> errors = new TreeMap<>();
     for (Fill fill : List.of(Fill.HOLD, Fill.PREVIOUS)) {
       try (PeerNet net = net(seed, new Weather(0.1, 0.2, 0.1), 5)) {
-        PeerPlan plan = PeerPlan.of(1, 1, 400).withPatience(2);
+        PeerPlan plan = PeerPlan.of(1, 1, 400).withTimeout(2);
         begin(
             net, 5, plan, tree("chain", 5), () -> new RelaySgd(fill, DIMENSION, Precision.FLOAT64));
         net.run(1e6);
@@ -287,7 +287,7 @@ class PeerWorkerNetTest {
   void shouldFollowTheOthersAgainAfterFallingBehind(long seed) {
     try (PeerNet net = net(seed, new Weather(0.05, 0, 0), 3)) {
       // The last worker's rounds take longer than the others' patience.
-      PeerPlan plan = PeerPlan.of(1, 1, 200).withPatience(2);
+      PeerPlan plan = PeerPlan.of(1, 1, 200).withTimeout(2);
       GraphView graph = tree("chain", 3);
       for (int slot = 0; slot < 3; slot++) {
         net.add(

@@ -148,7 +148,7 @@ class PeerWorkerTest {
 
   @Test
   void shouldNotUseTheFirstWordOfANewLifeInALaterRound() {
-    PeerWorker w = overlapped(PeerPlan.of(1, 1, 10).withPatience(5));
+    PeerWorker w = overlapped(PeerPlan.of(1, 1, 10).withTimeout(5));
     w.on(new Event.Started(view(1, 0, 1, 2), 0), effects);
     for (int round = 0; round < 3; round++) {
       train(w, 0);
@@ -205,7 +205,7 @@ class PeerWorkerTest {
 
   @Test
   void shouldGoOnWithWhatItHoldsWhenItsPatienceEndsAndTakeALateMessage() {
-    PeerWorker w = started(PeerPlan.of(1, 1, 10).withPatience(5));
+    PeerWorker w = started(PeerPlan.of(1, 1, 10).withTimeout(5));
     train(w, 0);
     hear(w, model(0, 1, 1, 1, 3));
     assertThat(effects.timers).containsKey("neighbours");

@@ -13,7 +13,7 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +24,7 @@ class PeerCheckerTest {
 
   private final List<PeerHistoryEvent> facts = new ArrayList<>();
 
-  private List<Promise> broken(Invariant invariant, Map<WorkerIncarnation, Integer> held) {
+  private List<Guarantee> broken(Invariant invariant, Map<WorkerIncarnation, Integer> held) {
     return PeerChecker.check(
             facts, new PeerChecker.Run(invariant, null, held, Double.POSITIVE_INFINITY))
         .violations()
@@ -92,7 +92,7 @@ class PeerCheckerTest {
     facts.add(new PeerHistoryEvent.Lost(1, other, "lost on the way"));
     facts.add(new PeerHistoryEvent.Averaged(1, ONE, vector(0), 0, false));
     assertThat(broken(new Invariant.PushSum(true, false), Map.of()))
-        .containsExactly(Promise.WEIGHTS_POSITIVE);
+        .containsExactly(Guarantee.WEIGHTS_POSITIVE);
   }
 
   @Test
@@ -103,7 +103,7 @@ class PeerCheckerTest {
     averaged(messageId);
     facts.add(new PeerHistoryEvent.Averaged(1, ZERO, vector(5), 1.25, false));
     assertThat(broken(new Invariant.PushSum(true, false), Map.of()))
-        .containsExactly(Promise.MASS_CONSERVED);
+        .containsExactly(Guarantee.MASS_CONSERVED);
   }
 
   @Test
@@ -119,7 +119,7 @@ class PeerCheckerTest {
     MessageId newest = sent(3, 1, 3, true);
     received(newest);
     facts.add(new PeerHistoryEvent.Ended(1, newest, ZERO, Ending.SUPERSEDED));
-    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Promise.SUPERSEDED_BY_NEWER);
+    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
   }
 
   @Test
@@ -131,7 +131,7 @@ class PeerCheckerTest {
     received(newer);
     averaged(newer);
     averaged(older);
-    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Promise.VERSIONS_INCREASE);
+    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Guarantee.VERSIONS_INCREASE);
   }
 
   @Test
@@ -141,7 +141,7 @@ class PeerCheckerTest {
     received(messageId);
     graph(2);
     averaged(messageId);
-    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Promise.EPOCHS_FENCE);
+    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Guarantee.EPOCHS_FENCE);
   }
 
   @Test
@@ -149,7 +149,7 @@ class PeerCheckerTest {
     begin();
     received(sent(1, 1, 1, true));
     assertThat(broken(new Invariant.None(), Map.of(ZERO, 1))).isEmpty();
-    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Promise.ACCOUNTED_FOR);
+    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Guarantee.ACCOUNTED_FOR);
     facts.add(new PeerHistoryEvent.Gone(2, ZERO));
     assertThat(broken(new Invariant.None(), Map.of())).isEmpty();
   }

@@ -7,12 +7,12 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.Refusal;
-import org.estafette.history.Violation.Promise;
+import org.estafette.history.Violation.Guarantee;
 import org.junit.jupiter.api.Test;
 
 /** Random faults without a server; {@code -Dtest.argLine=-Destafette.seed=N} replays one. */
 class PeerChaosRunTest {
-  private static final int SEEDS = 4 * PeerKind.ALL.size();
+  private static final int SEEDS = 4 * PeerScenario.ALL.size();
 
   @Test
   void noScheduleOfFaultsShouldBreakAPromise() {
@@ -20,7 +20,7 @@ class PeerChaosRunTest {
     int faults = 0;
     int rejoined = 0;
     Set<Refusal> reasons = EnumSet.noneOf(Refusal.class);
-    Map<Promise, Long> held = new EnumMap<>(Promise.class);
+    Map<Guarantee, Long> held = new EnumMap<>(Guarantee.class);
     for (long seed = one == null ? 0 : one; seed < (one == null ? SEEDS : one + 1); seed++) {
       Verdict v = PeerChaosRun.of(seed);
       assertThat(v.good())
@@ -47,27 +47,27 @@ class PeerChaosRunTest {
               Refusal.RUN_OVER);
       assertThat(held)
           .containsKeys(
-              Promise.APPLIED_AT_MOST_ONCE,
-              Promise.UNALTERED,
-              Promise.ACCOUNTED_FOR,
-              Promise.VERSIONS_INCREASE,
-              Promise.PARAMETERS_ARE_THE_REPLAY,
-              Promise.EPOCHS_FENCE,
-              Promise.SUPERSEDED_BY_NEWER,
-              Promise.COUNTED_ONCE,
-              Promise.ALL_COUNTED,
-              Promise.SUMS_OF_CONTRIBUTIONS,
-              Promise.MASS_CONSERVED,
-              Promise.WEIGHTS_POSITIVE,
-              Promise.MEAN_CONSERVED,
-              Promise.CORRECTIONS_CANCEL)
+              Guarantee.APPLIED_AT_MOST_ONCE,
+              Guarantee.UNALTERED,
+              Guarantee.ACCOUNTED_FOR,
+              Guarantee.VERSIONS_INCREASE,
+              Guarantee.PARAMETERS_ARE_THE_REPLAY,
+              Guarantee.EPOCHS_FENCE,
+              Guarantee.SUPERSEDED_BY_NEWER,
+              Guarantee.COUNTED_ONCE,
+              Guarantee.ALL_COUNTED,
+              Guarantee.SUMS_OF_CONTRIBUTIONS,
+              Guarantee.MASS_CONSERVED,
+              Guarantee.WEIGHTS_POSITIVE,
+              Guarantee.MEAN_CONSERVED,
+              Guarantee.CORRECTIONS_CANCEL)
           .allSatisfy((promise, n) -> assertThat(n).as("%s", promise).isGreaterThan(50));
     }
   }
 
   @Test
   void theSameSeedShouldGiveTheSameVerdict() {
-    for (long seed = 0; seed < PeerKind.ALL.size(); seed += 2) {
+    for (long seed = 0; seed < PeerScenario.ALL.size(); seed += 2) {
       assertThat(PeerChaosRun.of(seed)).isEqualTo(PeerChaosRun.of(seed));
     }
   }

@@ -39,7 +39,7 @@ class FaultTest03KilledRelayNodeSimTest {
     return new PeerRig(
         GraphView.relay(
             RelayTree.of(Topologies.named(tree, PeerRig.N, TopologyOptions.defaults()), 0)),
-        PeerPlan.of(1, 1, rounds).withPace(pace).withPatience(1),
+        PeerPlan.of(1, 1, rounds).withPace(pace).withTimeout(1),
         () -> new RelaySgd(Fill.HOLD, PeerRig.DIMENSION, Precision.FLOAT64),
         new Invariant.RelayedModels(Fill.HOLD),
         t -> 0.1,

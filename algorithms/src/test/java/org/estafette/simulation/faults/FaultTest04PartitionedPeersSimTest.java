@@ -29,7 +29,7 @@ class FaultTest04PartitionedPeersSimTest {
     return new PeerRig(
         GraphView.relay(
             RelayTree.of(Topologies.named("chain", PeerRig.N, TopologyOptions.defaults()), 0)),
-        PeerPlan.of(1, 1, 500).withPace(pace).withPatience(1),
+        PeerPlan.of(1, 1, 500).withPace(pace).withTimeout(1),
         () -> new RelaySgd(Fill.HOLD, PeerRig.DIMENSION, Precision.FLOAT64),
         new Invariant.RelayedModels(Fill.HOLD),
         t -> 0.1,
@@ -88,7 +88,7 @@ class FaultTest04PartitionedPeersSimTest {
             PeerRig sum =
                 new PeerRig(
                     GraphView.pushSum(DirectedGraph.exponential(PeerRig.N)),
-                    PeerPlan.of(1, 1, 300).withPatience(1),
+                    PeerPlan.of(1, 1, 300).withTimeout(1),
                     () ->
                         new AsyncPushSum(
                             PeerRig.DIMENSION, Precision.FLOAT64, PushSum.Step.WEIGHTED),

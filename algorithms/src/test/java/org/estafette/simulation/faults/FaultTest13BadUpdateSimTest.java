@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FaultTest13BadUpdateSimTest {
   @ParameterizedTest
   @EnumSource(
-      value = Fault.Venom.class,
+      value = Fault.Corruption.class,
       names = {"NAN", "INFINITE"})
-  void pushesThatAreNoNumbersShouldBeRefusedAndChangeNothing(Fault.Venom venom) {
+  void pushesThatAreNoNumbersShouldBeRefusedAndChangeNothing(Fault.Corruption venom) {
     ServerRig.Outcome control = ServerRig.asynchronous(FaultPlan.NONE).good();
     Seeds.each(
         20,
@@ -45,9 +45,9 @@ class FaultTest13BadUpdateSimTest {
 
   @ParameterizedTest
   @EnumSource(
-      value = Fault.Venom.class,
+      value = Fault.Corruption.class,
       names = {"NAN", "INFINITE"})
-  void aWorkerWhoseOwnStepsAreNoNumbersShouldKeepWhatItHad(Fault.Venom venom) {
+  void aWorkerWhoseOwnStepsAreNoNumbersShouldKeepWhatItHad(Fault.Corruption venom) {
     PeerRig rig =
         new PeerRig(
             GraphView.relay(

@@ -83,7 +83,7 @@ public record ManagementFile(
     }
     try (Stream<Path> folders = Files.list(runs)) {
       return folders
-          .filter(ManagementFile::goesOn)
+          .filter(ManagementFile::isRunning)
           .max(Comparator.comparing((Path f) -> in(f).toFile().lastModified()));
     }
   }
@@ -92,7 +92,7 @@ public record ManagementFile(
    * Whether a process of this machine goes on with the run in that folder. A file that cannot be
    * read is skipped, as another run may be going on.
    */
-  public static boolean goesOn(Path folder) {
+  public static boolean isRunning(Path folder) {
     try {
       return Files.isRegularFile(in(folder)) && read(folder).alive();
     } catch (ConfigException | IOException e) {

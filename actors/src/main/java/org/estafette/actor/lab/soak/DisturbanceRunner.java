@@ -62,7 +62,7 @@ final class DisturbanceRunner {
     long began = System.nanoTime();
     for (RandomDisturbances.Timed next : plan) {
       while (run.alive() && (System.nanoTime() - began) / 1e9 < next.at()) {
-        look();
+        poll();
         Thread.sleep(50);
       }
       if (!run.alive()) {
@@ -85,7 +85,7 @@ final class DisturbanceRunner {
   boolean settle(long seconds) throws InterruptedException {
     long until = System.nanoTime() + seconds * 1_000_000_000L;
     while (run.alive() && open != null && System.nanoTime() - until < 0) {
-      look();
+      poll();
       Thread.sleep(50);
     }
     return open == null;
@@ -139,13 +139,13 @@ final class DisturbanceRunner {
   }
 
   /** Records the run's processes, and notices when a dead server's successor has taken over. */
-  private void look() throws InterruptedException {
+  private void poll() throws InterruptedException {
     run.handle().descendants().forEach(seen::add);
     Death death = open;
     if (death == null) {
       return;
     }
-    Optional<ManagementProbe.Place> place = probe.place();
+    Optional<ManagementProbe.Location> place = probe.place();
     if (place.isPresent() && place.get().pid() != death.pid()) {
       Optional<JsonNode> status = probe.status();
       if (status.isPresent() && status.get().path("state").asText().equals("training")) {

@@ -33,7 +33,7 @@ final class ManagementProbe implements AutoCloseable {
    *
    * @param pid process of the server
    */
-  record Place(String url, long pid) {}
+  record Location(String url, long pid) {}
 
   /**
    * @param folder of the run
@@ -42,14 +42,14 @@ final class ManagementProbe implements AutoCloseable {
     this.file = folder.resolve("management.json");
   }
 
-  Optional<Place> place() {
+  Optional<Location> place() {
     try {
       if (!Files.isRegularFile(file)) {
         return Optional.empty();
       }
       JsonNode node = json.readTree(file.toFile());
       return node.hasNonNull("url") && node.hasNonNull("pid")
-          ? Optional.of(new Place(node.get("url").asText(), node.get("pid").asLong()))
+          ? Optional.of(new Location(node.get("url").asText(), node.get("pid").asLong()))
           : Optional.empty();
     } catch (IOException e) {
       return Optional.empty(); // The file is being replaced.
@@ -58,7 +58,7 @@ final class ManagementProbe implements AutoCloseable {
 
   /** The run's status; empty if there is no answer. */
   Optional<JsonNode> status() throws InterruptedException {
-    Optional<Place> at = place();
+    Optional<Location> at = place();
     if (at.isEmpty()) {
       return Optional.empty();
     }
@@ -68,7 +68,7 @@ final class ManagementProbe implements AutoCloseable {
 
   /** Sends a command; the result has the answer, or the reason why there is none. */
   Answer post(String path, String body) throws InterruptedException {
-    Optional<Place> at = place();
+    Optional<Location> at = place();
     if (at.isEmpty()) {
       return new Answer(false, "no server just now");
     }
@@ -90,7 +90,7 @@ final class ManagementProbe implements AutoCloseable {
    */
   record Answer(boolean done, String text) {}
 
-  private static HttpRequest.Builder to(Place at, String path) {
+  private static HttpRequest.Builder to(Location at, String path) {
     return HttpRequest.newBuilder(URI.create(at.url() + path)).timeout(TIMEOUT);
   }
 

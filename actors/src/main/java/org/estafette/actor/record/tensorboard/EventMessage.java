@@ -80,13 +80,13 @@ final class EventMessage {
 
   private EventMessage fixed64(int field, double value) {
     key(field, FIXED64);
-    little(Double.doubleToRawLongBits(value), 8);
+    littleEndian(Double.doubleToRawLongBits(value), 8);
     return this;
   }
 
   private EventMessage fixed32(int field, float value) {
     key(field, FIXED32);
-    little(Float.floatToRawIntBits(value), 4);
+    littleEndian(Float.floatToRawIntBits(value), 4);
     return this;
   }
 
@@ -111,7 +111,7 @@ final class EventMessage {
     variable((long) field << 3 | type);
   }
 
-  private void little(long bits, int bytes) {
+  private void littleEndian(long bits, int bytes) {
     for (int i = 0; i < bytes; i++) {
       out.write((int) (bits >>> 8 * i));
     }

@@ -1,6 +1,6 @@
 package org.estafette.algorithm.model.llama;
 
-import org.estafette.algorithm.model.Cutter;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.TensorSlices;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -30,7 +30,7 @@ final class JoinedTensors {
    *
    * @param room for copies
    */
-  static JoinedTensors of(TensorSlices at, Cutter room, String... names) {
+  static JoinedTensors of(TensorSlices at, SliceAllocator room, String... names) {
     Layout layout = at.layout();
     TensorSpec first = layout.get(names[0]);
     long size = 0;

@@ -1,6 +1,6 @@
 package org.estafette.algorithm.model.llama;
 
-import org.estafette.algorithm.model.Cutter;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.PassShape;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
@@ -71,24 +71,24 @@ final class LlamaActivations {
    *     gradient
    */
   LlamaActivations(
-      Device device, LlamaConfig config, PassShape largest, boolean recompute, Cutter cut) {
+      Device device, LlamaConfig config, PassShape largest, boolean recompute, SliceAllocator allocator) {
     int rows = largest.rows();
     long width = (long) rows * config.width();
     LlamaConfig.Attention attention = config.attention();
     AttentionShape shape = largest.block(0);
-    inputs = cut.next(rows);
-    targets = cut.next(rows);
-    angles = cut.next((long) largest.tokens() * attention.headWidth());
+    inputs = allocator.next(rows);
+    targets = allocator.next(rows);
+    angles = allocator.next((long) largest.tokens() * attention.headWidth());
     blocks = new Block[config.layers()];
     for (int l = 0; l < blocks.length; l++) {
-      blocks[l] = new Block(cut, config, rows, device.attentionKept(shape), first(recompute));
+      blocks[l] = new Block(allocator, config, rows, device.attentionKept(shape), first(recompute));
     }
-    residual = cut.next(width);
-    norm = cut.next(width);
-    normRstd = cut.next(rows);
+    residual = allocator.next(width);
+    norm = allocator.next(width);
+    normRstd = allocator.next(rows);
     outputRows = Math.clamp(LOGITS / config.vocabulary(), 1, rows);
-    logits = cut.next((long) outputRows * config.vocabulary());
-    branch = cut.next(width);
+    logits = allocator.next((long) outputRows * config.vocabulary());
+    branch = allocator.next(width);
     outputs = new Output[(rows + outputRows - 1) / outputRows];
     for (int i = 0; i < outputs.length; i++) {
       long from = (long) i * outputRows;
@@ -98,11 +98,11 @@ final class LlamaActivations {
       outputs[i] =
           new Output(norm.slice(at, size), targets.slice(from, count), branch.slice(at, size));
     }
-    dResidual = cut.next(width);
-    dAttended = cut.next((long) rows * attention.width());
-    dQkv = cut.next((long) rows * attention.inputWidth());
-    dHidden = cut.next((long) rows * config.inner());
-    scratch = cut.next(device.attentionScratch(shape));
+    dResidual = allocator.next(width);
+    dAttended = allocator.next((long) rows * attention.width());
+    dQkv = allocator.next((long) rows * attention.inputWidth());
+    dHidden = allocator.next((long) rows * config.inner());
+    scratch = allocator.next(device.attentionScratch(shape));
   }
 
   private @Nullable Block first(boolean recompute) {
@@ -147,9 +147,9 @@ final class LlamaActivations {
      * @param shared the block whose activations this one uses, too, except for {@link #in}; null if
      *     it has its own
      */
-    private Block(Cutter cut, LlamaConfig config, int rows, long kept, @Nullable Block shared) {
+    private Block(SliceAllocator allocator, LlamaConfig config, int rows, long kept, @Nullable Block shared) {
       long width = (long) rows * config.width();
-      in = cut.next(width);
+      in = allocator.next(width);
       if (shared != null) {
         norm1 = shared.norm1;
         rstd1 = shared.rstd1;
@@ -169,20 +169,20 @@ final class LlamaActivations {
       }
       LlamaConfig.Attention a = config.attention();
       long normed = a.normed() ? rows : 0;
-      norm1 = cut.next(width);
-      rstd1 = cut.next(rows);
-      qkv = cut.next((long) rows * a.inputWidth());
-      queries = cut.next(normed * a.width());
-      keys = cut.next(normed * a.keyWidth());
-      queryRstd = cut.next(normed * a.heads());
-      keyRstd = cut.next(normed * a.keyHeads());
-      this.kept = cut.next(kept);
-      attended = cut.next((long) rows * a.width());
-      middle = cut.next(width);
-      norm2 = cut.next(width);
-      rstd2 = cut.next(rows);
-      gates = cut.next(2L * rows * config.inner());
-      hidden = cut.next((long) rows * config.inner());
+      norm1 = allocator.next(width);
+      rstd1 = allocator.next(rows);
+      qkv = allocator.next((long) rows * a.inputWidth());
+      queries = allocator.next(normed * a.width());
+      keys = allocator.next(normed * a.keyWidth());
+      queryRstd = allocator.next(normed * a.heads());
+      keyRstd = allocator.next(normed * a.keyHeads());
+      this.kept = allocator.next(kept);
+      attended = allocator.next((long) rows * a.width());
+      middle = allocator.next(width);
+      norm2 = allocator.next(width);
+      rstd2 = allocator.next(rows);
+      gates = allocator.next(2L * rows * config.inner());
+      hidden = allocator.next((long) rows * config.inner());
     }
   }
 }

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.model.llama;
 
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.Cutter;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.DecoderPasses;
 import org.estafette.algorithm.model.FrozenProducts;
 import org.estafette.algorithm.model.KeyValueCache;
@@ -41,19 +41,19 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
       Layout layout,
       PassShape largest,
       boolean recompute,
-      Cutter cut) {
+      SliceAllocator allocator) {
     this.device = device;
     this.ops = device.decoder();
     this.config = config;
     this.layout = layout;
     this.recompute = recompute;
     this.epsilon = (float) config.epsilon();
-    this.a = new LlamaActivations(device, config, largest, recompute, cut);
+    this.a = new LlamaActivations(device, config, largest, recompute, allocator);
     TensorSlices anywhere = new TensorSlices(layout, new DeviceVector(0, layout.length()), null);
-    long room = Cutter.elements(c -> new LlamaTensors(config, anywhere, c));
-    this.parameterRoom = cut.next(room);
-    this.gradientRoom = cut.next(room);
-    this.unread = cut.next(TensorSlices.ofFrozen(layout));
+    long room = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, c));
+    this.parameterRoom = allocator.next(room);
+    this.gradientRoom = allocator.next(room);
+    this.unread = allocator.next(TensorSlices.ofFrozen(layout));
   }
 
   @Override
@@ -69,7 +69,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
     LlamaTensors tensors = parameters;
     if (tensors == null || !tensors.at.source().equals(source)) {
       TensorSlices at = new TensorSlices(layout, source, null);
-      tensors = new LlamaTensors(config, at, new Cutter(parameterRoom));
+      tensors = new LlamaTensors(config, at, new SliceAllocator(parameterRoom));
       parameters = tensors;
     }
     tensors.gather(device);
@@ -81,7 +81,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
     LlamaTensors tensors = gradient;
     if (tensors == null || !tensors.at.source().equals(source)) {
       TensorSlices at = new TensorSlices(layout, source, null);
-      tensors = new LlamaTensors(config, at, new Cutter(gradientRoom));
+      tensors = new LlamaTensors(config, at, new SliceAllocator(gradientRoom));
       gradient = tensors;
       // The padding between tensors, which nothing writes later.
       device.fill(source, 0);
@@ -95,7 +95,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
     LlamaTensors tensors = gradient;
     if (tensors == null || !products.equals(tensors.at.frozen())) {
       TensorSlices at = new TensorSlices(layout, unread, products);
-      tensors = new LlamaTensors(config, at, new Cutter(gradientRoom));
+      tensors = new LlamaTensors(config, at, new SliceAllocator(gradientRoom));
       gradient = tensors;
     }
     return tensors;

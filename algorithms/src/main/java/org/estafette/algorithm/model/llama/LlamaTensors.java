@@ -3,7 +3,7 @@ package org.estafette.algorithm.model.llama;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.model.AddedGradients;
-import org.estafette.algorithm.model.Cutter;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.FrozenProducts;
 import org.estafette.algorithm.model.TensorSlices;
 import org.estafette.device.Device;
@@ -28,7 +28,7 @@ final class LlamaTensors {
   /**
    * @param room for copies of tensors that do not lie side by side
    */
-  LlamaTensors(LlamaConfig config, TensorSlices at, Cutter room) {
+  LlamaTensors(LlamaConfig config, TensorSlices at, SliceAllocator room) {
     this.at = at;
     table = at.of(LlamaNames.TABLE);
     blocks = new Block[config.layers()];
@@ -96,7 +96,7 @@ final class LlamaTensors {
     final FrozenProducts.Matrices gatesMatrices;
     final FrozenProducts.Matrices downMatrix;
 
-    private Block(LlamaConfig config, LlamaNames n, Cutter room) {
+    private Block(LlamaConfig config, LlamaNames n, SliceAllocator room) {
       LlamaConfig.Attention a = config.attention();
       String q = "self_attn.q_proj";
       String k = "self_attn.k_proj";
@@ -130,7 +130,7 @@ final class LlamaTensors {
       downMatrix = FrozenProducts.Matrices.of(n.weight("mlp.down_proj"), width, inner);
     }
 
-    private DeviceVector join(Cutter room, String... names) {
+    private DeviceVector join(SliceAllocator room, String... names) {
       JoinedTensors tensors = JoinedTensors.of(at, room, names);
       joined.add(tensors);
       return tensors.all;

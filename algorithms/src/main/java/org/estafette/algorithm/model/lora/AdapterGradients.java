@@ -3,7 +3,7 @@ package org.estafette.algorithm.model.lora;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.estafette.algorithm.model.Cutter;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.FrozenProducts;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -31,7 +31,7 @@ final class AdapterGradients implements FrozenProducts {
   /**
    * @param rows most of a pass
    */
-  AdapterGradients(Device device, LoraLayout layout, int rows, Cutter cut) {
+  AdapterGradients(Device device, LoraLayout layout, int rows, SliceAllocator allocator) {
     this.device = device;
     this.layout = layout;
     List<LoraLayout.Target> all = layout.targets();
@@ -40,8 +40,8 @@ final class AdapterGradients implements FrozenProducts {
       targets.put(all.get(i).matrix().name(), i);
       widest = Math.max(widest, all.get(i).outputs());
     }
-    narrow = cut.next((long) rows * layout.config().rank());
-    columns = cut.next(rows * widest);
+    narrow = allocator.next((long) rows * layout.config().rank());
+    columns = allocator.next(rows * widest);
     parameters = AdapterMatrices.NONE;
     gradient = AdapterMatrices.NONE;
   }

@@ -2,7 +2,7 @@ package org.estafette.algorithm.model.lora;
 
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.Cutter;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.InitialValues;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
@@ -27,12 +27,12 @@ public final class LoraModel implements Model {
   private final LanguageModel base;
   private final LoraLayout layout;
   private final Float32Vector weights;
-  private final ModelWorkspace<Place> workspace;
+  private final ModelWorkspace<Buffers> workspace;
   private AdapterMatrices parameters = AdapterMatrices.NONE;
   private AdapterMatrices gradient = AdapterMatrices.NONE;
 
   /** What it works with on the device. */
-  private final class Place {
+  private final class Buffers {
     /** The model's own weights with the adapters added. */
     final DeviceVector merged;
 
@@ -45,19 +45,19 @@ public final class LoraModel implements Model {
 
     private final DeviceVector[] matrices;
 
-    Place(Cutter cut) {
+    Buffers(SliceAllocator allocator) {
       List<LoraLayout.Target> targets = layout.targets();
-      merged = cut.next(base.layout().length());
+      merged = allocator.next(base.layout().length());
       frozen = new DeviceVector[targets.size()];
       matrices = new DeviceVector[targets.size()];
       for (int i = 0; i < frozen.length; i++) {
         TensorSpec matrix = targets.get(i).matrix();
-        frozen[i] = cut.next(matrix.size());
+        frozen[i] = allocator.next(matrix.size());
         matrices[i] = merged.slice(matrix);
       }
-      adapters = new Adapters(device, layout, cut.next(Adapters.workspace(layout)));
-      gradients = new AdapterGradients(device, layout, base.tokensAtOnce(), cut);
-      activations = cut.next(base.memory().elements());
+      adapters = new Adapters(device, layout, allocator.next(Adapters.workspace(layout)));
+      gradients = new AdapterGradients(device, layout, base.tokensAtOnce(), allocator);
+      activations = allocator.next(base.memory().elements());
     }
 
     void prepare() {
@@ -94,11 +94,11 @@ public final class LoraModel implements Model {
         new ModelWorkspace<>(
             device,
             "the frozen model, and " + base.memory().purpose(),
-            Cutter.elements(Place::new),
+            SliceAllocator.elements(Buffers::new),
             memory -> {
-              Place place = new Place(new Cutter(memory));
-              place.prepare();
-              return place;
+              Buffers buffers = new Buffers(new SliceAllocator(memory));
+              buffers.prepare();
+              return buffers;
             });
   }
 
@@ -118,22 +118,22 @@ public final class LoraModel implements Model {
 
   @Override
   public double lossAndGradient(Batch batch, DeviceVector x, DeviceVector dx) {
-    Place place = workspace.get();
+    Buffers buffers = workspace.get();
     parameters = parameters.in(x, layout.targets());
     gradient = gradient.in(dx, layout.targets());
-    place.merge(parameters);
-    place.gradients.begin(parameters, gradient);
-    double loss = base.lossAndProducts(batch, place.merged, place.gradients);
-    place.gradients.finish();
+    buffers.merge(parameters);
+    buffers.gradients.begin(parameters, gradient);
+    double loss = base.lossAndProducts(batch, buffers.merged, buffers.gradients);
+    buffers.gradients.finish();
     return loss;
   }
 
   @Override
   public double loss(Batch batch, DeviceVector x) {
-    Place place = workspace.get();
+    Buffers buffers = workspace.get();
     parameters = parameters.in(x, layout.targets());
-    place.merge(parameters);
-    return base.loss(batch, place.merged);
+    buffers.merge(parameters);
+    return base.loss(batch, buffers.merged);
   }
 
   @Override

@@ -72,7 +72,7 @@ public final class PairwiseWorker implements Peer {
   }
 
   /** Identifies a request by the sender's incarnation and a sequence number. */
-  private record Asked(int incarnation, long number) {
+  private record RequestId(int incarnation, long number) {
     boolean covers(Header question) {
       return question.incarnation() < incarnation
           || question.incarnation() == incarnation && question.round() <= number;
@@ -88,7 +88,7 @@ public final class PairwiseWorker implements Peer {
   private final Map<PeerId, Answered> answered = new TreeMap<>();
 
   /** The newest request of each other worker, even if the reply is no longer kept. */
-  private final Map<PeerId, Asked> newest = new TreeMap<>();
+  private final Map<PeerId, RequestId> newest = new TreeMap<>();
 
   private PeerId self = PeerId.SERVER;
   private int incarnation;
@@ -313,7 +313,7 @@ public final class PairwiseWorker implements Peer {
         if (!joining) {
           effects.ended(m.header(), Ending.HEARD); // A second answer is no fault.
           m.discard();
-        } else if (sound(m.header(), m.parameters().vector(), effects)) {
+        } else if (isValid(m.header(), m.parameters().vector(), effects)) {
           effects.ended(m.header(), Ending.HEARD);
           joining = false;
           x.copyFrom(m.parameters().vector());
@@ -327,10 +327,10 @@ public final class PairwiseWorker implements Peer {
         }
       }
       case NeighbourShare s -> {
-        if (!sound(s.header(), s.values().vector(), effects)) {
+        if (!isValid(s.header(), s.values().vector(), effects)) {
           s.discard();
         } else if (s.tag().exchange() == QUESTION) {
-          question(s, effects);
+          onRequest(s, effects);
         } else {
           answer(s, effects);
         }
@@ -347,7 +347,7 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  private boolean sound(Header h, FlatVector values, Effects effects) {
+  private boolean isValid(Header h, FlatVector values, Effects effects) {
     if (h.run() != plan.run()) {
       refused(h, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + plan.run() + ")", effects);
     } else if (values.length() != x.length() || values.precision() != x.precision()) {
@@ -364,7 +364,7 @@ public final class PairwiseWorker implements Peer {
     return false;
   }
 
-  private void question(NeighbourShare s, Effects effects) {
+  private void onRequest(NeighbourShare s, Effects effects) {
     Header h = s.header();
     PeerId probe = h.sender();
     if (joining || !live.contains(probe)) {
@@ -373,7 +373,7 @@ public final class PairwiseWorker implements Peer {
       return;
     }
     Answered last = answered.get(probe);
-    Asked before = newest.get(probe);
+    RequestId before = newest.get(probe);
     if (before != null && before.covers(h)) {
       s.discard();
       if (last != null && last.to(h)) {
@@ -384,7 +384,7 @@ public final class PairwiseWorker implements Peer {
       }
       return;
     }
-    newest.put(probe, new Asked(h.incarnation(), h.round()));
+    newest.put(probe, new RequestId(h.incarnation(), h.round()));
     forget(probe);
     effects.ended(h, Ending.AVERAGED);
     Lease half = effects.lease();

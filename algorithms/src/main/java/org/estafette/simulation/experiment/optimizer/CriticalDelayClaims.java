@@ -150,7 +150,7 @@ public final class CriticalDelayClaims implements OptimizerClaims {
         new ServerSimulator(
             SimulationPlan.of(workers, Link.INSTANT),
             new ServerSetup(server, new FifoQueue(QueueOptions.of(100, 1))),
-            (slot, life) ->
+            (slot, incarnation) ->
                 new WorkerSetup<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
                     new ReferenceTrainer(

@@ -105,7 +105,7 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
         new ServerSimulator(
             SimulationPlan.of(WORKERS, Link.INSTANT),
             new ServerSetup(server, new FifoQueue(QueueOptions.of(100, 1))),
-            (slot, life) ->
+            (slot, incarnation) ->
                 new WorkerSetup<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
                     new ReferenceTrainer(2, valley, rate::at),

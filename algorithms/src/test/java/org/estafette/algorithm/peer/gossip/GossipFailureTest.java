@@ -119,7 +119,7 @@ class GossipFailureTest {
     long seed = 77;
     try (LockStep all =
         new LockStep(
-            PeerPlan.of(1, 1, Long.MAX_VALUE).withPatience(1),
+            PeerPlan.of(1, 1, Long.MAX_VALUE).withTimeout(1),
             gossip("ring"),
             slot -> new ConsensusControl(new DpSgd(1, Precision.FLOAT64, false), 0.3, 12),
             new double[WORKERS][1],

@@ -44,7 +44,7 @@ class PairwiseWorkerTest {
   private final List<Flight> wire = new ArrayList<>();
 
   private void start(long rounds) {
-    PeerPlan plan = PeerPlan.of(7, 1, rounds).withPatience(1);
+    PeerPlan plan = PeerPlan.of(7, 1, rounds).withTimeout(1);
     GraphView ring =
         GraphView.gossip(
             Topologies.named("ring", WORKERS, TopologyOptions.defaults()),

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import org.estafette.device.DeviceVector;
 
 /** A bump allocator: hands out consecutive, aligned slices of a block of device memory. */
-public final class Cutter {
+public final class SliceAllocator {
   /** 64 bytes. */
   private static final int ALIGNMENT = 16;
 
@@ -12,13 +12,13 @@ public final class Cutter {
   private long end;
 
   /** Allocates from {@code all}, whose elements must be aligned to 64 bytes. */
-  public Cutter(DeviceVector all) {
+  public SliceAllocator(DeviceVector all) {
     this.all = all;
   }
 
   /** The number of elements that {@code allocations} needs. */
-  public static long elements(Consumer<Cutter> allocations) {
-    Cutter unbounded = new Cutter(new DeviceVector(0, Long.MAX_VALUE));
+  public static long elements(Consumer<SliceAllocator> allocations) {
+    SliceAllocator unbounded = new SliceAllocator(new DeviceVector(0, Long.MAX_VALUE));
     allocations.accept(unbounded);
     return unbounded.end;
   }

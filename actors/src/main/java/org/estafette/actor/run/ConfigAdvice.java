@@ -11,11 +11,11 @@ import org.estafette.algorithm.data.Partition;
  * Advice at the start of a run where a default is easily mistaken for a choice, after "A Field
  * Guide to Federated Optimization" (arXiv 2107.06917).
  */
-final class FieldGuide {
+final class ConfigAdvice {
   private static final Set<String> TUNED_TOGETHER =
       Set.of("adamw", "fedadagrad", "fedadam", "fedyogi", "fedmom");
 
-  private FieldGuide() {}
+  private ConfigAdvice() {}
 
   static void advise(RunConfig config, Consumer<String> notices) {
     if (config.withoutServer()) {

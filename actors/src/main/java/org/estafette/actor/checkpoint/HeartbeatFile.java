@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * <p>Only changes count, and their time is that of the reader's clock, so that the machines' clocks
  * may differ.
  */
-public final class SignOfLife {
+public final class HeartbeatFile {
   private final Path file;
   private final LongSupplier nanoTime;
   private long last;
@@ -31,7 +31,7 @@ public final class SignOfLife {
    * @param checkpoints folder of the run's checkpoints
    * @param nanoTime a clock, such as {@link System#nanoTime}
    */
-  public SignOfLife(Path checkpoints, LongSupplier nanoTime) {
+  public HeartbeatFile(Path checkpoints, LongSupplier nanoTime) {
     this.file = file(checkpoints);
     this.nanoTime = nanoTime;
     this.changed = nanoTime.getAsLong();
@@ -42,11 +42,11 @@ public final class SignOfLife {
   }
 
   /** Writes a heartbeat. It is written in place, which works on a full disk, too. */
-  public static void give(Path checkpoints) throws IOException {
-    ByteBuffer sign = ByteBuffer.allocate(Long.BYTES).putLong(0, System.nanoTime());
+  public static void beat(Path checkpoints) throws IOException {
+    ByteBuffer beat = ByteBuffer.allocate(Long.BYTES).putLong(0, System.nanoTime());
     try (FileChannel channel =
         FileChannel.open(file(checkpoints), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      channel.write(sign, 0);
+      channel.write(beat, 0);
     }
   }
 
@@ -58,8 +58,8 @@ public final class SignOfLife {
   public synchronized Optional<Duration> silence() {
     long now = nanoTime.getAsLong();
     try {
-      byte[] sign = Files.readAllBytes(file);
-      long read = sign.length < Long.BYTES ? 0 : ByteBuffer.wrap(sign).getLong();
+      byte[] beat = Files.readAllBytes(file);
+      long read = beat.length < Long.BYTES ? 0 : ByteBuffer.wrap(beat).getLong();
       if (read != last) {
         last = read;
         changed = now;

@@ -35,7 +35,7 @@ import org.estafette.topology.advice.GraphNeeds;
  * @param graphs those that it runs on
  * @param invariant what it keeps true over all workers, whatever goes wrong
  */
-record PeerKind(
+record PeerScenario(
     String name,
     PeerProvider provider,
     Pace pace,
@@ -49,7 +49,7 @@ record PeerKind(
    * Those whose invariant is known, then every other registered method at each of its paces: of
    * them only those promises are checked that all methods keep.
    */
-  static final List<PeerKind> ALL = all();
+  static final List<PeerScenario> ALL = all();
 
   /** A graph over n workers, drawn by the key. */
   @FunctionalInterface
@@ -57,7 +57,7 @@ record PeerKind(
     GraphView over(int n, long key, PeerProvider.Request request);
   }
 
-  private static List<PeerKind> all() {
+  private static List<PeerScenario> all() {
     Methods<PeerProvider> relays = Methods.of(PeerProvider.class, StrategyKind.RELAY);
     Methods<PeerProvider> gossip = Methods.of(PeerProvider.class, StrategyKind.GOSSIP);
     PeerProvider model = relays.get("model");
@@ -73,7 +73,7 @@ record PeerKind(
     Invariant mixing = new Invariant.Mixing(false, false);
     Invariant corrected = new Invariant.Mixing(true, false);
 
-    List<PeerKind> all = new ArrayList<>();
+    List<PeerScenario> all = new ArrayList<>();
     all.add(of("relay", model, Pace.SYNCHRONOUS, hold));
     for (Fill fill : List.of(Fill.HALF, Fill.PREVIOUS, Fill.COUNT)) {
       all.add(
@@ -124,7 +124,7 @@ record PeerKind(
   }
 
   private static void addOthers(
-      String strategy, Methods<PeerProvider> methods, List<PeerKind> all) {
+      String strategy, Methods<PeerProvider> methods, List<PeerScenario> all) {
     for (PeerProvider method : methods.all()) {
       for (Pace pace : Pace.values()) {
         if (method.paces().contains(pace)
@@ -136,8 +136,8 @@ record PeerKind(
     }
   }
 
-  private static PeerKind of(String name, PeerProvider provider, Pace pace, Invariant invariant) {
-    return new PeerKind(
+  private static PeerScenario of(String name, PeerProvider provider, Pace pace, Invariant invariant) {
+    return new PeerScenario(
         name.toLowerCase(Locale.ROOT),
         provider,
         pace,
@@ -146,13 +146,13 @@ record PeerKind(
         invariant);
   }
 
-  private PeerKind with(Map<String, ?> given) {
+  private PeerScenario with(Map<String, ?> given) {
     OptionValues values = OptionValues.of(provider.methodInfo().options(), given);
-    return new PeerKind(name, provider, pace, values, graphs, invariant);
+    return new PeerScenario(name, provider, pace, values, graphs, invariant);
   }
 
-  private PeerKind on(Graphs others) {
-    return new PeerKind(name, provider, pace, options, others, invariant);
+  private PeerScenario on(Graphs others) {
+    return new PeerScenario(name, provider, pace, options, others, invariant);
   }
 
   private static GraphView doubleTrees(int n) {

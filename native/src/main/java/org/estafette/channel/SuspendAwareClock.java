@@ -13,21 +13,21 @@ import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
  * while: by Ctrl+Z, a debugger, or a paused container or virtual machine. Aeron's client and driver
  * would take each other for dead, because neither has sent a heartbeat.
  */
-final class Standstill implements NanoClock {
+final class SuspendAwareClock implements NanoClock {
   private final long longest;
   private long last;
-  private boolean turned;
-  private long leftOut;
+  private boolean started;
+  private long suspendedNanos;
 
   /** A duty cycle longer than half of the shorter timeout counts as a suspension. */
-  Standstill(ChannelConfig config) {
+  SuspendAwareClock(ChannelConfig config) {
     this.longest = Math.min(config.clientTimeout().toNanos(), config.driverTimeout().toNanos()) / 2;
   }
 
   /** The client's time, without suspensions. */
   @Override
   public long nanoTime() {
-    return System.nanoTime() - leftOut;
+    return System.nanoTime() - suspendedNanos;
   }
 
   /**
@@ -35,21 +35,21 @@ final class Standstill implements NanoClock {
    *
    * @param controlFile of the driver
    */
-  void turn(Path controlFile) {
+  void beforeDutyCycle(Path controlFile) {
     long now = System.nanoTime();
-    long passed = turned ? now - last : 0;
+    long passed = started ? now - last : 0;
     last = now;
-    turned = true;
+    started = true;
     if (passed > longest) {
       // What is left is enough for the client to send its own heartbeat.
-      leftOut += passed - longest;
-      signOfDriver(controlFile);
+      suspendedNanos += passed - longest;
+      writeDriverHeartbeat(controlFile);
       ChannelLog.LOG.info("this process stood still for {} s", passed / 1_000_000_000);
     }
   }
 
   /** The driver's own next heartbeat would come after the client has checked for it. */
-  private static void signOfDriver(Path controlFile) {
+  private static void writeDriverHeartbeat(Path controlFile) {
     MappedByteBuffer file = IoUtil.mapExistingFile(controlFile.toFile(), "control file");
     try {
       UnsafeBuffer head = CncFileDescriptor.createMetaDataBuffer(file);

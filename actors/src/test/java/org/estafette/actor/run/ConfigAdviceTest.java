@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import org.estafette.actor.config.ConfigReader;
 import org.junit.jupiter.api.Test;
 
-class FieldGuideTest {
+class ConfigAdviceTest {
   private static List<String> advice(String... settings) {
     Map<String, String> all = new TreeMap<>(Map.of("strategy", "sync"));
     for (int i = 0; i < settings.length; i += 2) {
       all.put(settings[i], settings[i + 1]);
     }
     List<String> lines = new ArrayList<>();
-    FieldGuide.advise(ConfigReader.read(null, all), lines::add);
+    ConfigAdvice.advise(ConfigReader.read(null, all), lines::add);
     return lines;
   }
 

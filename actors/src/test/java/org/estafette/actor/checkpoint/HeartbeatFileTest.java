@@ -8,12 +8,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class SignOfLifeTest {
+final class HeartbeatFileTest {
   private long now = 5_000_000_000L;
 
   @Test
   void silenceShouldLastUntilTheNextSign(@TempDir Path checkpoints) throws Exception {
-    SignOfLife sign = new SignOfLife(checkpoints, () -> now);
+    HeartbeatFile sign = new HeartbeatFile(checkpoints, () -> now);
     assertThat(sign.silence()).as("a server of a release without signs").isEmpty();
     FencingEpochs.Claim claim = FencingEpochs.claim(checkpoints, 1, "10.0.0.7:25520, process 3", 9);
     assertThat(sign.silence()).isEmpty();
@@ -32,7 +32,7 @@ final class SignOfLifeTest {
   void nothingShouldBeConcludedWhileTheFolderCannotBeRead(@TempDir Path checkpoints)
       throws Exception {
     FencingEpochs.claim(checkpoints, 1, "a", 9).alive();
-    SignOfLife sign = new SignOfLife(checkpoints, () -> now);
+    HeartbeatFile sign = new HeartbeatFile(checkpoints, () -> now);
     sign.silence();
     now += 20_000_000_000L;
     Path file = checkpoints.resolve("epochs").resolve("alive");
