@@ -3,6 +3,7 @@ package org.estafette.conformance;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
 import org.estafette.algorithm.PeerId;
@@ -214,7 +215,7 @@ final class GossipReplays {
           c.vector(
               at + " " + key + " " + i,
               expected.get(key).get(i),
-              methods.get(i).state().getFirst().vector());
+              Objects.requireNonNull(methods.get(i).state().get(key)));
         }
       }
     }

@@ -3,6 +3,7 @@ package org.estafette.conformance;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
@@ -54,21 +55,13 @@ final class LessBitReplay {
       for (int i = 0; i < a.length; i++) {
         String at = "round " + round + " worker " + i;
         c.vector(at + " x", expected.get("x").get(i), x.get(i));
-        c.vector(at + " z", expected.get("z").get(i), state(methods.get(i), "prices"));
-        c.vector(at + " h", expected.get("h").get(i), state(methods.get(i), "shift"));
+        c.vector(at + " z", expected.get("z").get(i), Objects.requireNonNull(methods.get(i).state().get("prices")));
+        c.vector(at + " h", expected.get("h").get(i), Objects.requireNonNull(methods.get(i).state().get("shift")));
       }
       round++;
     }
     methods.forEach(PeerMethod::close);
     return List.of(c.done());
-  }
-
-  private static FlatVector state(PeerMethod method, String name) {
-    return method.state().stream()
-        .filter(s -> s.name().equals(name))
-        .findFirst()
-        .orElseThrow()
-        .vector();
   }
 
   private static Neighbourhood onRing(int i, int n) {

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.peer;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -101,21 +101,8 @@ public abstract class ForwardingPeerMethod implements PeerMethod {
   }
 
   @Override
-  public List<Named> state() {
+  public Map<String, FlatVector> state() {
     return inner.state();
-  }
-
-  /** The inner method's state and {@code more}. */
-  protected final List<Named> stateWith(Named... more) {
-    List<Named> all = new ArrayList<>(inner.state());
-    all.addAll(List.of(more));
-    return List.copyOf(all);
-  }
-
-  @Override
-  public void restore(List<Named> saved) {
-    PeerMethod.super.restore(saved);
-    inner.restore(saved);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.peer;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -9,7 +8,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Ending;
@@ -17,9 +15,6 @@ import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
-import org.estafette.memory.FlatVector;
-import org.estafette.memory.Lease;
-import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -406,64 +401,5 @@ final class Inbox {
   /** Releases all queued messages. */
   void clear() {
     edges.values().forEach(IncomingEdge::clear);
-  }
-
-  /** What is known about each neighbour. */
-  List<PeerState.Neighbour> savedNeighbours() {
-    return edges.values().stream()
-        .map(e ->
-            new PeerState.Neighbour(
-                e.id.slot(),
-                e.incarnation,
-                e.expected,
-                e.since,
-                e.last,
-                list(e.taken),
-                list(e.newest),
-                list(e.seen)))
-        .toList();
-  }
-
-  private static List<Long> list(long[] values) {
-    return LongStream.of(values).boxed().toList();
-  }
-
-  /** The queued messages; their vectors are not copied. */
-  List<PeerState.Kept> savedMessages() {
-    return edges.values().stream()
-        .flatMap(e -> e.waiting.stream())
-        .map(w -> new PeerState.Kept(w.header(), w.tag(), w.lease().vector()))
-        .toList();
-  }
-
-  /** Restores a saved inbox, after it was rewired to the graph it belongs to. */
-  void restore(PeerState saved, Precision precision) {
-    int parts = method.parts();
-    for (PeerState.Neighbour n : saved.neighbours()) {
-      if (n.taken().size() != parts) {
-        throw new IllegalArgumentException(
-            "the saved state has parts="
-                + n.taken().size()
-                + " (expected "
-                + parts
-                + "): resume with the method that the run began with");
-      }
-      IncomingEdge e = edge(PeerId.worker(n.slot()));
-      e.incarnation = n.incarnation();
-      e.expected = n.expected();
-      e.since = n.since();
-      e.last = n.last();
-      for (int part = 0; part < parts; part++) {
-        e.taken[part] = n.taken().get(part);
-        e.newest[part] = n.newest().get(part);
-        e.seen[part] = n.seen().get(part);
-      }
-    }
-    for (PeerState.Kept k : saved.waiting()) {
-      FlatVector own = precision.zeros(k.vector().length());
-      own.copyFrom(k.vector());
-      edge(k.header().sender())
-          .add(new IncomingEdge.Waiting(k.header(), k.tag(), Lease.unpooled(own)));
-    }
   }
 }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 final class PeerContext {
   enum Phase {
     NEW,
-    RESTORED,
     JOINING,
     TRAINING,
     WAITING,

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import java.util.List;
+import java.util.Map;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.memory.FlatVector;
@@ -51,7 +52,7 @@ public interface PeerMethod extends AutoCloseable {
   }
 
   /**
-   * Sets the initial parameters: at the start, after joining, and before {@link #restore}; only
+   * Sets the initial parameters: at the start and after joining; only
    * {@link #rewire} is called earlier. Copy them if they are needed later.
    */
   default void begin(FlatVector x) {}
@@ -156,44 +157,9 @@ public interface PeerMethod extends AutoCloseable {
    */
   double spread();
 
-  /** Vectors to save, by name; not copied. Empty by default. */
-  default List<Named> state() {
-    return List.of();
-  }
-
-  /**
-   * Restores a saved {@link #state}, after {@link #rewire} and after {@link #begin} with the saved
-   * parameters. By default copies each saved vector to the current one with the same name.
-   *
-   * @throws IllegalArgumentException if the saved state belongs to another method
-   */
-  default void restore(List<Named> saved) {
-    for (Named here : state()) {
-      Named there =
-          saved.stream()
-              .filter(s -> s.name().equals(here.name()))
-              .findFirst()
-              .orElseThrow(() ->
-                  new IllegalArgumentException(
-                      "the saved state has no vector "
-                          + here.name()
-                          + " (expected it among "
-                          + saved.stream().map(Named::name).toList()
-                          + "): resume with the method that the run began with"));
-      here.vector().copyFrom(there.vector());
-    }
-  }
-
-  /**
-   * A vector of the state.
-   *
-   * @param number a number that belongs to it: the mass of a held message, a push-sum weight; or 0
-   */
-  record Named(String name, FlatVector vector, double number) {
-    /** A vector without a number. */
-    public Named(String name, FlatVector vector) {
-      this(name, vector, 0);
-    }
+  /** Internal vectors by name, for comparison with a reference implementation; not copied. Checkpoints do not hold them. Empty by default. */
+  default Map<String, FlatVector> state() {
+    return Map.of();
   }
 
   /** Releases the leases it holds. */

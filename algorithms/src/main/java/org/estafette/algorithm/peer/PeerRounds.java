@@ -70,11 +70,6 @@ final class PeerRounds {
     orders.change(pace, reached);
   }
 
-  /** Sets whether the trainer is running. */
-  void busy(boolean yes) {
-    busy = yes;
-  }
-
   /** Makes the worker continue with the others' newest round. */
   void fallBehind() {
     behind = true;
@@ -91,24 +86,19 @@ final class PeerRounds {
   }
 
   /** Sets which messages the next average will need, while the worker trains. */
-  void needNext() {
+  private void needNext() {
     inbox.need(plan.pace() == Pace.OVERLAPPED ? here.tick : here.tick + 1, 0);
   }
 
-  /** Starts or resumes training from x. */
+  /** Starts training from x. */
   void startTraining(Effects effects) {
-    boolean restored = here.phase == Phase.RESTORED;
-    if (!restored) {
-      method.begin(x);
-    }
+    method.begin(x);
     if (here.round >= plan.rounds()) {
       here.phase = Phase.DONE;
       return;
     }
     here.phase = Phase.TRAINING;
-    if (!restored || here.tick == 0) {
-      greet(effects);
-    }
+    greet(effects);
     needNext();
     train(effects);
   }
@@ -138,9 +128,6 @@ final class PeerRounds {
   void trained(Event.RoundTrained e, Effects effects) {
     busy = false;
     try (Lease delta = e.delta()) {
-      if (here.phase == Phase.RESTORED) {
-        here.phase = Phase.TRAINING; // The state was saved together with these local steps.
-      }
       if (here.phase != Phase.TRAINING) {
         again = false;
         return;

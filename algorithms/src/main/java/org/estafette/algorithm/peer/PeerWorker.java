@@ -109,17 +109,10 @@ public final class PeerWorker implements Peer {
   private void started(View view, Effects effects) {
     here.self = view.self();
     here.incarnation = view.incarnation();
-    rounds.busy(false);
     SortedSet<PeerId> all = new TreeSet<>(view.live());
     all.add(here.self);
-    boolean restored = here.phase == Phase.RESTORED || here.phase == Phase.DONE;
-    if (!restored || view.epoch() > here.epoch) {
-      // After a restore, messages of the former epoch are refused as usual.
-      wire(view.epoch(), all, effects);
-    }
-    if (here.phase == Phase.DONE) {
-      outbox.parametersToAll(effects);
-    } else if (joins && !restored) {
+    wire(view.epoch(), all, effects);
+    if (joins) {
       join(effects);
     } else {
       rounds.startTraining(effects);
@@ -276,62 +269,6 @@ public final class PeerWorker implements Peer {
 
   private void refused(Header h, Refusal why, String detail, Effects effects) {
     effects.decided(new Decision.Refused(h, why, detail));
-  }
-
-  /** Whether {@link #state} can be called: the worker is between two averages, or has finished. */
-  public boolean atRest() {
-    return here.phase == Phase.TRAINING || here.phase == Phase.DONE || here.phase == Phase.RESTORED;
-  }
-
-  /**
-   * The state to save.
-   *
-   * @throws IllegalStateException if the worker is not {@linkplain #atRest at rest}
-   */
-  public PeerState state() {
-    if (!atRest()) {
-      throw new IllegalStateException(
-          here.self + " is " + here.phase + " (expected TRAINING or DONE); save it at rest");
-    }
-    return new PeerState(
-        PeerState.SCHEMA,
-        here.self.slot(),
-        here.incarnation,
-        here.epoch,
-        here.live.stream().map(PeerId::slot).toList(),
-        here.round,
-        here.tick,
-        here.sequence,
-        inbox.savedNeighbours(),
-        inbox.savedMessages(),
-        x,
-        method.state());
-  }
-
-  /**
-   * Restores a saved state, before any event. {@code Started} then continues with the next round; a
-   * driver that has saved the local steps in progress as well sends {@code RoundTrained} instead.
-   *
-   * @throws IllegalArgumentException if the state has another format, model or method
-   */
-  public void restore(PeerState saved) {
-    saved.checkFits(x.length());
-    here.self = PeerId.worker(saved.slot());
-    here.incarnation = saved.incarnation();
-    SortedSet<PeerId> then = new TreeSet<>();
-    saved.live().forEach(slot -> then.add(PeerId.worker(slot)));
-    here.round = saved.round();
-    here.sequence = saved.sequence();
-    x.copyFrom(saved.parameters());
-    Neighbourhood now = here.enter(saved.epoch(), then, saved.tick());
-    method.rewire(now, here.epoch);
-    inbox.rewire(now, here.live, here.epoch, (header, why, detail) -> {});
-    inbox.restore(saved, x.precision());
-    method.begin(x);
-    method.restore(saved.vectors());
-    rounds.busy(true);
-    here.phase = here.round >= plan.rounds() ? Phase.DONE : Phase.RESTORED;
-    rounds.needNext();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package org.estafette.history.peer;
 
-import java.util.List;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.ForwardingPeerMethod;
 import org.estafette.algorithm.peer.Neighbourhood;
@@ -54,10 +53,5 @@ final class RecordingPeerMethod extends ForwardingPeerMethod {
     FlatVector copy = PeerHistory.copy(x);
     history.write(at -> new PeerHistoryEvent.Averaged(at, self, copy, inner.mass(), more));
     return more;
-  }
-
-  @Override
-  public void restore(List<Named> saved) {
-    inner.restore(saved);
   }
 }

@@ -162,19 +162,6 @@ class PeerWorkerTest {
     assertThat(w.parameters().get(0)).as("nobody's message of this round was there").isEqualTo(7);
   }
 
-  @Test
-  void shouldGreetWithItsParametersAfterARestart() {
-    PeerPlan plan = PeerPlan.of(1, 1, 10).withPace(Pace.OVERLAPPED);
-    PeerWorker saved = overlapped(plan);
-    saved.on(new Event.Started(view(1, 0, 1, 2), 0), effects);
-    PeerWorker restored = overlapped(plan);
-    restored.restore(saved.state());
-    restored.on(new Event.Started(view(2, 0, 1, 2), 9), effects);
-    NeighbourModel detector = (NeighbourModel) effects.lastTo(0).message();
-    assertThat(detector.header().epoch()).isEqualTo(2);
-    assertThat(detector.parameters().vector().get(0)).isEqualTo(7);
-  }
-
   private PeerWorker overlapped(PeerPlan plan) {
     Float64Vector x = Float64Vector.zeros(2);
     x.fill(7);
@@ -309,33 +296,6 @@ class PeerWorkerTest {
     assertThat(w.round()).isEqualTo(6);
     assertThat(w.parameters().get(1)).isEqualTo(2.5);
     assertThat(effects.trained).containsExactly(1L, 7L);
-  }
-
-  @Test
-  void shouldGoOnFromASavedStateAsIfNothingHadHappened() {
-    PeerPlan plan = PeerPlan.of(1, 1, 10);
-    PeerWorker w = started(plan);
-    train(w, -1);
-    hear(w, model(0, 1, 1, 1, 3));
-    hear(w, model(2, 1, 1, 1, 5));
-    hear(w, model(0, 1, 1, 2, 7));
-    assertThat(w.atRest()).isTrue();
-    PeerWorker restored = worker(plan);
-    restored.restore(w.state());
-    restored.on(new Event.Started(view(1, 0, 1, 2), 9), effects);
-    for (PeerWorker each : List.of(w, restored)) {
-      effects.close();
-      train(each, 2);
-      assertThatThrownBy(each::state).hasMessageContaining("WAITING");
-      hear(each, model(2, 1, 1, 2, 11));
-    }
-    assertThat(restored.round()).isEqualTo(2);
-    assertThat(restored.parameters().get(0)).isEqualTo(w.parameters().get(0));
-    assertThat(effects.lastTo(0).message().header().sequence())
-        .as("names are not given twice")
-        .isEqualTo(2);
-    hear(restored, model(2, 1, 1, 2, 11));
-    assertThat(lastRefusal()).isEqualTo(Refusal.DUPLICATE);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package org.estafette.algorithm.peer.gossip;
 
-import java.util.List;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
@@ -9,9 +8,6 @@ import org.estafette.memory.Precision;
 
 /** A worker's mass (x, w) in push-sum. Subclasses decide how shares of it travel. */
 abstract class AbstractPushSum implements PeerMethod {
-  static final String MASS = "push-sum mass";
-  static final String ARRIVED = "arrived mass";
-
   private final PushSum.Step step;
   final FlatVector own;
   final FlatVector point;
@@ -93,16 +89,4 @@ abstract class AbstractPushSum implements PeerMethod {
 
   @Override
   public void close() {}
-
-  @Override
-  public void restore(List<Named> saved) {
-    PeerMethod.super.restore(saved);
-    for (Named one : saved) {
-      if (one.name().equals(MASS)) {
-        weight = one.number();
-      } else if (one.name().equals(ARRIVED)) {
-        arrivedWeight = one.number();
-      }
-    }
-  }
 }

@@ -1,8 +1,6 @@
 package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
@@ -32,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AsyncPushSum extends AbstractPushSum {
   private static final long NONE = Long.MIN_VALUE;
-  private static final String LEAVING = "leaving share";
-  private static final String GIVEN = "given to ";
-  private static final String TAKEN = "taken from ";
 
   /** Mass that went over one directed edge. */
   private static final class Edge {
@@ -143,37 +138,6 @@ public final class AsyncPushSum extends AbstractPushSum {
       squares += point.squaredNorm();
       heard++;
     }
-  }
-
-  @Override
-  public List<Named> state() {
-    List<Named> all = new ArrayList<>();
-    all.add(new Named(MASS, own, weight));
-    all.add(new Named(ARRIVED, arrived, arrivedWeight));
-    all.add(new Named(LEAVING, composed, leaving));
-    given.forEach((peer, edge) -> all.add(new Named(GIVEN + peer, edge.total, edge.weight)));
-    taken.forEach((peer, edge) -> all.add(new Named(TAKEN + peer, edge.total, edge.weight)));
-    return List.copyOf(all);
-  }
-
-  @Override
-  public void restore(List<Named> saved) {
-    super.restore(saved);
-    for (Named one : saved) {
-      if (one.name().equals(LEAVING)) {
-        leaving = one.number();
-      }
-      weigh(one, GIVEN, given);
-      weigh(one, TAKEN, taken);
-    }
-  }
-
-  private static void weigh(Named one, String kind, Map<PeerId, Edge> edges) {
-    edges.forEach((peer, edge) -> {
-      if (one.name().equals(kind + peer)) {
-        edge.weight = one.number();
-      }
-    });
   }
 
   /** {@code estafette.gossip.method = "async-push-sum"}. */

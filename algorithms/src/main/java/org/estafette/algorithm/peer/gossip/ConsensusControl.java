@@ -151,11 +151,6 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     return true;
   }
 
-  @Override
-  public List<Named> state() {
-    return stateWith(new Named("consensus control", seen));
-  }
-
   /** {@code estafette.gossip.method = "consensus-control"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {

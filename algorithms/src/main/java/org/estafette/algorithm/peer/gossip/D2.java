@@ -1,7 +1,7 @@
 package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
-import java.util.List;
+import java.util.Map;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.peer.Neighbourhood;
@@ -72,8 +72,8 @@ public final class D2 extends AveragingMethod {
   }
 
   @Override
-  public List<Named> state() {
-    return List.of(new Named("correction", correction));
+  public Map<String, FlatVector> state() {
+    return Map.of("correction", correction);
   }
 
   /** {@code estafette.gossip.method = "d2"}. */

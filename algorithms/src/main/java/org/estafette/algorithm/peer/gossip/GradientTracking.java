@@ -1,7 +1,7 @@
 package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
-import java.util.List;
+import java.util.Map;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.StrategyKind;
@@ -91,8 +91,8 @@ public final class GradientTracking extends AveragingMethod {
   }
 
   @Override
-  public List<Named> state() {
-    return List.of(new Named("correction", correction));
+  public Map<String, FlatVector> state() {
+    return Map.of("correction", correction);
   }
 
   /** {@code estafette.gossip.method = "gradient-tracking"}. */

@@ -1,9 +1,7 @@
 package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
@@ -227,24 +225,8 @@ public final class LessBit implements PeerMethod {
   }
 
   @Override
-  public List<Named> state() {
-    List<Named> state = new ArrayList<>();
-    state.add(new Named("prices", price, exchanges));
-    state.add(new Named("shift", shift, learning));
-    shifts.forEach((peer, s) -> state.add(new Named("shift of " + peer, s)));
-    return state;
-  }
-
-  @Override
-  public void restore(List<Named> saved) {
-    PeerMethod.super.restore(saved);
-    for (Named one : saved) {
-      switch (one.name()) {
-        case "prices" -> exchanges = (long) one.number();
-        case "shift" -> learning = (int) one.number();
-        default -> {}
-      }
-    }
+  public Map<String, FlatVector> state() {
+    return Map.of("prices", price, "shift", shift);
   }
 
   @Override

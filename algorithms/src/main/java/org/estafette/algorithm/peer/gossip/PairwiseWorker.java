@@ -34,7 +34,6 @@ import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.peer.PeerPlan.Pace;
 import org.estafette.algorithm.peer.PeerProvider;
-import org.estafette.algorithm.peer.PeerState;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
@@ -96,7 +95,6 @@ public final class PairwiseWorker implements Peer {
   private SortedSet<PeerId> live = new TreeSet<>();
   private List<PeerId> passive = List.of();
   private boolean joining;
-  private boolean restored;
   private int asked;
 
   /** Others that ask for parameters themselves. */
@@ -144,7 +142,7 @@ public final class PairwiseWorker implements Peer {
         self = e.view().self();
         incarnation = e.view().incarnation();
         wire(e.view(), effects);
-        joining = joins && !restored;
+        joining = joins;
         if (joining) {
           join(effects);
         } else {
@@ -443,51 +441,6 @@ public final class PairwiseWorker implements Peer {
 
   private void refused(Header h, Refusal why, String detail, Effects effects) {
     effects.decided(new Decision.Refused(h, why, detail));
-  }
-
-  /** Whether {@link #state} can be called: no request is pending. */
-  public boolean atRest() {
-    return partner == null && !joining;
-  }
-
-  /**
-   * What must survive. Answers that are kept for being asked again are not part of it: take it of
-   * all workers when all are at rest.
-   *
-   * @throws IllegalStateException if the worker is not {@linkplain #atRest at rest}
-   */
-  public PeerState state() {
-    if (!atRest()) {
-      throw new IllegalStateException(
-          self + " waits for " + (joining ? "parameters" : partner) + " (expected to be at rest)");
-    }
-    return new PeerState(
-        PeerState.SCHEMA,
-        self.slot(),
-        incarnation,
-        epoch,
-        live.stream().map(PeerId::slot).toList(),
-        round,
-        questions,
-        sequence,
-        List.of(),
-        List.of(),
-        x,
-        List.of());
-  }
-
-  /**
-   * Restores a saved state, before any event; {@code Started} goes on with the next round.
-   *
-   * @throws IllegalArgumentException if the state is of another form or model
-   */
-  public void restore(PeerState saved) {
-    saved.checkFits(x.length());
-    round = saved.round();
-    questions = saved.tick();
-    sequence = saved.sequence();
-    x.copyFrom(saved.parameters());
-    restored = true;
   }
 
   @Override

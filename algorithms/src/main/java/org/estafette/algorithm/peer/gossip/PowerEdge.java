@@ -2,7 +2,6 @@ package org.estafette.algorithm.peer.gossip;
 
 import java.util.List;
 import org.estafette.memory.FlatVector;
-import org.estafette.memory.Precision;
 
 /**
  * One end of an edge in PowerGossip: p and q of every matrix, the same bits at both ends, and this
@@ -54,38 +53,6 @@ final class PowerEdge {
 
   void skip(int iterations) {
     count += iterations;
-  }
-
-  /** A copy of all p and then all q. */
-  FlatVector factors() {
-    long length = 0;
-    for (int i = 0; i < p.length; i++) {
-      length += p[i].length + q[i].length;
-    }
-    FlatVector all = Precision.FLOAT64.zeros(length);
-    long at = 0;
-    for (double[][] side : new double[][][] {p, q}) {
-      for (double[] factor : side) {
-        for (double value : factor) {
-          all.set(at++, value);
-        }
-      }
-    }
-    return all;
-  }
-
-  /** Restores saved {@link #factors} of an edge that had done {@code done} iterations. */
-  void restore(FlatVector factors, long done) {
-    long at = 0;
-    for (double[][] side : new double[][][] {p, q}) {
-      for (double[] factor : side) {
-        for (int k = 0; k < factor.length; k++) {
-          factor[k] = factors.get(at++);
-        }
-      }
-    }
-    count = done;
-    orthonormal = false;
   }
 
   /** Concatenates the products: X·q in odd iterations, Xᵀ·p in even ones. */

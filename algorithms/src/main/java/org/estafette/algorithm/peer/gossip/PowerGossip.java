@@ -35,7 +35,6 @@ import org.estafette.memory.TensorSpec;
  */
 public final class PowerGossip implements PeerMethod {
   private static final long NONE = Long.MIN_VALUE;
-  private static final String EDGE = "factors of the edge to ";
 
   private final int iterations;
   private final EdgeBasis basis;
@@ -235,26 +234,6 @@ public final class PowerGossip implements PeerMethod {
       }
     }
     return squares;
-  }
-
-  @Override
-  public List<Named> state() {
-    return edges.entrySet().stream()
-        .map(e ->
-            new Named(EDGE + e.getKey(), e.getValue().factors(), (double) e.getValue().count()))
-        .toList();
-  }
-
-  @Override
-  public void restore(List<Named> saved) {
-    for (Named one : saved) {
-      edges.forEach((peer, edge) -> {
-        if (one.name().equals(EDGE + peer)) {
-          edge.restore(one.vector(), (long) one.number());
-          equal &= edge.count() == 0;
-        }
-      });
-    }
   }
 
   @Override

@@ -2,7 +2,6 @@ package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.estafette.algorithm.PeerId;
@@ -90,11 +89,6 @@ public final class PushSum extends AbstractPushSum {
       squares += point.squaredNorm();
       heard++;
     }
-  }
-
-  @Override
-  public List<Named> state() {
-    return List.of(new Named(MASS, own, weight), new Named(ARRIVED, arrived, arrivedWeight));
   }
 
   /** What both forms have in common. */

@@ -67,13 +67,6 @@ public final class QuasiGlobalAdam extends ForwardingPeerMethod {
     return more;
   }
 
-  @Override
-  public List<Named> state() {
-    return stateWith(
-        new Named("quasi-global first moment", first),
-        new Named("quasi-global second moment", second));
-  }
-
   /** {@code estafette.gossip.method = "qg-adam"}. */
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {

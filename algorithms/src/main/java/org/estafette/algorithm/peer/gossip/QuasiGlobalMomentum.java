@@ -3,6 +3,7 @@ package org.estafette.algorithm.peer.gossip;
 import com.google.auto.service.AutoService;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.estafette.algorithm.method.MethodInfo;
@@ -76,8 +77,8 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
   }
 
   @Override
-  public List<Named> state() {
-    return stateWith(new Named("quasi-global momentum", momentum));
+  public Map<String, FlatVector> state() {
+    return Map.of("momentum", momentum);
   }
 
   /** {@code estafette.gossip.method = "qg"}. */

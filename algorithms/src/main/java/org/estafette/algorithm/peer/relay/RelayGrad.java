@@ -1,7 +1,6 @@
 package org.estafette.algorithm.peer.relay;
 
 import com.google.auto.service.AutoService;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -130,38 +129,6 @@ public final class RelayGrad implements PeerMethod {
   @Override
   public double spread() {
     return Double.NaN;
-  }
-
-  @Override
-  public List<Named> state() {
-    List<Named> named = new ArrayList<>();
-    for (int k = 0; k < tree.neighbours().size(); k++) {
-      for (RelaySums.Entry e : tree.edges().get(k)) {
-        if (!e.relayed && !composed) {
-          String name = "relay." + tree.neighbours().get(k).slot() + "." + named.size();
-          named.add(new Named(name, e.vector(), e.count));
-        }
-      }
-    }
-    return named;
-  }
-
-  @Override
-  public void restore(List<Named> saved) {
-    for (Named s : saved) {
-      String[] name = s.name().split("\\.", -1);
-      if (name.length != 3 || !name[0].equals("relay")) {
-        throw new IllegalArgumentException(
-            "saved vector "
-                + s.name()
-                + " (expected relay.SLOT.NUMBER): resume with the method that the run began with");
-      }
-      FlatVector own = delta.precision().zeros(delta.length());
-      own.copyFrom(s.vector());
-      tree.add(PeerId.worker(Integer.parseInt(name[1])), s.number(), Lease.unpooled(own));
-    }
-    // At rest all that is there was applied; it is still to be passed on.
-    tree.edges().forEach(edge -> edge.forEach(e -> e.applied = true));
   }
 
   @Override

@@ -1,7 +1,6 @@
 package org.estafette.algorithm.peer.relay;
 
 import com.google.auto.service.AutoService;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -236,51 +235,6 @@ public final class RelaySgd implements PeerMethod {
   @Override
   public double spread() {
     return spread;
-  }
-
-  @Override
-  public List<Named> state() {
-    List<Named> named = new ArrayList<>();
-    if (start != null) {
-      named.add(new Named("start", start));
-    }
-    for (int part = 0; part < trees.length; part++) {
-      List<PeerId> neighbours = trees[part].neighbours();
-      for (int k = 0; k < neighbours.size(); k++) {
-        for (RelaySums.Entry e : trees[part].edges().get(k)) {
-          named.add(
-              new Named("held." + part + "." + neighbours.get(k).slot(), e.vector(), e.count));
-        }
-      }
-    }
-    return named;
-  }
-
-  @Override
-  public void restore(List<Named> saved) {
-    if (start != null) {
-      start.copyFrom(
-          saved.stream()
-              .filter(s -> s.name().equals("start"))
-              .findFirst()
-              .orElseThrow(() ->
-                  new IllegalArgumentException(
-                      "the saved state has no vector start (expected one for fill=start)"))
-              .vector());
-    }
-    for (int part = 0; part < trees.length; part++) {
-      for (PeerId neighbour : trees[part].neighbours()) {
-        String name = "held." + part + "." + neighbour.slot();
-        for (Named s : saved) {
-          if (s.name().equals(name)) {
-            FlatVector own = half.precision().zeros(half.length());
-            own.copyFrom(s.vector());
-            trees[part].replace(neighbour, s.number(), Lease.unpooled(own));
-            trees[part].edges().forEach(edge -> edge.forEach(e -> e.fresh = false));
-          }
-        }
-      }
-    }
   }
 
   @Override

@@ -14,7 +14,6 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.algorithm.train.Sgd;
-import org.estafette.algorithm.train.TrainerState;
 import org.estafette.conformance.MethodsInStep;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
@@ -199,52 +198,6 @@ class GossipPropertiesTest {
       return; // Lost mass is lost in x too: only z = x/w is comparable.
     }
     assertThat(apart()).isLessThan(0.6 * before);
-  }
-
-  @ParameterizedTest
-  @MethodSource("names")
-  void shouldGoOnExactlyFromItsSavedState(String name) {
-    MethodsInStep whole = workers(name, Precision.FLOAT64, true, GossipPropertiesTest::none);
-    // A multiple of the exponential graph's period, so that both runs see the same offsets.
-    for (int round = 0; round < 6; round++) {
-      whole.round(1);
-    }
-    List<List<PeerMethod.Named>> saved = new ArrayList<>();
-    List<FlatVector> then = new ArrayList<>();
-    for (int i = 0; i < WORKERS; i++) {
-      saved.add(
-          methods.get(i).state().stream()
-              .map(n -> new PeerMethod.Named(n.name(), copy(n.vector()), n.number()))
-              .toList());
-      then.add(copy(x.get(i)));
-    }
-    List<ReferenceTrainer> sameTrainers = trainers;
-    for (int round = 0; round < 6; round++) {
-      whole.round(1);
-    }
-    List<FlatVector> expected = List.copyOf(x);
-    long steps = sameTrainers.getFirst().state().optimizerStep() - 6;
-
-    MethodsInStep resumed = workers(name, Precision.FLOAT64, true, GossipPropertiesTest::none);
-    for (int i = 0; i < WORKERS; i++) {
-      x.get(i).copyFrom(then.get(i));
-      methods.get(i).restore(saved.get(i));
-      trainers.get(i).restore(new TrainerState(steps, trainers.get(i).state().moments()));
-    }
-    for (int round = 0; round < 6; round++) {
-      resumed.round(1);
-    }
-    for (int i = 0; i < WORKERS; i++) {
-      for (int k = 0; k < LAYOUT.length(); k++) {
-        assertThat(x.get(i).get(k)).as("worker " + i).isEqualTo(expected.get(i).get(k));
-      }
-    }
-  }
-
-  private static FlatVector copy(FlatVector of) {
-    FlatVector copy = of.precision().zeros(of.length());
-    copy.copyFrom(of);
-    return copy;
   }
 
   private static PeerMethod dpSgd() {
