@@ -138,24 +138,9 @@ public final class VectorPool {
     }
   }
 
-  /** Maximum number of vectors; {@link Integer#MAX_VALUE} if unbounded. */
-  public int capacity() {
-    return capacity;
-  }
-
   /** Elements of each vector. */
   public long length() {
     return length;
-  }
-
-  /** Precision of each vector. */
-  public Precision precision() {
-    return precision;
-  }
-
-  /** The pool's name in error messages. */
-  public String name() {
-    return name;
   }
 
   @Override

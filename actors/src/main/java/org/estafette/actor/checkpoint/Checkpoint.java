@@ -33,7 +33,6 @@ public final class Checkpoint {
   private final boolean adapters;
   private final @Nullable Map<String, Object> modelConfig;
   private final List<NamedVector> vectors;
-  private final Map<String, long[]> counters;
   private final Map<String, byte[]> files;
   private final Map<String, Object> attributes;
 
@@ -45,7 +44,6 @@ public final class Checkpoint {
     this.adapters = b.adapters;
     this.modelConfig = b.modelConfig == null ? null : new LinkedHashMap<>(b.modelConfig);
     this.vectors = List.copyOf(b.vectors);
-    this.counters = new LinkedHashMap<>(b.counters);
     this.files = new LinkedHashMap<>(b.files);
     this.attributes = new LinkedHashMap<>(b.attributes);
   }
@@ -98,10 +96,6 @@ public final class Checkpoint {
     return vectors;
   }
 
-  Map<String, long[]> counters() {
-    return counters;
-  }
-
   Map<String, byte[]> files() {
     return files;
   }
@@ -119,7 +113,6 @@ public final class Checkpoint {
     private boolean adapters;
     private @Nullable Map<String, Object> modelConfig;
     private final List<NamedVector> vectors = new ArrayList<>();
-    private final Map<String, long[]> counters = new LinkedHashMap<>();
     private final Map<String, byte[]> files = new LinkedHashMap<>();
     private final Map<String, Object> attributes = new LinkedHashMap<>();
 
@@ -165,14 +158,6 @@ public final class Checkpoint {
         throw new IllegalArgumentException("vector " + name + " is there twice");
       }
       vectors.add(new NamedVector(name, layout, vector));
-      return this;
-    }
-
-    /** Integers of the training state, for {@code state.safetensors}. They are copied. */
-    public Builder counters(String name, long... values) {
-      if (counters.put(name, values.clone()) != null) {
-        throw new IllegalArgumentException("counters " + name + " are there twice");
-      }
       return this;
     }
 

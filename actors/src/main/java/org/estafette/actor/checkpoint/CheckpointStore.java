@@ -269,7 +269,6 @@ public final class CheckpointStore {
     for (NamedVector v : checkpoint.vectors()) {
       state.add(v.layout(), v.vector(), Checkpoint.stateNames(v.name()));
     }
-    checkpoint.counters().forEach(state::addLongs);
     if (!state.isEmpty()) {
       files.add(writeTensors(into, Checkpoint.STATE, state));
     }

@@ -84,25 +84,6 @@ public final class StoredCheckpoint {
     }
   }
 
-  /** Whether the training state has a vector with that name. */
-  public boolean hasVector(String name) {
-    return manifest.files().stream()
-        .filter(f -> f.name().equals(Checkpoint.STATE))
-        .flatMap(f -> f.tensors().stream())
-        .anyMatch(t -> t.name().startsWith(Checkpoint.stateNames(name).apply("")));
-  }
-
-  /**
-   * Integers of the training state.
-   *
-   * @throws CheckpointException if there are none with that name
-   */
-  public long[] counters(String name) throws IOException {
-    try (SafetensorsFile file = SafetensorsFile.open(path.resolve(Checkpoint.STATE))) {
-      return file.longs(name);
-    }
-  }
-
   /**
    * The contents of a file.
    *

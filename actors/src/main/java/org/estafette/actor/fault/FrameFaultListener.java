@@ -4,16 +4,6 @@ import org.estafette.channel.FrameHeader;
 
 /** Notified of the faults that affect frames, for the run's history. */
 public interface FrameFaultListener {
-  /** Ignores all notifications. */
-  FrameFaultListener NONE =
-      new FrameFaultListener() {
-        @Override
-        public void lost(FrameHeader frame, String why) {}
-
-        @Override
-        public void doubled(FrameHeader frame) {}
-      };
-
   /** One copy of the frame will not arrive. */
   void lost(FrameHeader frame, String why);
 

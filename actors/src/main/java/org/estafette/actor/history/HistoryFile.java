@@ -52,10 +52,6 @@ final class HistoryFile implements AutoCloseable {
     thread.start();
   }
 
-  Path path() {
-    return path;
-  }
-
   /** Adds a line; blocks while the buffer is full. */
   void add(ObjectNode line) {
     if (failure != null) {

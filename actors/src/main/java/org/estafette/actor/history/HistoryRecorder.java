@@ -55,11 +55,6 @@ public final class HistoryRecorder implements AutoCloseable {
     this.vectors = vectors;
   }
 
-  /** The path of the file. */
-  public Path path() {
-    return file.path();
-  }
-
   private void tell(HistoryEvent fact) {
     file.add(EventFormat.write(fact));
   }

@@ -24,8 +24,4 @@ final class RingBuffer<T> {
   List<T> all() {
     return new ArrayList<>(kept);
   }
-
-  Iterable<T> each() {
-    return kept;
-  }
 }

@@ -406,11 +406,6 @@ public final class RunMonitor {
     telemetry.used(node, memoryBytes, processors, gpus);
   }
 
-  /** The parameters have been validated. */
-  public void validated(double at, Score score) {
-    validated(at, score, null);
-  }
-
   /**
    * The parameters have been validated.
    *

@@ -45,17 +45,9 @@ final class TrainingProcess {
     }
   }
 
-  long pid() {
-    return process.pid();
-  }
-
   /** Calls {@code action} once it has ended. */
   void onExit(Runnable action) {
     process.onExit().thenRun(action);
-  }
-
-  boolean alive() {
-    return process.isAlive();
   }
 
   /** Whether it ended as programs do that are asked to by Ctrl+C. */

@@ -197,27 +197,6 @@ public final class MetricsLog implements AutoCloseable {
     return points;
   }
 
-  /**
-   * Reads the valid past of a resumed run: the lines up to its checkpoint. Lines after the
-   * checkpoints of earlier resumptions are omitted, because their steps were repeated.
-   *
-   * @param seconds when the checkpoint was taken
-   * @throws IOException if the log cannot be read, or a line other than the last is damaged
-   */
-  public static List<Metric> before(Path file, double seconds) throws IOException {
-    List<Metric> kept = new ArrayList<>();
-    read(
-        file,
-        metric -> {
-          while (!kept.isEmpty() && kept.getLast().seconds() > metric.seconds()) {
-            kept.removeLast();
-          }
-          kept.add(metric);
-        });
-    kept.removeIf(metric -> metric.seconds() > seconds);
-    return kept;
-  }
-
   private static long endOfLastLine(FileChannel channel) throws IOException {
     ByteBuffer block = ByteBuffer.allocate(4096);
     long end = channel.size();

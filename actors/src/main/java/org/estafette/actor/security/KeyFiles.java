@@ -26,10 +26,6 @@ final class KeyFiles {
    */
   static final String CA_KEY = "ca/ca.key";
 
-  /** The files that every node needs. */
-  static final List<String> OF_A_NODE =
-      List.of(CA_CERTIFICATE, CERTIFICATE, KEY, CHANNEL_KEY, PASSWORD);
-
   /** The files that only their owner may read. */
   static final List<String> SECRET = List.of(KEY, CHANNEL_KEY, PASSWORD, CA_KEY);
 

@@ -37,8 +37,6 @@ class CheckpointStoreTest {
     assertThat(search.corrupt()).isEmpty();
     assertThat(search.checkpoint().version()).isEqualTo(123);
     assertWhole(search.checkpoint());
-    assertThat(search.checkpoint().hasVector("momentum")).isTrue();
-    assertThat(search.checkpoint().hasVector("buffer")).isFalse();
     assertThat(search.checkpoint().files())
         .containsExactly("model.safetensors", "state.safetensors", "config.json", "effective.conf");
     Verification verification = CheckpointStore.verify(path);

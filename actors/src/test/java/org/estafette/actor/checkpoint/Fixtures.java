@@ -29,7 +29,6 @@ final class Fixtures {
         .model(LAYOUT, vector(version), Transformers.gpt2Names())
         .modelConfig(Map.of("model_type", "gpt2", "n_embd", 4))
         .vector("momentum", LAYOUT, vector(version + 0.5))
-        .counters("sequence", version, version + 1)
         .file("effective.conf", ("version = " + version).getBytes())
         .attribute("tokens", version * 1000)
         .build();
@@ -43,7 +42,6 @@ final class Fixtures {
     assertSame(read, vector(version));
     stored.readVector("momentum", LAYOUT, read);
     assertSame(read, vector(version + 0.5));
-    assertThat(stored.counters("sequence")).containsExactly(version, version + 1);
     assertThat(new String(stored.file("effective.conf"))).isEqualTo("version = " + version);
     assertThat(((Number) stored.attributes().get("tokens")).longValue()).isEqualTo(version * 1000);
     assertThat(stored.modelConfig()).containsEntry("model_type", "gpt2").containsEntry("n_embd", 4);

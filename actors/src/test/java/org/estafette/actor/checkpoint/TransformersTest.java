@@ -54,14 +54,7 @@ class TransformersTest {
     Checkpoint checkpoint =
         Checkpoint.builder("run", 1)
             .model(layout, Float32Vector.allocate(layout.length()), Transformers.gpt2Names())
-            .modelConfig(
-                Transformers.gpt2Config(
-                    gpt.vocabulary(),
-                    gpt.context(),
-                    gpt.layers(),
-                    gpt.heads(),
-                    gpt.width(),
-                    gpt.tied()))
+            .modelConfig(gpt.forTransformers())
             .build();
     Path path = new CheckpointStore(folder, 1).write(checkpoint);
     JsonNode config = new ObjectMapper().readTree(path.resolve("config.json").toFile());

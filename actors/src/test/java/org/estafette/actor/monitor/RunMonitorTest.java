@@ -77,7 +77,7 @@ final class RunMonitorTest {
   }
 
   private static Telemetry after(RunMonitor monitor) {
-    monitor.validated(5, Score.of(1));
+    monitor.validated(5, Score.of(1), null);
     return monitor.now().telemetry();
   }
 }

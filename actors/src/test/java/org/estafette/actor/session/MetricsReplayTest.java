@@ -2,6 +2,7 @@ package org.estafette.actor.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,8 +31,23 @@ final class MetricsReplayTest {
         MetricsReplay.read(file, until, streamed::add);
         assertThat(streamed)
             .as("seed %s until %s", seed, until)
-            .isEqualTo(MetricsLog.before(file, until));
+            .isEqualTo(before(file, until));
       }
     }
+  }
+
+  /** The reference, which holds all lines in memory. */
+  private static List<Metric> before(Path file, double seconds) throws IOException {
+    List<Metric> kept = new ArrayList<>();
+    MetricsLog.read(
+        file,
+        metric -> {
+          while (!kept.isEmpty() && kept.getLast().seconds() > metric.seconds()) {
+            kept.removeLast();
+          }
+          kept.add(metric);
+        });
+    kept.removeIf(metric -> metric.seconds() > seconds);
+    return kept;
   }
 }

@@ -13,11 +13,6 @@ public enum StrategyKind {
   /** No server: workers average with their neighbours. */
   GOSSIP;
 
-  /** Whether there is a server. */
-  public boolean hasServer() {
-    return this == ASYNC || this == SYNC;
-  }
-
   /** Its name in the configuration. */
   @Override
   public String toString() {

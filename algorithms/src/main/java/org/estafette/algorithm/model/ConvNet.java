@@ -61,11 +61,6 @@ public final class ConvNet implements Model {
     this.hits = new AccuracyCounter(plan.images(), config.classes());
   }
 
-  /** The sizes. */
-  public ConvNetConfig config() {
-    return config;
-  }
-
   @Override
   public Layout layout() {
     return layout;

@@ -56,11 +56,6 @@ public final class Gpt extends Decoder<GptTensors> {
     return limits;
   }
 
-  /** The sizes. */
-  public GptConfig config() {
-    return config;
-  }
-
   /**
    * GPT-2's initial values: normal of deviation 0.02, for the projections into the residual stream
    * 0.02/√(2L); biases 0, layer norms 1.

@@ -48,11 +48,6 @@ public final class KeyValueCache implements AutoCloseable {
     return tokens;
   }
 
-  /** Most tokens that there is room for. */
-  public int capacity() {
-    return capacity;
-  }
-
   /** Forgets the text. */
   public void clear() {
     tokens = 0;

@@ -23,9 +23,6 @@ public interface Experiment {
    * @param seed of everything that is random
    */
   record Effort(boolean quick, long seed) {
-    /** All of it, seed 0. */
-    public static final Effort FULL = new Effort(false, 0);
-
     /** The quick form, seed 0. */
     public static final Effort QUICK = new Effort(true, 0);
   }

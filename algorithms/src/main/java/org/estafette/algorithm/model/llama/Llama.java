@@ -27,11 +27,6 @@ public final class Llama extends Decoder<LlamaTensors> {
     this.config = config;
   }
 
-  /** Its form. */
-  public LlamaConfig config() {
-    return config;
-  }
-
   /**
    * Matrices are normal of deviation 0.02, those into the residual stream 0.02/√(2L); norms are 1,
    * biases 0.

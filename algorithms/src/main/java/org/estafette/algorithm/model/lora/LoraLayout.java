@@ -98,10 +98,6 @@ public final class LoraLayout {
     return adapters;
   }
 
-  Layout base() {
-    return base;
-  }
-
   List<Target> targets() {
     return targets;
   }
