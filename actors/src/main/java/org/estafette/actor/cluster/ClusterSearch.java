@@ -47,7 +47,7 @@ final class ClusterSearch {
   private String lookup = "no address yet";
   private String said = "";
   private boolean backwards;
-  private boolean doubting;
+  private boolean checkingTls;
   private boolean orphan;
   private boolean found;
 
@@ -121,8 +121,8 @@ final class ClusterSearch {
 
   /** Akka only logs that a connection has failed, not that the reason was the TLS handshake. */
   private void checkTls(List<HostPort> seeds) {
-    if (!doubting) {
-      doubting = true;
+    if (!checkingTls) {
+      checkingTls = true;
       TlsDiagnosis.watch(
           context.getSystem(),
           own.security(),

@@ -99,7 +99,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
             Subscribe.create(
                 context.messageAdapter(
                     ClusterEvent.MemberRemoved.class,
-                    e -> new NodeMessage.MemberLeft(e.member().address(), wasDowned(e))),
+                    e -> new NodeMessage.MemberLeft(e.member().address(), isOwnRemoval(e))),
                 ClusterEvent.MemberRemoved.class));
     search.begin();
   }
@@ -184,7 +184,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
    * Whether it is this node that leaves the cluster. It is then notified that all other members are
    * removed, though they were neither downed nor leaving.
    */
-  private static boolean wasDowned(ClusterEvent.MemberRemoved e) {
+  private static boolean isOwnRemoval(ClusterEvent.MemberRemoved e) {
     return !e.previousStatus().equals(MemberStatus.down())
         && !e.previousStatus().equals(MemberStatus.exiting());
   }

@@ -2,18 +2,18 @@ package org.estafette.algorithm.guard;
 
 /** A flag that changes only after several pushes in a row agree, so that it does not flap. */
 final class Hysteresis {
-  private final int timeout;
+  private final int required;
   private boolean on;
   private int inARow;
 
   /**
-   * A mark that is off.
+   * Creates the flag.
    *
-   * @param timeout pushes in a row, >= 1
+   * @param required pushes in a row, >= 1
    * @param on whether it is on at first
    */
-  Hysteresis(int timeout, boolean on) {
-    this.timeout = timeout;
+  Hysteresis(int required, boolean on) {
+    this.required = required;
     this.on = on;
   }
 
@@ -30,7 +30,7 @@ final class Hysteresis {
    */
   boolean next(boolean shows, boolean denies) {
     inARow = (on ? denies : shows) ? inARow + 1 : 0;
-    if (inARow < timeout) {
+    if (inARow < required) {
       return false;
     }
     on = !on;

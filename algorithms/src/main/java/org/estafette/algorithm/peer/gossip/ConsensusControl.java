@@ -50,8 +50,10 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   private long epoch;
   private List<PeerId> open = List.of();
 
-  /** The running mean of ‖Δ‖, 0 before the first round, and the newest distance. */
-  private final FlatVector seen = Precision.FLOAT64.zeros(2);
+  /** The running mean of ‖Δ‖, 0 before the first round. */
+  private double meanNorm;
+
+  private double lastDistance;
 
   private boolean wants;
   private int exchanges;
@@ -97,9 +99,8 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   @Override
   public void trained(FlatVector x, FlatVector delta, double rate) {
     double norm = Math.sqrt(delta.squaredNorm());
-    double reference = seen.get(0);
-    seen.set(0, reference == 0 ? norm : MEMORY * reference + (1 - MEMORY) * norm);
-    wants = seen.get(1) + norm > target();
+    meanNorm = meanNorm == 0 ? norm : MEMORY * meanNorm + (1 - MEMORY) * norm;
+    wants = lastDistance + norm > target();
     exchanges = 0;
     int all = open.size();
     openAll();
@@ -110,7 +111,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   }
 
   private double target() {
-    return fraction * seen.get(0);
+    return fraction * meanNorm;
   }
 
   @Override
@@ -133,14 +134,14 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     exchanges++;
     double apart = inner.spread();
     if (!Double.isNaN(apart)) {
-      seen.set(1, apart);
+      lastDistance = apart;
     }
     if (exchanges == most) {
       return false;
     }
     List<PeerId> next = wants ? open : open.stream().filter(eager::contains).toList();
     eager.clear();
-    wants = seen.get(1) > target();
+    wants = lastDistance > target();
     if (next.isEmpty()) {
       return false;
     }
