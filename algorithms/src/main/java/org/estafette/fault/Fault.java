@@ -86,7 +86,9 @@ public sealed interface Fault {
     }
   }
 
-  /** Each message is delayed by a random time of up to {@code most} seconds, which reorders them. */
+  /**
+   * Each message is delayed by a random time of up to {@code most} seconds, which reorders them.
+   */
   record Delay(double most, double seconds) implements Fault {
     /** Checks the numbers. */
     public Delay {

@@ -73,7 +73,8 @@ public final class HistoryChecker {
         copies(f.name()).received++;
         Long sent = digests.get(f.name());
         if (sent == null) {
-          violation(Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " came but was never sent");
+          violation(
+              Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " came but was never sent");
         } else if (sent != f.digest()) {
           violation(
               Guarantee.UNALTERED, f.at(), f.name() + " came with another vector than was sent");
@@ -94,7 +95,8 @@ public final class HistoryChecker {
     Copies c = copies(f.name());
     c.ended++;
     if (c.received == 0) {
-      violation(Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " was applied but had not come");
+      violation(
+          Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " was applied but had not come");
     }
     if (!applied.add(f.name())) {
       violation(Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.name() + " was applied again");

@@ -55,8 +55,14 @@ final class LessBitReplay {
       for (int i = 0; i < a.length; i++) {
         String at = "round " + round + " worker " + i;
         c.vector(at + " x", expected.get("x").get(i), x.get(i));
-        c.vector(at + " z", expected.get("z").get(i), Objects.requireNonNull(methods.get(i).state().get("prices")));
-        c.vector(at + " h", expected.get("h").get(i), Objects.requireNonNull(methods.get(i).state().get("shift")));
+        c.vector(
+            at + " z",
+            expected.get("z").get(i),
+            Objects.requireNonNull(methods.get(i).state().get("prices")));
+        c.vector(
+            at + " h",
+            expected.get("h").get(i),
+            Objects.requireNonNull(methods.get(i).state().get("shift")));
       }
       round++;
     }

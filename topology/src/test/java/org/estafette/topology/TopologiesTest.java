@@ -134,8 +134,7 @@ final class TopologiesTest {
   @Test
   void shouldUseEveryOffsetInTurn() {
     TimeVaryingExponential graph = new TimeVaryingExponential(8);
-    assertThat(List.of(graph.offset(0), graph.offset(1), graph.offset(2)))
-        .containsExactly(1, 2, 4);
+    assertThat(List.of(graph.offset(0), graph.offset(1), graph.offset(2))).containsExactly(1, 2, 4);
     assertThat(graph.source(0, 4)).isEqualTo(4);
     assertThatThrownBy(() -> new TimeVaryingExponential(12)).hasMessageContaining("power of two");
   }

@@ -3,8 +3,7 @@ package org.estafette.actor.checkpoint;
 import java.util.function.UnaryOperator;
 
 /**
- * Tensor names with which Python's {@code GPT2LMHeadModel.from_pretrained} can load a
- * checkpoint.
+ * Tensor names with which Python's {@code GPT2LMHeadModel.from_pretrained} can load a checkpoint.
  */
 public final class Transformers {
   private Transformers() {}

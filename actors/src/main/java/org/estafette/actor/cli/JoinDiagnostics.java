@@ -35,7 +35,11 @@ final class JoinDiagnostics {
    * @param settings of this node
    */
   static void diagnose(
-      String where, String host, @Nullable Path conf, Map<String, String> settings, Listener listener) {
+      String where,
+      String host,
+      @Nullable Path conf,
+      Map<String, String> settings,
+      Listener listener) {
     RunConfig first = ConfigReader.read(conf, settings);
     List<HostPort> found;
     try (AddressSource source = AddressSources.parse(where, first.source())) {
@@ -51,7 +55,11 @@ final class JoinDiagnostics {
   }
 
   private static void diagnose(
-      HostPort one, String host, @Nullable Path conf, Map<String, String> settings, Listener listener) {
+      HostPort one,
+      String host,
+      @Nullable Path conf,
+      Map<String, String> settings,
+      Listener listener) {
     String self;
     try {
       self = host.equals("auto") ? LocalAddress.towards(one) : host;

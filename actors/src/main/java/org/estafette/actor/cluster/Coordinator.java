@@ -162,8 +162,7 @@ public final class Coordinator implements AutoCloseable {
    *
    * @throws org.estafette.channel.ChannelException if the tensor channel cannot be opened
    * @throws PortInUseException if the control port, or management's, is taken
-   * @throws ConfigException if the mailbox's policy cannot be used, or there are too many
-   *     workers
+   * @throws ConfigException if the mailbox's policy cannot be used, or there are too many workers
    */
   public static Coordinator start(Plan plan) {
     RunConfig config = plan.factory().config();

@@ -41,7 +41,8 @@ final class RunInfoActor {
     ActorSelection actor =
         Adapter.toClassic(system)
             .actorSelection("akka://" + NodeActorSystem.NAME + "@" + coordinator + "/user/" + NAME);
-    return actor.resolveOne(timeout)
+    return actor
+        .resolveOne(timeout)
         .thenCompose(found -> {
           ActorRef<ServerMessage> typed = Adapter.toTyped(found);
           return AskPattern.ask(typed, ServerMessage.DescribeRun::new, timeout, system.scheduler());

@@ -90,7 +90,8 @@ public final class FaultFormat {
       case REORDER -> List.of(new Fault.Reorder(chance(s), s.seconds("most", LONGEST), lasts(s)));
       case CORRUPT -> List.of(new Fault.Corrupt(chance(s), lasts(s)));
       case POISON ->
-          List.of(new Fault.Poison(s.who("who"), s.oneOf("venom", Fault.Corruption.class), lasts(s)));
+          List.of(
+              new Fault.Poison(s.who("who"), s.oneOf("venom", Fault.Corruption.class), lasts(s)));
       case FILL_DISK -> List.of(new Fault.FillDisk(lasts(s)));
       case FILL_SHM -> List.of(new Fault.FillShm(lasts(s)));
       case KILL_DRIVER -> List.of(new Fault.KillDriver(s.who("who")));

@@ -312,7 +312,8 @@ final class RunConfigParser {
     return strategy == StrategyKind.RELAY ? relay : gossip;
   }
 
-  private RunConfig.Peers peers(MethodKind<PeerProvider> kind, StrategyKind strategy, boolean doubleTrees) {
+  private RunConfig.Peers peers(
+      MethodKind<PeerProvider> kind, StrategyKind strategy, boolean doubleTrees) {
     return new RunConfig.Peers(
         kind.choose(v, strategy),
         v.flag(strategy + ".asynchronous"),

@@ -328,7 +328,8 @@ public final class RunFactory implements AutoCloseable {
     }
   }
 
-  private DeviceTrainer newTrainer(Device device, @Nullable PushEncoder encoder, boolean asyncCopies) {
+  private DeviceTrainer newTrainer(
+      Device device, @Nullable PushEncoder encoder, boolean asyncCopies) {
     return new DeviceTrainer(
         device,
         model.create(device),

@@ -31,7 +31,8 @@ public final class TlsProbe {
    * @param keys of this node; null if it has none
    * @param timeout for each step [ms]
    */
-  public static Optional<String> probe(@Nullable KeyFolder keys, InetSocketAddress at, int timeout) {
+  public static Optional<String> probe(
+      @Nullable KeyFolder keys, InetSocketAddress at, int timeout) {
     String there = Endpoint.at(at.getHostString(), at.getPort());
     try {
       X509Certificate theirs = certificate(at, timeout);

@@ -10,8 +10,8 @@ import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.MetricsLog;
 
 /**
- * Reads the lines up to a checkpoint, without those that earlier resumptions have made void. It reads them one by one, as the log of a long run may not fit
- * into memory.
+ * Reads the lines up to a checkpoint, without those that earlier resumptions have made void. It
+ * reads them one by one, as the log of a long run may not fit into memory.
  */
 final class MetricsReplay implements Consumer<Metric> {
   /**

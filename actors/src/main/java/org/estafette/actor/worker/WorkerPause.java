@@ -52,7 +52,8 @@ final class WorkerPause {
   void threadPaused(long inPause) {
     if (inPause == pause && own.paused()) {
       reportPaused.accept(inPause);
-      timers.startSingleTimer(REPORT_TIMER, new WorkerMessage.TimerDue(REPORT_TIMER), REPORT_INTERVAL);
+      timers.startSingleTimer(
+          REPORT_TIMER, new WorkerMessage.TimerDue(REPORT_TIMER), REPORT_INTERVAL);
     }
   }
 

@@ -29,9 +29,7 @@ final class MetricsReplayTest {
       for (double until : new double[] {0, 5, 20, 1000}) {
         List<Metric> streamed = new ArrayList<>();
         MetricsReplay.read(file, until, streamed::add);
-        assertThat(streamed)
-            .as("seed %s until %s", seed, until)
-            .isEqualTo(before(file, until));
+        assertThat(streamed).as("seed %s until %s", seed, until).isEqualTo(before(file, until));
       }
     }
   }

@@ -28,8 +28,8 @@ public final class RowDataset implements Dataset {
    * @param validationRows how many of them are used
    * @param dealingSeed decides which shard gets which row
    * @param seed decides the order of the batches
-   * @throws IllegalArgumentException if a shard would be empty, or there are fewer validation
-   *     rows than wanted
+   * @throws IllegalArgumentException if a shard would be empty, or there are fewer validation rows
+   *     than wanted
    */
   public static RowDataset of(
       RowTable training,

@@ -22,7 +22,10 @@ public final class NormHistory {
   /** Pushes below this fraction of the parameters' norm always pass. */
   private static final double HARMLESS = 0.01;
 
-  /** Without a history, a push is refused if its norm exceeds this multiple of that of the parameters (or of a vector of ones). */
+  /**
+   * Without a history, a push is refused if its norm exceeds this multiple of that of the
+   * parameters (or of a vector of ones).
+   */
   private static final double ABSURD = 1e6;
 
   /** Pushes needed before the median is reliable enough for clipping. */

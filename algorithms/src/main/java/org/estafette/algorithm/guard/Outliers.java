@@ -170,7 +170,10 @@ public final class Outliers {
     return new Finding(!ended, String.join("; ", seen));
   }
 
-  /** Excludes a worker that has left or is quarantined from the comparison. It stays marked until later pushes clear it. */
+  /**
+   * Excludes a worker that has left or is quarantined from the comparison. It stays marked until
+   * later pushes clear it.
+   */
   public void gone(int slot) {
     directions.forget(slot);
     Worker worker = find(slot);

@@ -23,8 +23,8 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
   static final int POOL = 2;
 
   /**
-   * @throws IllegalArgumentException if a size is out of its range or the images are too small
-   *     for that many poolings
+   * @throws IllegalArgumentException if a size is out of its range or the images are too small for
+   *     that many poolings
    */
   public ConvNetConfig {
     channels = List.copyOf(channels);

@@ -52,7 +52,11 @@ final class GptActivations {
    *     gradient
    */
   GptActivations(
-      Device device, GptConfig config, AttentionShape shape, boolean recompute, SliceAllocator allocator) {
+      Device device,
+      GptConfig config,
+      AttentionShape shape,
+      boolean recompute,
+      SliceAllocator allocator) {
     int rows = shape.rows();
     long width = (long) rows * config.width();
     long inner = (long) rows * config.inner();
@@ -115,7 +119,13 @@ final class GptActivations {
      * @param shared the block whose activations this one uses, too, except for {@link #in}; null if
      *     it has its own
      */
-    private Block(SliceAllocator allocator, int rows, long width, long inner, long kept, @Nullable Block shared) {
+    private Block(
+        SliceAllocator allocator,
+        int rows,
+        long width,
+        long inner,
+        long kept,
+        @Nullable Block shared) {
       in = allocator.next(width);
       if (shared != null) {
         norm1 = shared.norm1;

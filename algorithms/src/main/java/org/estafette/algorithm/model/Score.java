@@ -4,8 +4,8 @@ package org.estafette.algorithm.model;
  * What a model is worth on data that it is measured on.
  *
  * @param loss mean loss, in nats
- * @param accuracy share of the samples whose likeliest class is theirs; NaN if the model does
- *     not classify
+ * @param accuracy share of the samples whose likeliest class is theirs; NaN if the model does not
+ *     classify
  */
 public record Score(double loss, double accuracy) {
   /** Of a model that does not classify. */

@@ -52,8 +52,8 @@ public interface PeerMethod extends AutoCloseable {
   }
 
   /**
-   * Sets the initial parameters: at the start and after joining; only
-   * {@link #rewire} is called earlier. Copy them if they are needed later.
+   * Sets the initial parameters: at the start and after joining; only {@link #rewire} is called
+   * earlier. Copy them if they are needed later.
    */
   default void begin(FlatVector x) {}
 
@@ -157,7 +157,10 @@ public interface PeerMethod extends AutoCloseable {
    */
   double spread();
 
-  /** Internal vectors by name, for comparison with a reference implementation; not copied. Checkpoints do not hold them. Empty by default. */
+  /**
+   * Internal vectors by name, for comparison with a reference implementation; not copied.
+   * Checkpoints do not hold them. Empty by default.
+   */
   default Map<String, FlatVector> state() {
     return Map.of();
   }

@@ -243,7 +243,8 @@ public final class MaskingServer extends ForwardingServer {
   }
 
   /** Gives the inner server the mean as the push of each worker that is in it. */
-  private void submitMean(Lease mean, SortedSet<Integer> present, double at, AssignmentTracker tracker) {
+  private void submitMean(
+      Lease mean, SortedSet<Integer> present, double at, AssignmentTracker tracker) {
     List<PseudoGradient> whole = new ArrayList<>();
     for (int slot : present) {
       PseudoGradient push = push(slot);

@@ -153,7 +153,9 @@ final class DeliveryCheck implements PeerHistoryCheck {
     List<MessageId> there = waiting.get(by);
     if (c == null || there == null || !there.remove(messageId)) {
       findings.broken(
-          Guarantee.APPLIED_ONLY_WHAT_CAME, at, messageId + " had an end but does not wait at " + by);
+          Guarantee.APPLIED_ONLY_WHAT_CAME,
+          at,
+          messageId + " had an end but does not wait at " + by);
       return;
     }
     c.waiting--;
@@ -162,7 +164,8 @@ final class DeliveryCheck implements PeerHistoryCheck {
 
   private void ended(PeerHistoryEvent.Ended f) {
     if (f.ending() == Ending.AVERAGED && averaged.contains(f.messageId())) {
-      findings.broken(Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.messageId() + " was averaged again");
+      findings.broken(
+          Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.messageId() + " was averaged again");
       return;
     }
     end(f.messageId(), f.by(), f.at());

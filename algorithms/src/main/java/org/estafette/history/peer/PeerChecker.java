@@ -18,8 +18,7 @@ public final class PeerChecker {
    * What is known of the run besides its history.
    *
    * @param invariant what its method keeps true
-   * @param methods makes a method as each worker had it, for the replay; null if workers have
-   *     none
+   * @param methods makes a method as each worker had it, for the replay; null if workers have none
    * @param held messages that each worker holds at the end
    * @param calm second from which on nothing has gone wrong for so long that relayed sums are whole
    *     again; infinite where that does not come

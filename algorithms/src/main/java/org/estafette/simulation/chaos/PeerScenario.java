@@ -136,7 +136,8 @@ record PeerScenario(
     }
   }
 
-  private static PeerScenario of(String name, PeerProvider provider, Pace pace, Invariant invariant) {
+  private static PeerScenario of(
+      String name, PeerProvider provider, Pace pace, Invariant invariant) {
     return new PeerScenario(
         name.toLowerCase(Locale.ROOT),
         provider,

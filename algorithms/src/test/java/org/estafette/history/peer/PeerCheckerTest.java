@@ -119,7 +119,8 @@ class PeerCheckerTest {
     MessageId newest = sent(3, 1, 3, true);
     received(newest);
     facts.add(new PeerHistoryEvent.Ended(1, newest, ZERO, Ending.SUPERSEDED));
-    assertThat(broken(new Invariant.None(), Map.of())).containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
+    assertThat(broken(new Invariant.None(), Map.of()))
+        .containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
   }
 
   @Test

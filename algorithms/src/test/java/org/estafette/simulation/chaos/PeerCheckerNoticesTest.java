@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class PeerCheckerNoticesTest {
   private static final int RUNS = 3;
 
-  private static final List<String> KINDS = PeerScenario.ALL.stream().map(PeerScenario::name).toList();
+  private static final List<String> KINDS =
+      PeerScenario.ALL.stream().map(PeerScenario::name).toList();
 
   private static Set<Guarantee> broken(String kind, Mutation spoil) {
     Set<Guarantee> all = EnumSet.noneOf(Guarantee.class);

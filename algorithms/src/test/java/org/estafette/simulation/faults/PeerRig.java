@@ -132,7 +132,8 @@ record PeerRig(
         new PeerSimulator(
             network,
             (slot, incarnation) -> {
-              PeerMethod watched = history.recording(PeerId.worker(slot), incarnation, method.get());
+              PeerMethod watched =
+                  history.recording(PeerId.worker(slot), incarnation, method.get());
               Float64Vector x = Float64Vector.zeros(DIMENSION);
               return new WorkerSetup<>(
                   incarnation > 1

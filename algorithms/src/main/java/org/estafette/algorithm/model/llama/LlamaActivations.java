@@ -1,7 +1,7 @@
 package org.estafette.algorithm.model.llama;
 
-import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.PassShape;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -71,7 +71,11 @@ final class LlamaActivations {
    *     gradient
    */
   LlamaActivations(
-      Device device, LlamaConfig config, PassShape largest, boolean recompute, SliceAllocator allocator) {
+      Device device,
+      LlamaConfig config,
+      PassShape largest,
+      boolean recompute,
+      SliceAllocator allocator) {
     int rows = largest.rows();
     long width = (long) rows * config.width();
     LlamaConfig.Attention attention = config.attention();
@@ -147,7 +151,8 @@ final class LlamaActivations {
      * @param shared the block whose activations this one uses, too, except for {@link #in}; null if
      *     it has its own
      */
-    private Block(SliceAllocator allocator, LlamaConfig config, int rows, long kept, @Nullable Block shared) {
+    private Block(
+        SliceAllocator allocator, LlamaConfig config, int rows, long kept, @Nullable Block shared) {
       long width = (long) rows * config.width();
       in = allocator.next(width);
       if (shared != null) {

@@ -1,11 +1,11 @@
 package org.estafette.algorithm.model.llama;
 
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.DecoderPasses;
 import org.estafette.algorithm.model.FrozenProducts;
 import org.estafette.algorithm.model.KeyValueCache;
 import org.estafette.algorithm.model.PassShape;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.TensorSlices;
 import org.estafette.algorithm.model.TokenInput;
 import org.estafette.device.DecoderOps;

@@ -3,8 +3,8 @@ package org.estafette.algorithm.model.lora;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.FrozenProducts;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 

@@ -2,12 +2,12 @@ package org.estafette.algorithm.model.lora;
 
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.InitialValues;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelMemory;
 import org.estafette.algorithm.model.ModelWorkspace;
+import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;

@@ -50,8 +50,8 @@ public final class SameDiffModel implements Model {
    * @param inputs name of the placeholder for features or tokens
    * @param targets name of the placeholder for classes or successors
    * @param loss name of the scalar to be minimised
-   * @throws IllegalArgumentException if the graph has no such placeholders or loss, others
-   *     besides, a variable that is not float32, or an operation whose gradient ND4J gets wrong
+   * @throws IllegalArgumentException if the graph has no such placeholders or loss, others besides,
+   *     a variable that is not float32, or an operation whose gradient ND4J gets wrong
    */
   public SameDiffModel(Device device, SameDiff graph, String inputs, String targets, String loss) {
     if (!graph.hasVariable(loss)) {

@@ -19,8 +19,9 @@ import org.estafette.topology.advice.GraphNeeds;
 
 /**
  * Stochastic gradient push (Assran et al., 2019) on a doubly stochastic, time-varying graph ({@link
- * GraphView#exponential}): a local step, then {@code averagings} times x_i ← (x_i + x_{i−offset})/2. The
- * push-sum weights stay 1 and are not sent. Its worker rewires it before each averaging.
+ * GraphView#exponential}): a local step, then {@code averagings} times x_i ← (x_i +
+ * x_{i−offset})/2. The push-sum weights stay 1 and are not sent. Its worker rewires it before each
+ * averaging.
  *
  * <p>Where a message is lost, the worker's own value takes its place.
  */

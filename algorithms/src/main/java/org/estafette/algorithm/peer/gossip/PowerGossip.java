@@ -30,8 +30,8 @@ import org.estafette.memory.TensorSpec;
  *
  * <p>A message is r·m or r·c numbers a matrix and the other parameters, from the front of the
  * vector on; its mass is 1 + the iterations that its sender has done on this edge. Where the two
- * ends differ in that, because a message was lost, both restart from the basis of the larger
- * count: factors of unequal ends would tear the workers apart.
+ * ends differ in that, because a message was lost, both restart from the basis of the larger count:
+ * factors of unequal ends would tear the workers apart.
  */
 public final class PowerGossip implements PeerMethod {
   private static final long NONE = Long.MIN_VALUE;

@@ -40,7 +40,6 @@ public final class PushSum extends AbstractPushSum {
     WEIGHTED
   }
 
-
   private double given;
 
   /** For vectors of that length and precision. */
