@@ -177,34 +177,6 @@ public final class SafetensorsFile implements AutoCloseable {
     };
   }
 
-  /**
-   * The values of an I64 tensor.
-   *
-   * @throws CheckpointException if there is no such tensor
-   */
-  public long[] longs(String name) throws CheckpointException {
-    StoredTensor tensor = typed(name, Dtype.I64);
-    return segment(tensor).toArray(LONG);
-  }
-
-  /**
-   * The values of a U8 tensor.
-   *
-   * @throws CheckpointException if there is no such tensor
-   */
-  public byte[] bytes(String name) throws CheckpointException {
-    return segment(typed(name, Dtype.U8)).toArray(ValueLayout.JAVA_BYTE);
-  }
-
-  private StoredTensor typed(String name, Dtype expected) throws CheckpointException {
-    StoredTensor tensor = get(name);
-    if (tensor.dtype() != expected) {
-      throw new CheckpointException(
-          where(tensor) + ": dtype=" + tensor.dtype() + " (expected " + expected + ")");
-    }
-    return tensor;
-  }
-
   /** CRC32C of a tensor's bytes. */
   int checksum(StoredTensor tensor) {
     MemorySegment from = segment(tensor);

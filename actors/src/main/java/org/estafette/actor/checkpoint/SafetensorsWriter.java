@@ -100,31 +100,6 @@ public final class SafetensorsWriter {
     return this;
   }
 
-  /** Adds a one-dimensional tensor of integers. They are copied. */
-  public SafetensorsWriter addLongs(String name, long... values) {
-    ByteBuffer bytes = ByteBuffer.allocate(values.length * 8).order(ByteOrder.LITTLE_ENDIAN);
-    bytes.asLongBuffer().put(values);
-    add(
-        name,
-        Dtype.I64,
-        List.of((long) values.length),
-        bytes.capacity(),
-        s -> s.write(bytes.rewind()));
-    return this;
-  }
-
-  /** Adds a one-dimensional tensor of bytes. They are copied. */
-  public SafetensorsWriter addBytes(String name, byte... values) {
-    byte[] copy = values.clone();
-    add(
-        name,
-        Dtype.U8,
-        List.of((long) copy.length),
-        copy.length,
-        s -> s.write(ByteBuffer.wrap(copy)));
-    return this;
-  }
-
   private void add(String name, Dtype dtype, List<Long> shape, long bytes, Data data) {
     if (name.equals(SafetensorsHeader.METADATA) || !names.add(name)) {
       throw new IllegalArgumentException(

@@ -21,7 +21,8 @@ public final class SafetensorsFuzz {
       try (SafetensorsFile opened = SafetensorsFile.open(file)) {
         long bytes = 0;
         for (StoredTensor tensor : opened.tensors()) {
-          bytes += opened.bytes(tensor.name()).length;
+          opened.checksum(tensor); // Reads every byte.
+          bytes += tensor.bytes();
         }
         if (bytes > data.length) {
           throw new IllegalStateException(

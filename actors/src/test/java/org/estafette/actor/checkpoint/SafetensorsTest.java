@@ -46,10 +46,8 @@ class SafetensorsTest {
       for (long i = 0; i < vector.length(); i++) {
         assertThat(copy.get(i)).isEqualTo(vector.get(i));
       }
-      assertThat(file.longs("counters")).containsExactly(1, -2, Long.MAX_VALUE);
-      assertThat(file.bytes("text")).containsExactly(1, -1, 7);
       assertThat(file.metadata()).containsEntry("format", "pt");
-      assertThat(file.tensors()).hasSize(6);
+      assertThat(file.tensors()).hasSize(4);
       for (StoredTensor t : file.tensors()) {
         assertThat(t.offset() % t.dtype().bytes()).as(t.name()).isZero();
       }
@@ -244,7 +242,6 @@ class SafetensorsTest {
           .isInstanceOf(CheckpointException.class)
           .hasMessageContaining("tensor bias")
           .hasMessageContaining("of shape [17] (expected F32, F16, BF16 or F64 of shape [32])");
-      assertThatThrownBy(() -> file.longs("bias")).hasMessageContaining("expected I64");
       assertThat(target.squaredNorm()).isZero();
     }
   }
@@ -256,8 +253,9 @@ class SafetensorsTest {
     assertThatThrownBy(() -> writer.add(LAYOUT, vector))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("tensor scalar: the name is taken");
-    assertThatThrownBy(() -> writer.addLongs("__metadata__", 1))
-        .isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(() -> writer.add(Layout.of("__metadata__", 16), Float64Vector.zeros(16)))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("the name is taken");
   }
 
   private static byte[] file(String header, int data) {
@@ -267,11 +265,7 @@ class SafetensorsTest {
   }
 
   private static SafetensorsWriter writer(FlatVector vector) {
-    return new SafetensorsWriter()
-        .metadata("format", "pt")
-        .addBytes("text", (byte) 1, (byte) -1, (byte) 7)
-        .add(LAYOUT, vector)
-        .addLongs("counters", 1, -2, Long.MAX_VALUE);
+    return new SafetensorsWriter().metadata("format", "pt").add(LAYOUT, vector);
   }
 
   private Path write(SafetensorsWriter writer) throws IOException {

@@ -11,6 +11,9 @@ import java.util.Locale;
  * @param below whether the upper bound is exclusive
  */
 public record Range(double least, boolean above, double most, boolean below) {
+  /** All finite numbers. */
+  public static final Range ANY = new Range(-Double.MAX_VALUE, false, Double.MAX_VALUE, false);
+
   /** x &gt; least. */
   public static Range above(double least) {
     return new Range(least, true, Double.MAX_VALUE, false);

@@ -13,7 +13,6 @@ import org.estafette.memory.TensorSpec;
  */
 public final class LoraLayout {
   private final LoraConfig config;
-  private final Layout base;
   private final Layout adapters;
   private final List<Target> targets = new ArrayList<>();
 
@@ -41,7 +40,6 @@ public final class LoraLayout {
    */
   public LoraLayout(LoraConfig config, Layout base, boolean transposed) {
     this.config = config;
-    this.base = base;
     Layout.Builder builder = Layout.builder();
     List<TensorSpec> matrices =
         base.hidden().stream()

@@ -65,10 +65,6 @@ final class RelaySums implements AutoCloseable {
     }
   }
 
-  List<PeerId> neighbours() {
-    return neighbours;
-  }
-
   /** What is held of each neighbour, in their order. */
   List<List<Entry>> edges() {
     return edges;
