@@ -10,9 +10,9 @@ public enum ComputePrecision {
   FLOAT32,
 
   /**
-   * Mixed precision: matrix products, attention and the activations between them in bfloat16,
-   * accumulated in float32; the residual stream, normalisation statistics, losses, parameter
-   * gradients and optimizers in float32.
+   * Mixed precision: matrix products in bfloat16, accumulated in float32, and on a GPU also
+   * attention and the activations between them. The residual stream, normalisation statistics,
+   * losses, parameter gradients and optimizers are float32.
    */
   BFLOAT16;
 

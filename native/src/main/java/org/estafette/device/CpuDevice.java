@@ -29,6 +29,7 @@ public final class CpuDevice implements Device {
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   private final Gemm gemm;
+  private final Gemm layers;
   private final RowKernels rows;
   private final CpuAttention attention;
   private final ImageOps images;
@@ -36,7 +37,16 @@ public final class CpuDevice implements Device {
 
   /** Uses the kernels for images and decoders of the same kind as {@code rows}. */
   public CpuDevice(Gemm gemm, RowKernels rows) {
+    this(gemm, gemm, rows);
+  }
+
+  /**
+   * With mixed precision for {@link #multiply}. Attention and convolutions stay in float32: their
+   * products are too small to pay for rounding the operands.
+   */
+  CpuDevice(Gemm gemm, Gemm layers, RowKernels rows) {
     this.gemm = gemm;
+    this.layers = layers;
     this.rows = rows;
     this.attention = new CpuAttention(gemm, rows);
     boolean scalar = rows == RowKernels.scalar();
@@ -52,7 +62,7 @@ public final class CpuDevice implements Device {
 
   @Override
   public String description() {
-    return "CPU; matrix products: " + gemm.description() + "; row kernels: " + rows.name();
+    return "CPU; matrix products: " + layers.description() + "; row kernels: " + rows.name();
   }
 
   @Override
@@ -180,6 +190,33 @@ public final class CpuDevice implements Device {
 
   @Override
   public void multiply(
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      DeviceVector a,
+      DeviceVector b,
+      boolean accumulate,
+      DeviceVector c) {
+    multiply(layers, transA, transB, m, n, k, a, b, accumulate, c);
+  }
+
+  @Override
+  public void multiplyInFloat32(
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      DeviceVector a,
+      DeviceVector b,
+      DeviceVector c) {
+    multiply(gemm, transA, transB, m, n, k, a, b, false, c);
+  }
+
+  private void multiply(
+      Gemm gemm,
       boolean transA,
       boolean transB,
       int m,

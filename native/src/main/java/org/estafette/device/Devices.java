@@ -2,9 +2,12 @@ package org.estafette.device;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.kernel.Gemm;
+import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.RowKernels;
 
@@ -24,7 +27,7 @@ public final class Devices {
    *
    * @param name {@code auto} (a GPU if there is one, otherwise the CPU), {@code cpu} or {@code
    *     cuda:N}
-   * @param precision compute precision; the CPU supports only float32
+   * @param precision compute precision; without oneDNN the CPU takes float32 whatever this says
    * @throws IllegalArgumentException if there is no such device; the message says what to do
    */
   public static Device open(String name, ComputePrecision precision) {
@@ -84,7 +87,7 @@ public final class Devices {
         return provider.open(0, precision);
       }
     }
-    return cpu(ComputePrecision.FLOAT32);
+    return cpu(precision);
   }
 
   /** Which device {@code auto} selects and why, in one sentence. */
@@ -100,11 +103,22 @@ public final class Devices {
   }
 
   private static Device cpu(ComputePrecision precision) {
-    if (precision != ComputePrecision.FLOAT32) {
-      throw new IllegalArgumentException(
-          "device=cpu with precision=" + precision + " (expected float32: bfloat16 needs a GPU)");
-    }
-    return new CpuDevice(GemmProviders.get(), RowKernels.best());
+    Gemm exact = GemmProviders.get();
+    Optional<GemmBfloat16> mixed =
+        precision == ComputePrecision.BFLOAT16 ? GemmBfloat16.of(exact) : Optional.empty();
+    return new CpuDevice(exact, mixed.isPresent() ? mixed.get() : exact, RowKernels.best());
+  }
+
+  /**
+   * The precision in which a device is fastest: bfloat16 on GPUs, and on CPUs with units for it.
+   */
+  public static ComputePrecision fastestPrecision(String name) {
+    boolean cpu =
+        name.equals("cpu")
+            || name.equals("auto") && providers().stream().allMatch(p -> p.count() == 0);
+    return cpu && GemmBfloat16.of(GemmProviders.get()).filter(GemmBfloat16::accelerated).isEmpty()
+        ? ComputePrecision.FLOAT32
+        : ComputePrecision.BFLOAT16;
   }
 
   private static Device numbered(

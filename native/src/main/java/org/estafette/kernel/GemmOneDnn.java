@@ -5,53 +5,19 @@ import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
-import java.nio.file.Path;
 import java.util.Locale;
 
 /** oneDNN's {@code dnnl_sgemm}, single-threaded. */
 final class GemmOneDnn implements Gemm {
   static final String NAME = "onednn";
-  private static final String FOLDER = "onednn-3.11-1.5.13";
-  private static final String RESOURCES = "org/bytedeco/dnnl/linux-x86_64/";
-
-  /** Folder of the libraries; set before {@link Library} is initialised. */
-  private static volatile Path libraries = Path.of(".");
 
   private GemmOneDnn() {}
 
-  /** Extracts the library from the class path and loads it. */
   static Gemm open() throws GemmUnavailableException {
-    if (!NativeLibraries.isLinuxX64()) {
-      throw new GemmUnavailableException(
-          "oneDNN is bundled for Linux x86-64 only, and this is "
-              + System.getProperty("os.name")
-              + " "
-              + System.getProperty("os.arch")
-              + ".");
-    }
-    try (NativeLibraries.Folder folder =
-        NativeLibraries.extract(FOLDER, RESOURCES + "libgomp.so.1", RESOURCES + "libdnnl.so.3")) {
-      libraries = folder.path();
-      // Links the functions now, so that a broken library is detected here and not during training.
-      Library.ensureOneThread();
-    } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
-      throw new GemmUnavailableException(
-          "oneDNN in " + libraries + " cannot be loaded (" + rootMessage(e) + ").", e);
-    }
+    OneDnn.load();
     return new GemmOneDnn();
-  }
-
-  static String rootMessage(Throwable e) {
-    Throwable t = e;
-    while (t.getCause() != null) {
-      t = t.getCause();
-    }
-    return String.valueOf(t.getMessage());
   }
 
   @Override
@@ -79,7 +45,7 @@ final class GemmOneDnn implements Gemm {
       float beta,
       long c,
       int ldc) {
-    Library.ensureOneThread();
+    OneDnn.ensureOneThread();
     int block = innerBlock(transA, transB, n, k);
     if (block >= k) {
       call(transA, transB, m, n, k, alpha, a, lda, b, ldb, beta, c, ldc);
@@ -187,60 +153,25 @@ final class GemmOneDnn implements Gemm {
     }
   }
 
-  /** The linked functions. Static finals, so that the JIT treats the handles as constants. */
+  /** Linked on first use. A static final, so that the JIT treats the handle as a constant. */
   private static final class Library {
-    static final MethodHandle SGEMM;
-    private static final MethodHandle SET_THREADS;
-
-    /**
-     * Initialising it limits OpenMP to one thread; OpenMP keeps that setting per calling thread.
-     */
-    private static final ThreadLocal<Boolean> ONE_THREAD =
-        ThreadLocal.withInitial(Library::setOneThread);
-
-    static {
-      Linker linker = Linker.nativeLinker();
-      // Found by oneDNN when it is loaded, unless the process has another libgomp.so.1 already.
-      SymbolLookup.libraryLookup(libraries.resolve("libgomp.so.1"), Arena.global());
-      SymbolLookup dnnl =
-          SymbolLookup.libraryLookup(libraries.resolve("libdnnl.so.3"), Arena.global());
-      SET_THREADS =
-          linker.downcallHandle(
-              // Looked up through oneDNN: in the OpenMP that it uses, whichever that is.
-              dnnl.findOrThrow("omp_set_num_threads"), FunctionDescriptor.ofVoid(JAVA_INT));
-      SGEMM =
-          linker.downcallHandle(
-              dnnl.findOrThrow("dnnl_sgemm"),
-              FunctionDescriptor.of(
-                  JAVA_INT,
-                  JAVA_BYTE,
-                  JAVA_BYTE,
-                  JAVA_LONG,
-                  JAVA_LONG,
-                  JAVA_LONG,
-                  JAVA_FLOAT,
-                  JAVA_LONG,
-                  JAVA_LONG,
-                  JAVA_LONG,
-                  JAVA_LONG,
-                  JAVA_FLOAT,
-                  JAVA_LONG,
-                  JAVA_LONG));
-    }
-
-    static void ensureOneThread() {
-      if (!ONE_THREAD.get()) {
-        throw new IllegalStateException("OpenMP could not be limited to one thread");
-      }
-    }
-
-    private static Boolean setOneThread() {
-      try {
-        SET_THREADS.invokeExact(1);
-        return Boolean.TRUE;
-      } catch (Throwable e) {
-        throw new IllegalStateException("omp_set_num_threads could not be called", e);
-      }
-    }
+    static final MethodHandle SGEMM =
+        OneDnn.function(
+            "dnnl_sgemm",
+            FunctionDescriptor.of(
+                JAVA_INT,
+                JAVA_BYTE,
+                JAVA_BYTE,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_FLOAT,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_FLOAT,
+                JAVA_LONG,
+                JAVA_LONG));
   }
 }

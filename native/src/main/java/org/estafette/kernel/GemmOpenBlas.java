@@ -46,7 +46,12 @@ final class GemmOpenBlas implements Gemm {
       Library.setOneThread();
     } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
       throw new GemmUnavailableException(
-          "OpenBLAS in " + libraries + " cannot be loaded (" + GemmOneDnn.rootMessage(e) + ").", e);
+          "OpenBLAS in "
+              + libraries
+              + " cannot be loaded ("
+              + GemmUnavailableException.rootMessage(e)
+              + ").",
+          e);
     }
     return new GemmOpenBlas();
   }

@@ -11,4 +11,13 @@ final class GemmUnavailableException extends Exception {
   GemmUnavailableException(String message, Throwable cause) {
     super(message, cause);
   }
+
+  /** The message of the innermost cause, which is where a failed loading has its reason. */
+  static String rootMessage(Throwable e) {
+    Throwable t = e;
+    while (t.getCause() != null) {
+      t = t.getCause();
+    }
+    return String.valueOf(t.getMessage());
+  }
 }

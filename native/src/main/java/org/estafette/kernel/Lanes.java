@@ -109,6 +109,13 @@ final class Lanes {
     return FloatVector.zero(F);
   }
 
+  /** {@link Bfloat16#bits} of each lane. */
+  static IntVector bfloat16(FloatVector v) {
+    IntVector bits = v.reinterpretAsInts();
+    IntVector rounded = bits.add(0x7fff).add(bits.lanewise(LSHR, 16).and(1)).and(0xffff0000);
+    return rounded.blend(Bfloat16.NAN, bits.and(0x7fffffff).compare(GT, 0x7f800000));
+  }
+
   /** A mask of the first {@code count} lanes, where {@code count} is at most {@link #L}. */
   static VectorMask<Float> first(int count) {
     return F.indexInRange(0, count);

@@ -39,10 +39,20 @@ class DevicesTest {
   }
 
   @Test
-  void theCpuShouldSupportOnlyFloat32() {
-    assertThatThrownBy(() -> Devices.open("cpu", ComputePrecision.BFLOAT16))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("device=cpu with precision=bfloat16 (expected float32");
+  void inBfloat16TheCpuShouldRoundOperandsUnlessFloat32IsAskedFor() {
+    int n = 32;
+    try (Device cpu = Devices.open("cpu", ComputePrecision.BFLOAT16);
+        DeviceArena arena = cpu.allocate("two matrices", 2 * n * n)) {
+      DeviceVector a = arena.all().slice(0, n * n);
+      DeviceVector c = arena.all().slice(n * n, n * n);
+      float value = 1 + 0x1p-9f;
+      cpu.fill(a, value);
+
+      cpu.multiply(false, false, n, n, n, a, a, false, c);
+      assertThat(cpu.onHost(c).get(0)).isEqualTo(n);
+      cpu.multiplyInFloat32(false, false, n, n, n, a, a, c);
+      assertThat(cpu.onHost(c).get(0)).isEqualTo(n * value * value);
+    }
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
@@ -21,6 +22,7 @@ import org.estafette.channel.ShmCheck;
 import org.estafette.channel.StaleDirectories;
 import org.estafette.device.DeviceProvider;
 import org.estafette.device.Devices;
+import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProvider;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.VectorModule;
@@ -235,6 +237,9 @@ final class DoctorCommand implements Callable<Integer> {
   private void products() {
     for (GemmProvider p : GemmProviders.all()) {
       say(p.available() || !p.name().equals("java"), p.name(), p.reason());
+      Optional.ofNullable(p.gemm())
+          .flatMap(GemmBfloat16::of)
+          .ifPresent(mixed -> say(true, "bfloat16", mixed.description() + "."));
     }
   }
 

@@ -39,6 +39,7 @@ record PretrainedSettings(Map<String, String> settings, Map<String, String> usua
     settings.put("data.tokenizer", place);
     Map<String, String> usual = new LinkedHashMap<>();
     usual.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
+    usual.put("compute.precision", "auto");
     usual.put("tuning", "on");
     usual.put("inner.optimizer", "adamw");
     double rate = Math.min(HIGHEST_RATE, RATE / form.width());

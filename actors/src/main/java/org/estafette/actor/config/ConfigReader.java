@@ -280,7 +280,9 @@ public final class ConfigReader {
         v.whole("tokens", 1, Long.MAX_VALUE),
         new RunConfig.Processors(
             v.text("device"),
-            ComputePrecision.of(v.oneOf("compute.precision", "float32", "bfloat16"))),
+            v.oneOf("compute.precision", "float32", "bfloat16", "auto").equals("auto")
+                ? null
+                : ComputePrecision.of(v.text("compute.precision"))),
         workers,
         ServerSections.steps(v, strategyKind),
         ServerSections.exchange(v, strategyKind),

@@ -16,6 +16,7 @@ import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.device.ComputePrecision;
 import org.estafette.topology.advice.GraphNeeds;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A run's configuration, checked. {@code estafette-reference.conf} documents the meaning, unit and
@@ -84,9 +85,9 @@ public record RunConfig(
    *
    * @param names {@code estafette.device}: one or more devices, assigned to a node's workers in
    *     turn
-   * @param precision {@code estafette.compute.precision}
+   * @param precision {@code estafette.compute.precision}; null for each device's fastest
    */
-  public record Processors(String names, ComputePrecision precision) {
+  public record Processors(String names, @Nullable ComputePrecision precision) {
     /** The CPU alone. */
     public static final Processors CPU = new Processors("cpu", ComputePrecision.FLOAT32);
   }

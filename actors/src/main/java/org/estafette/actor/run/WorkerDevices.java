@@ -10,6 +10,7 @@ import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.Devices;
+import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class WorkerDevices implements AutoCloseable {
   private final List<String> names;
-  private final ComputePrecision precision;
+  private final @Nullable ComputePrecision precision;
 
   /** Written under this object's lock, and read without: opening a device takes seconds. */
   private final AtomicReferenceArray<@Nullable Device> open;
 
-  private WorkerDevices(List<String> names, ComputePrecision precision) {
+  private WorkerDevices(List<String> names, @Nullable ComputePrecision precision) {
     this.names = names;
     this.precision = precision;
     this.open = new AtomicReferenceArray<>(names.size());
@@ -43,12 +44,15 @@ final class WorkerDevices implements AutoCloseable {
       if (first.name().equals("cpu") && !GemmProviders.refusal().isEmpty()) {
         notices.accept(GemmProviders.refusal());
       }
-      if (first.name().equals("cpu") && config.precision() != ComputePrecision.FLOAT32) {
-        notices.accept(
-            "compute.precision="
-                + config.precision()
-                + " is for GPUs; the CPU takes float32. "
-                + Devices.autoReason());
+      if (first.name().equals("cpu") && config.precision() == ComputePrecision.BFLOAT16) {
+        GemmBfloat16 mixed = GemmBfloat16.of(GemmProviders.get()).orElse(null);
+        if (mixed == null) {
+          notices.accept("compute.precision=bfloat16 needs oneDNN; this CPU takes float32");
+        } else if (!mixed.accelerated()) {
+          notices.accept(
+              "compute.precision=bfloat16 is emulated, and slower than float32: this processor has"
+                  + " neither AVX512-BF16 nor AMX. \"auto\" takes the faster one.");
+        }
       }
       return devices;
     } catch (IllegalArgumentException e) {
@@ -65,7 +69,7 @@ final class WorkerDevices implements AutoCloseable {
     int which = Math.floorMod(index, open.length());
     Device device = open.get(which);
     if (device == null) {
-      device = Devices.open(names.get(which), precision);
+      device = Devices.open(names.get(which), precision(which));
       open.set(which, device);
     }
     return device;
@@ -84,9 +88,14 @@ final class WorkerDevices implements AutoCloseable {
     return uses;
   }
 
-  /** The device names for users; with {@code auto} the device that was chosen. */
+  /** The device names for users; with {@code auto} the device or precision that was chosen. */
   String describe() {
-    return names.size() == 1 ? of(0).name() : String.join(", ", names);
+    String all = names.size() == 1 ? of(0).name() : String.join(", ", names);
+    return precision == null ? all + " in " + precision(0) : all;
+  }
+
+  private ComputePrecision precision(int which) {
+    return precision == null ? Devices.fastestPrecision(names.get(which)) : precision;
   }
 
   @Override

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.device.ComputePrecision;
-import org.estafette.device.Devices;
+import org.estafette.kernel.GemmBfloat16;
+import org.estafette.kernel.GemmProviders;
 import org.junit.jupiter.api.Test;
 
 class WorkerDevicesTest {
@@ -35,31 +37,29 @@ class WorkerDevicesTest {
     assertThatThrownBy(() -> open("cuda:999", ComputePrecision.FLOAT32))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith("estafette.device: device=cuda:999: ");
-    assertThatThrownBy(() -> open("cpu", ComputePrecision.BFLOAT16))
-        .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("expected float32");
   }
 
   @Test
-  void autoShouldSayWhereItLeavesThePrecisionAside() {
-    try (WorkerDevices devices = open("auto", ComputePrecision.BFLOAT16)) {
-      if (devices.describe().equals("cpu")) {
-        assertThat(notices)
-            .containsExactly(
-                "compute.precision=bfloat16 is for GPUs; the CPU takes float32. "
-                    + Devices.autoReason());
-      } else {
-        assertThat(notices).isEmpty();
-      }
+  void bfloat16ShouldBeChosenWhereItIsFasterAndBeWarnedOfElsewhere() {
+    boolean units = GemmBfloat16.of(GemmProviders.get()).orElseThrow().accelerated();
+    try (WorkerDevices devices =
+        WorkerDevices.open(
+            ConfigReader.read(null, Map.of("device", "cpu", "compute.precision", "auto")).device(),
+            notices::add)) {
+      assertThat(devices.describe()).isEqualTo(units ? "cpu in bfloat16" : "cpu in float32");
+      assertThat(notices).isEmpty();
+    }
+    try (WorkerDevices devices = open("cpu", ComputePrecision.BFLOAT16)) {
+      assertThat(devices.of(0).description()).contains("bfloat16");
+      assertThat(notices).hasSize(units ? 0 : 1).allMatch(n -> n.contains("is emulated"));
     }
   }
 
   @Test
   void precisionShouldBeReadFromTheConfiguration() {
-    assertThat(ConfigReader.read(null, java.util.Map.of("compute.precision", "bfloat16")).device())
+    assertThat(ConfigReader.read(null, Map.of("compute.precision", "bfloat16")).device())
         .isEqualTo(new RunConfig.Processors("auto", ComputePrecision.BFLOAT16));
-    assertThatThrownBy(
-            () -> ConfigReader.read(null, java.util.Map.of("compute.precision", "float16")))
+    assertThatThrownBy(() -> ConfigReader.read(null, Map.of("compute.precision", "float16")))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("compute.precision")
         .hasMessageContaining("bfloat16");

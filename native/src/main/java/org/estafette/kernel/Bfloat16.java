@@ -1,0 +1,35 @@
+package org.estafette.kernel;
+
+import java.lang.foreign.ValueLayout;
+
+/** Rounding to bfloat16, the upper half of a float32: to the nearest, ties to even. */
+final class Bfloat16 {
+  /** The bits of every NaN, which rounding could otherwise turn into a number. */
+  static final int NAN = 0x7fc00000;
+
+  private static final boolean FAST =
+      OuterKernels.best() != OuterKernels.scalar() && BlockQuantizerVector.possible();
+
+  private Bfloat16() {}
+
+  /** The bits of the rounded value as a float32. */
+  static int bits(float value) {
+    int bits = Float.floatToRawIntBits(value);
+    return Float.isNaN(value) ? NAN : (bits + 0x7fff + (bits >>> 16 & 1)) & 0xffff0000;
+  }
+
+  /** Rounds n floats and writes them in two bytes each. */
+  static void narrow(long from, long to, int n) {
+    for (int i = FAST ? Bfloat16Vector.narrow(from, to, n) : 0; i < n; i++) {
+      short half = (short) (bits(VectorsMemory.get(from + 4L * i)) >>> 16);
+      VectorsMemory.ALL.set(ValueLayout.JAVA_SHORT, to + 2L * i, half);
+    }
+  }
+
+  /** Rounds n floats and writes them as floats. */
+  static void round(long from, long to, int n) {
+    for (int i = FAST ? Bfloat16Vector.round(from, to, n) : 0; i < n; i++) {
+      VectorsMemory.set(to + 4L * i, Float.intBitsToFloat(bits(VectorsMemory.get(from + 4L * i))));
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package org.estafette.kernel;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.SymbolLookup;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+
+/** The bundled oneDNN library, limited to the thread that calls it. */
+final class OneDnn {
+  private static final String FOLDER = "onednn-3.11-1.5.13";
+  private static final String RESOURCES = "org/bytedeco/dnnl/linux-x86_64/";
+
+  /** Folder of the libraries; set before {@link Library} is initialised. */
+  private static volatile Path libraries = Path.of(".");
+
+  private static boolean loaded;
+
+  private OneDnn() {}
+
+  /** Extracts the library from the class path and loads it, unless that was done before. */
+  static synchronized void load() throws GemmUnavailableException {
+    if (loaded) {
+      return;
+    }
+    if (!NativeLibraries.isLinuxX64()) {
+      throw new GemmUnavailableException(
+          "oneDNN is bundled for Linux x86-64 only, and this is "
+              + System.getProperty("os.name")
+              + " "
+              + System.getProperty("os.arch")
+              + ".");
+    }
+    try (NativeLibraries.Folder folder =
+        NativeLibraries.extract(FOLDER, RESOURCES + "libgomp.so.1", RESOURCES + "libdnnl.so.3")) {
+      libraries = folder.path();
+      // Calls it now, so that a broken library is detected here and not during training.
+      ensureOneThread();
+    } catch (ExceptionInInitializerError | NoClassDefFoundError e) {
+      throw new GemmUnavailableException(
+          "oneDNN in "
+              + libraries
+              + " cannot be loaded ("
+              + GemmUnavailableException.rootMessage(e)
+              + ").",
+          e);
+    }
+    loaded = true;
+  }
+
+  /** A function of the loaded library. */
+  static MethodHandle function(String name, FunctionDescriptor descriptor) {
+    return Linker.nativeLinker().downcallHandle(Library.SYMBOLS.findOrThrow(name), descriptor);
+  }
+
+  /** Limits OpenMP to one thread; it keeps that setting per calling thread. */
+  static void ensureOneThread() {
+    if (!Library.ONE_THREAD.get()) {
+      throw new IllegalStateException("OpenMP could not be limited to one thread");
+    }
+  }
+
+  private static final class Library {
+    static final SymbolLookup SYMBOLS = open();
+    static final ThreadLocal<Boolean> ONE_THREAD = ThreadLocal.withInitial(Library::setOneThread);
+
+    /** Looked up through oneDNN: in the OpenMP that it uses, whichever that is. */
+    private static final MethodHandle SET_THREADS =
+        function("omp_set_num_threads", FunctionDescriptor.ofVoid(JAVA_INT));
+
+    private static SymbolLookup open() {
+      // Found by oneDNN when it is loaded, unless the process has another libgomp.so.1 already.
+      SymbolLookup.libraryLookup(libraries.resolve("libgomp.so.1"), Arena.global());
+      return SymbolLookup.libraryLookup(libraries.resolve("libdnnl.so.3"), Arena.global());
+    }
+
+    private static Boolean setOneThread() {
+      try {
+        SET_THREADS.invokeExact(1);
+        return Boolean.TRUE;
+      } catch (Throwable e) {
+        throw new IllegalStateException("omp_set_num_threads could not be called", e);
+      }
+    }
+  }
+}
