@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * wrong, against one of three there are two that agree. Several that are wrong in the same way are
  * not marked for their direction: workers whose data differ from the others' look just so.
  *
- * <p>The bounds are from measurements: the page on faults has them.
+ * <p>The bounds are from measurements: the package's documentation has them.
  */
 public final class Outliers {
   /** A cosine below this, and as many standard errors, goes against the others. */

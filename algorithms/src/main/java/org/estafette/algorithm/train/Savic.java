@@ -15,7 +15,7 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SAVIC (Beznosikov et al., arXiv 2210.06934): local SGD divided by a diagonal D that changes only
+ * SAVIC (Chezhegov et al., arXiv 2406.00846): local SGD divided by a diagonal D that changes only
  * between rounds, x ← x − rate·g/max(α, |D|). With a statistic h of each round,
  *
  * <pre>
