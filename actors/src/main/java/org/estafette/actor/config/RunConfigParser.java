@@ -54,7 +54,9 @@ final class RunConfigParser {
         v.whole("tokens", 1, Long.MAX_VALUE),
         new RunConfig.Processors(
             v.text("device"),
-            ComputePrecision.of(v.oneOf("compute.precision", "float32", "bfloat16"))),
+            v.oneOf("compute.precision", "float32", "bfloat16", "auto").equals("auto")
+                ? null
+                : ComputePrecision.of(v.text("compute.precision"))),
         workers,
         steps(strategyKind),
         exchange(strategyKind),
