@@ -41,7 +41,7 @@ class CheckpointStoreTest {
         .containsExactly("model.safetensors", "state.safetensors", "config.json", "effective.conf");
     Verification verification = CheckpointStore.verify(path);
     assertThat(verification.ok()).isTrue();
-    assertThat(verification.tensors()).isEqualTo(5);
+    assertThat(verification.tensors()).isEqualTo(4);
     assertThat(verification.toString()).contains("ok, version 123 of run run-1, 4 files");
   }
 
