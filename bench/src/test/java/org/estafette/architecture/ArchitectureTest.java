@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +25,8 @@ final class ArchitectureTest {
   static void read() {
     product =
         new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            // ArchUnit's own filter misses target/quick/test-classes.
+            .withImportOption(location -> !location.contains("/test-classes/"))
             .importPackages("org.estafette");
   }
 
