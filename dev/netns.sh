@@ -1,4 +1,4 @@
-# Sourced by dev/netns and dev/netcut, after they have set `me`: network namespaces as machines, each
+# Sourced by dev/netns, dev/netcut and dev/slow-link, after they have set `me`: network namespaces as machines, each
 # with an address of its own on one network (10.77.0.1, .2, .3 …) and its own /dev/shm; and what is
 # needed to start estafette there and to wait for what it does. Changes nothing outside of its
 # namespaces.
@@ -9,7 +9,7 @@ if [ "$(id -u)" -ne 0 ] || ! command -v ip >/dev/null || ! command -v curl >/dev
   exit 2
 fi
 # A first use builds, and the machines have no way to Maven Central.
-"$estafette" --version >/dev/null || exit 1
+"$estafette" classpath >/dev/null || exit 1
 id=est$$
 work=$(mktemp -d "/tmp/estafette-${me#dev/}.XXXXXX")
 pids=()

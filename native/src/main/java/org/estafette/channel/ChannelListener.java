@@ -19,6 +19,9 @@ public interface ChannelListener {
    */
   @Nullable Lease lease(FrameHeader header, long payloadBytes);
 
+  /** Another fragment has come of a frame that began more than a second ago. */
+  default void arriving(FrameHeader header) {}
+
   /**
    * A frame has arrived completely; {@link #received} follows.
    *

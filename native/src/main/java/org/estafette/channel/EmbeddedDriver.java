@@ -59,6 +59,7 @@ final class EmbeddedDriver implements AutoCloseable {
     int receiveBuffer = clampToKernel(SOCKET_BUFFER, "rmem_max");
     long clientTimeout = config.clientTimeout().toNanos();
     long timer = Math.min(TimeUnit.SECONDS.toNanos(1), clientTimeout / 4);
+    CongestionWindow.All windows = new CongestionWindow.All();
     return new MediaDriver.Context()
         .aeronDirectoryName(config.directory().toString())
         .dirDeleteOnStart(true)
@@ -80,6 +81,9 @@ final class EmbeddedDriver implements AutoCloseable {
         .termBufferSparseFile(false)
         .lowStorageWarningThreshold(0)
         .initialWindowLength(Math.min(WINDOW, Math.min(config.termLength() / 2, receiveBuffer)))
+        .congestControlSupplier((_, _, _, _, term, mtu, _, _, clock, driver, _) ->
+            windows.open(mtu, Math.min(term / 2, driver.initialWindowLength()), clock.nanoTime()))
+        .unicastFeedbackDelayGenerator(windows)
         .socketRcvbufLength(receiveBuffer)
         .socketSndbufLength(clampToKernel(SOCKET_BUFFER, "wmem_max"))
         .imageLivenessTimeoutNs(config.peerTimeout().toNanos())

@@ -5,6 +5,7 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -295,6 +296,9 @@ final class FrameAssembler implements ControlledFragmentHandler {
         || has(buffer, at, FrameFormat.KEYED) != digest.keyed()) {
       refuse(header, Refusal.MALFORMED, describe(buffer, at, length));
       return;
+    }
+    if (now - beganAt > TimeUnit.SECONDS.toNanos(1) && header != null) {
+      listener.arriving(header);
     }
     take(buffer, at, FrameFormat.CONTINUE_BYTES, length, last);
   }

@@ -46,9 +46,6 @@ import org.slf4j.LoggerFactory;
 public final class TensorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TensorPort.class);
 
-  /** Shorter frames come in too few pieces to tell the throughput. */
-  private static final long MEASURABLE = 1 << 18;
-
   /** Above all slots. */
   private static final int EVALUATORS = 1 << 30;
 
@@ -66,7 +63,7 @@ public final class TensorPort implements AutoCloseable {
   private final @Nullable NodeFaults activeFaults;
   private final PortHistory history = new PortHistory();
   private volatile @Nullable String lost;
-  private volatile double bytesPerSecond = Double.POSITIVE_INFINITY;
+  private final ServerLink link = new ServerLink(System::nanoTime);
   private final String advertised;
   private final String keys;
 
@@ -223,7 +220,12 @@ public final class TensorPort implements AutoCloseable {
 
   /** Throughput of the link from the server, as last measured; infinite before that. */
   public double bytesPerSecond() {
-    return bytesPerSecond;
+    return link.bytesPerSecond();
+  }
+
+  /** Seconds that the link may need for a whole push and answer of each worker at this port. */
+  public double exchangeSeconds() {
+    return link.secondsFor(2L * sinks.size() * Float.BYTES * incoming.length());
   }
 
   /** Bytes of the tensors that have reached the server at this port. */
@@ -272,8 +274,15 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public void measured(FrameHeader header, long bytes, long nanos) {
-      if (header.sender() == PeerId.SERVER.slot() && bytes >= MEASURABLE) {
-        bytesPerSecond = bytes * 1e9 / nanos;
+      if (header.sender() == PeerId.SERVER.slot()) {
+        link.measured(bytes, nanos);
+      }
+    }
+
+    @Override
+    public void arriving(FrameHeader header) {
+      if (header.sender() == PeerId.SERVER.slot()) {
+        link.arriving();
       }
     }
 

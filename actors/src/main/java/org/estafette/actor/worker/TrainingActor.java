@@ -340,6 +340,11 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
         : FreezeInterceptor.before(this, faults::frozenFor);
   }
 
+  /** Starts a timer of the participant, or restarts it. */
+  protected final void startTimer(String timer, double seconds) {
+    own.start(timer, new WorkerMessage.TimerDue(timer), seconds);
+  }
+
   private Behavior<WorkerMessage> onTimer(WorkerMessage.TimerDue m) {
     if (!server.due(m.timer()) && !pause.due(m.timer())) {
       own.fired(m.timer());
@@ -461,7 +466,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
     @Override
     public void setTimer(String timer, double seconds) {
-      own.start(timer, new WorkerMessage.TimerDue(timer), seconds);
+      startTimer(timer, seconds);
     }
 
     @Override

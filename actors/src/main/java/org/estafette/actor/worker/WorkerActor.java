@@ -22,6 +22,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.channel.Endpoint;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,9 @@ final class WorkerActor extends TrainingActor {
 
   /** Sequence number of the newest push since the last registration. */
   private long sent;
+
+  /** When the newest message to the server was sent. */
+  private double askedAt;
 
   private @Nullable ServerWorker participant;
   private WorkerMessage.@Nullable Registered welcome;
@@ -93,9 +97,9 @@ final class WorkerActor extends TrainingActor {
     registration++;
     roundUnderWay = false;
     setup.port().register(id, sink);
-    double timeout = setup.factory().config().workers().timeout().toNanos() / 1e9;
+
     agree(w);
-    participant = setup.factory().newWorker(setup.run(), timeout, Double.NaN, encoder);
+    participant = setup.factory().newWorker(setup.run(), timeout(), Double.NaN, encoder);
     getContext()
         .getLog()
         .info(
@@ -132,13 +136,25 @@ final class WorkerActor extends TrainingActor {
     return this;
   }
 
-  /** The codec may go by the link, which is measured on the server's answers. */
+  /** Codec and timeout go by the link, which is measured on the server's answers. */
   @Override
   protected void event(Event event) {
     if (encoder != null && event instanceof Event.Received) {
       encoder.link(setup.port().bytesPerSecond());
     }
+    if (event instanceof Event.TimerFired fired && fired.timer().equals(LocalSgdWorker.TIMEOUT)) {
+      // Asking again while tensors are still in transit would fill a slow link with copies.
+      double left = askedAt + timeout() + setup.port().exchangeSeconds() - now();
+      if (setup.port().exchangeSeconds() > 1 && left > 0) {
+        startTimer(fired.timer(), Math.min(left, timeout()));
+        return;
+      }
+    }
     super.event(event);
+  }
+
+  private double timeout() {
+    return setup.factory().config().workers().timeout().toNanos() / 1e9;
   }
 
   private Behavior<WorkerMessage> onNotSent(WorkerMessage.NotSent m) {
@@ -180,6 +196,7 @@ final class WorkerActor extends TrainingActor {
 
   @Override
   protected void send(PeerId to, Message message) {
+    askedAt = now();
     switch (message) {
       case Pull p when !faults().passes(to) -> {}
       case Pull p ->

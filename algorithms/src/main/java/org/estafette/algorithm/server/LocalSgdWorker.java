@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * round ({@link Decision.Wasted}) and starts from the server's parameters.
  */
 public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
-  private static final String TIMEOUT = "answer";
+  /** Name of the timer after which an unanswered message is sent again. */
+  public static final String TIMEOUT = "answer";
 
   private final long run;
   private final double timeout;

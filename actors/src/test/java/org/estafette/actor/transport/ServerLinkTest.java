@@ -1,0 +1,30 @@
+package org.estafette.actor.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class ServerLinkTest {
+  private static final long SECOND = 1_000_000_000;
+
+  private final AtomicLong now = new AtomicLong();
+  private final ServerLink link = new ServerLink(now::get);
+
+  @Test
+  void theFirstAnswerShouldBeAwaitedForAsLongAsItMakesProgress() {
+    assertThat(link.secondsFor(1000)).isZero();
+    link.arriving();
+    assertThat(link.secondsFor(1000)).isInfinite();
+    now.addAndGet(6 * SECOND);
+    assertThat(link.secondsFor(1000)).isZero();
+  }
+
+  @Test
+  void laterOnesShouldGetTheTimeOfTheLastLargeFrameWhateverElseArrives() {
+    link.measured(1_000_000, 8 * SECOND);
+    link.measured(1_000, 8 * SECOND);
+    link.arriving();
+    assertThat(link.secondsFor(2_000_000)).isEqualTo(16);
+  }
+}
