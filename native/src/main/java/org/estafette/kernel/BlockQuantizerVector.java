@@ -28,9 +28,6 @@ final class BlockQuantizerVector {
   private static final LongVector PLACES =
       LongVector.zero(LONGS).addIndex(1).mul(SplitMix64.GOLDEN);
 
-  /** Of eight bytes, the lower halves. */
-  private static final long LOWER = 0x0F0F0F0F0F0F0F0FL;
-
   /** The lanes from the eighth on. */
   private static final VectorMask<Integer> SECOND =
       VectorMask.fromLong(INTS, WIDTH == 16 ? 0xff00 : 0);
@@ -97,22 +94,26 @@ final class BlockQuantizerVector {
                   .mul(scale)
                   .reinterpretAsInts()
                   .lanewise(VectorOperators.XOR, v.reinterpretAsInts()));
-      ByteVector bytes = (ByteVector) level.convertShape(VectorOperators.I2B, Bytes.SPECIES, 0);
       if (bits == 8) {
-        bytes.intoMemorySegment(VectorsMemory.ALL, to + i, ORDER);
+        level
+            .convertShape(VectorOperators.I2B, Bytes.SPECIES, 0)
+            .intoMemorySegment(VectorsMemory.ALL, to + i, ORDER);
       } else {
-        halves(bytes, to + i / 2);
+        storeHalves(level, to + i / 2);
       }
     }
     return lost.reduceLanes(VectorOperators.OR) == 0;
   }
 
-  /** Stores the lower half of each byte. */
-  private static void halves(ByteVector bytes, long to) {
-    for (int lane = 0; lane < WIDTH / 8; lane++) {
-      long eight = bytes.reinterpretAsLongs().lane(lane);
-      VectorsMemory.ALL.set(
-          ValueLayout.JAVA_INT_UNALIGNED, to + 4L * lane, (int) Long.compress(eight, LOWER));
+  /** Stores the lowest four bits of each lane. */
+  private static void storeHalves(IntVector levels, long to) {
+    IntVector placed =
+        levels.lanewise(VectorOperators.LSHL, 28).lanewise(VectorOperators.LSHR, TO_THE_TOP);
+    int both = placed.reduceLanes(VectorOperators.XOR);
+    int first = WIDTH == 8 ? both : placed.blend(0, SECOND).reduceLanes(VectorOperators.XOR);
+    VectorsMemory.ALL.set(ValueLayout.JAVA_INT_UNALIGNED, to, first);
+    if (WIDTH == 16) {
+      VectorsMemory.ALL.set(ValueLayout.JAVA_INT_UNALIGNED, to + 4, both ^ first);
     }
   }
 
@@ -133,11 +134,12 @@ final class BlockQuantizerVector {
         store(v.sub(sent), error + 4L * i);
       }
       store(sent, x + 4L * i);
-      ByteVector bytes = (ByteVector) level.convertShape(VectorOperators.I2B, Bytes.SPECIES, 0);
       if (bits == 8) {
-        bytes.intoMemorySegment(VectorsMemory.ALL, to + i, ORDER);
+        level
+            .convertShape(VectorOperators.I2B, Bytes.SPECIES, 0)
+            .intoMemorySegment(VectorsMemory.ALL, to + i, ORDER);
       } else {
-        halves(bytes, to + i / 2);
+        storeHalves(level, to + i / 2);
       }
     }
   }

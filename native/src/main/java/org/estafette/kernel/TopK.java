@@ -62,6 +62,8 @@ public final class TopK {
   private float[] values = {};
   private byte[] bins = {};
   private final float[] means = new float[BINS];
+  private final double[] centres = new double[BINS];
+  private final int[] members = new int[BINS];
   private int count;
 
   /** Where the last chunk's smallest chosen magnitude was: nearly where the next one's is. */
@@ -201,7 +203,7 @@ public final class TopK {
     } else {
       above = 0;
       int guess = usual > 0 && usual < largest ? usual : largest - (1 << 24);
-      int step = 1 << 20;
+      int step = 1 << 17;
       boolean bracketed = false;
       while (above != wanted && high - low > 1) {
         int mid = Math.clamp(guess, low + 1, high - 1);
@@ -216,7 +218,7 @@ public final class TopK {
           above = found;
           guess = bracketed ? low + (high - low) / 2 : mid - step;
         }
-        step = Math.min(2 * step, 1 << 26);
+        step = Math.min(4 * step, 1 << 26);
       }
       usual = high;
     }
@@ -260,7 +262,11 @@ public final class TopK {
   }
 
   private void quantize() {
-    double all = mean(-1, 0);
+    double sum = 0;
+    for (int j = 0; j < count; j++) {
+      sum += values[j];
+    }
+    double all = sum / Math.max(1, count);
     if (levels == Levels.SIGMA) {
       double squares = 0;
       for (int j = 0; j < count; j++) {
@@ -273,30 +279,35 @@ public final class TopK {
       }
     } else {
       for (int j = 0; j < count; j++) {
-        bins[j] = (byte) (values[j] < all ? 0 : 2);
+        bins[j] = (byte) (2 * reaches(values[j], all));
       }
-      double lower = mean(0, all);
-      double upper = mean(2, all);
+      average(all);
       for (int j = 0; j < count; j++) {
-        bins[j] += (byte) (values[j] < (bins[j] == 0 ? lower : upper) ? 0 : 1);
+        bins[j] += (byte) reaches(values[j], centres[bins[j]]);
       }
     }
+    average(all);
     for (int bin = 0; bin < BINS; bin++) {
-      means[bin] = (float) mean(bin, all);
+      means[bin] = (float) centres[bin];
     }
   }
 
-  /** The mean of the values in a bin, or of all if that is negative. */
-  private double mean(int bin, double otherwise) {
-    double sum = 0;
-    int members = 0;
+  /** 1 if the value is at least the limit, else 0. A branch would be mispredicted half the time. */
+  private static int reaches(double value, double limit) {
+    return (int) (~Double.doubleToRawLongBits(value - limit) >>> 63);
+  }
+
+  /** Sets the centre of each bin to the mean of its values. */
+  private void average(double ofEmpty) {
+    Arrays.fill(centres, 0);
+    Arrays.fill(members, 0);
     for (int j = 0; j < count; j++) {
-      if (bin < 0 || bins[j] == bin) {
-        sum += values[j];
-        members++;
-      }
+      centres[bins[j]] += values[j];
+      members[bins[j]]++;
     }
-    return members == 0 ? otherwise : sum / members;
+    for (int bin = 0; bin < BINS; bin++) {
+      centres[bin] = members[bin] == 0 ? ofEmpty : centres[bin] / members[bin];
+    }
   }
 
   private long write(long to, int n) {

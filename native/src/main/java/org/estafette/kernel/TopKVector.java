@@ -40,9 +40,16 @@ final class TopKVector {
   /** Appends {@code from} + i of the elements above the limit; returns the new count. */
   static int above(int[] magnitudes, int n, int limit, int from, int[] places, int count) {
     int next = count;
-    for (int i = 0; i < n; i += WIDTH) {
-      long found =
-          IntVector.fromArray(INTS, magnitudes, i).compare(VectorOperators.GT, limit).toLong();
+    // 64 elements at a time: the end of the inner loop is mispredicted once for each mask.
+    for (int i = 0; i < n; i += Long.SIZE) {
+      long found = 0;
+      for (int j = Math.min(n, i + Long.SIZE) - WIDTH; j >= i; j -= WIDTH) {
+        found =
+            found << WIDTH
+                | IntVector.fromArray(INTS, magnitudes, j)
+                    .compare(VectorOperators.GT, limit)
+                    .toLong();
+      }
       while (found != 0) {
         places[next++] = from + i + Long.numberOfTrailingZeros(found);
         found &= found - 1;

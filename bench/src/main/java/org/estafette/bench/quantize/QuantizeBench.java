@@ -11,97 +11,123 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import org.estafette.algorithm.codec.CodecProvider;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.FeedbackUse;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.codec.SentPush;
+import org.estafette.algorithm.method.Methods;
+import org.estafette.algorithm.method.OptionValues;
 import org.estafette.bench.Machine;
-import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
 
 /**
- * Compares quantizing, packing and unpacking a push with copying it, on one thread: {@code
- * dev/bench quantize [FLOATS [ROUNDS [FILE]]]}. Each round measures all operations in turn; the
- * result is the best time of each.
+ * Compares encoding and decoding a push with copying it, on one thread: {@code dev/bench quantize
+ * [FLOATS [ROUNDS [FILE]]]}. Every codec is measured as a worker uses it, with error feedback where
+ * it can have some; the result is the best time of all rounds.
  */
 public final class QuantizeBench {
-  private final int n;
+  private static final int SIDE = 1024;
+  private static final int WARM_UP = 2;
+
+  private final Layout layout;
   private final Float32Vector push;
-  private final Float32Vector rounded;
-  private final Float32Vector packed;
-  private final Float32Vector other;
-  private final Map<String, Runnable> operations = new LinkedHashMap<>();
-  private long key;
+  private final Float32Vector vector;
 
-  private QuantizeBench(int n) {
-    this.n = n;
-    this.push = Float32Vector.allocate(n);
-    this.rounded = Float32Vector.allocate(n);
-    this.packed = Float32Vector.allocate(n);
-    this.other = Float32Vector.allocate(n);
-    Random random = new Random(1);
-    for (int i = 0; i < n; i++) {
+  private QuantizeBench(int floats) {
+    Layout.Builder matrices = Layout.builder();
+    for (int i = 0; i < Math.ceilDiv(floats, SIDE * SIDE); i++) {
+      matrices.add("matrix" + i, SIDE, SIDE);
+    }
+    this.layout = matrices.build();
+    this.push = Float32Vector.allocate(layout.length());
+    this.vector = Float32Vector.allocate(layout.length());
+    SplittableRandom random = new SplittableRandom(1);
+    for (long i = 0; i < layout.length(); i++) {
       push.set(i, random.nextGaussian());
-    }
-    operations.put("copy", () -> other.copyFrom(push));
-    for (int bits : new int[] {8, 4}) {
-      BlockQuantizer q = BlockQuantizer.of(bits);
-      operations.put("round " + bits, () -> q.quantize(rounded.address(), n, key++));
-      operations.put("pack " + bits, () -> check(q.pack(rounded.address(), n, packed.address())));
-      operations.put("unpack " + bits, () -> q.unpack(packed.address(), n, other.address()));
-    }
-  }
-
-  private static void check(boolean packed) {
-    if (!packed) {
-      throw new IllegalStateException("quantized values could not be packed");
     }
   }
 
   /** Runs the benchmark and writes its results. */
   public static void main(String[] args) throws IOException {
-    int n = args.length > 0 ? Integer.parseInt(args[0]) : 50_000_000;
+    QuantizeBench bench =
+        new QuantizeBench(args.length > 0 ? Integer.parseInt(args[0]) : 50_000_000);
     int rounds = args.length > 1 ? Integer.parseInt(args[1]) : 7;
     Path out = Path.of(args.length > 2 ? args[2] : "bench/results/quantize.json");
-    QuantizeBench bench = new QuantizeBench(n);
+    List<Map<String, Object>> results = new ArrayList<>();
+    for (CodecProvider codec : Methods.of(CodecProvider.class).all()) {
+      String name = codec.methodInfo().name();
+      if (!name.equals("none") && !name.equals("auto")) {
+        if (codec.feedback() != FeedbackUse.NEEDED) {
+          results.add(bench.measure(codec, false, rounds));
+        }
+        if (codec.feedback() != FeedbackUse.OWN) {
+          results.add(bench.measure(codec, true, rounds));
+        }
+      }
+    }
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("benchmark", "quantize");
     report.put("machine", Machine.describe());
     report.put("threads", 1);
-    report.put("floats", n);
+    report.put("floats", bench.layout.length());
     report.put("rounds", rounds);
     report.put("measured", Instant.now().toString());
-    report.put("results", bench.measure(rounds));
+    report.put("results", results);
     Files.createDirectories(out.toAbsolutePath().getParent());
     new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
     System.out.println("written: " + out);
   }
 
-  private List<Map<String, Object>> measure(int rounds) {
-    Map<String, Double> best = new LinkedHashMap<>();
-    for (int r = -2; r < rounds; r++) {
-      rounded.copyFrom(push);
-      for (Map.Entry<String, Runnable> o : operations.entrySet()) {
-        if (o.getKey().equals("round 4")) {
-          rounded.copyFrom(push);
-        }
-        long start = System.nanoTime();
-        o.getValue().run();
-        double seconds = (System.nanoTime() - start) * 1e-9;
-        if (r >= 0) {
-          best.merge(o.getKey(), seconds, Math::min);
+  private Map<String, Object> measure(CodecProvider codec, boolean feedback, int rounds) {
+    String name = codec.methodInfo().name();
+    Map<String, ?> options = name.equals("power") ? Map.of("rank", 4) : Map.of();
+    OptionValues values = OptionValues.of(codec.methodInfo().options(), options);
+    PushEncoder encoder =
+        PushEncoder.of(codec, new CodecProvider.Request(layout, 1, values, feedback)).orElseThrow();
+    double copy = Double.POSITIVE_INFINITY;
+    double encode = copy;
+    double decode = copy;
+    for (int round = 1; round <= WARM_UP + rounds; round++) {
+      long start = System.nanoTime();
+      vector.copyFrom(push);
+      long copied = System.nanoTime();
+      try (EncodedVector sent = new EncodedVector(Lease.unpooled(vector))) {
+        encoder.round(round, 1);
+        EncodedVector.Payload kept = encoder.encode(sent, 0, 1, round);
+        long encoded = System.nanoTime();
+        EncodedVector.Payload payload = Objects.requireNonNull(EncodedVector.payload(sent));
+        codec.decode(
+            ((Float32Vector) payload.memory().vector()).segment().asSlice(0, payload.bytes()),
+            layout,
+            vector);
+        decode = Math.min(decode, System.nanoTime() - encoded);
+        encode = Math.min(encode, encoded - copied);
+        copy = Math.min(copy, copied - start);
+        if (kept != null) {
+          encoder.applied(new SentPush(1, 0, round, kept, null));
         }
       }
     }
-    double copy = best.getOrDefault("copy", Double.NaN);
-    List<Map<String, Object>> rows = new ArrayList<>();
-    best.forEach((name, seconds) -> {
-      System.out.printf(
-          Locale.ROOT,
-          "%-10s %6.2f ns an element  %5.2f of a copy%n",
-          name,
-          seconds / n * 1e9,
-          seconds / copy);
-      rows.add(
-          Map.of("operation", name, "ns_an_element", seconds / n * 1e9, "of_copy", seconds / copy));
-    });
-    return rows;
+    System.out.printf(
+        Locale.ROOT,
+        "%-10s %-15s encodes in %6.2f ns an element, %5.1f copies; decodes in %5.1f%n",
+        name,
+        feedback ? "error feedback" : "",
+        encode / layout.length(),
+        encode / copy,
+        decode / copy);
+    Map<String, Object> row = new LinkedHashMap<>();
+    row.put("codec", name);
+    row.putAll(options);
+    row.put("error_feedback", feedback);
+    row.put("encode_ns_an_element", encode / layout.length());
+    row.put("encode_in_copies", encode / copy);
+    row.put("decode_in_copies", decode / copy);
+    return row;
   }
 }
