@@ -88,7 +88,7 @@ final class ReproduceCommand implements Callable<Integer> {
             Locale.ROOT,
             "`estafette reproduce %s%s%s`",
             experiment.name(),
-            (quick ? " --quick" : "") + (data == null ? "" : " --data …"),
+            (quick ? " --quick" : "") + (data == null ? "" : " --data " + data.getFileName()),
             seed == 0 ? "" : " --seed " + seed);
     ResultFolder.write(folder, experiment, findings, how);
     for (ExperimentResult.Claim claim : findings.claims()) {
@@ -107,14 +107,17 @@ final class ReproduceCommand implements Callable<Integer> {
           "reproduce: no experiment named (expected one of " + String.join(", ", names) + ")");
     }
     if (data != null) {
-      return switch (name) {
-        case "relay-cifar" -> Experiments.cifar(data, new ReadProgressPrinter(System.out, true));
-        case "speedup" -> Experiments.speedup(data);
-        case "compression" -> Experiments.compression(data);
-        default ->
-            throw new ConfigException(
-                "reproduce " + name + " takes no --data (relay-cifar, speedup and compression do)");
-      };
+      if (name.equals("relay-cifar")) {
+        return Experiments.cifar(data, new ReadProgressPrinter(System.out, true));
+      }
+      return Experiments.onText(data.toString()).stream()
+          .filter(e -> e.name().equals(name))
+          .findFirst()
+          .orElseThrow(() ->
+              new ConfigException(
+                  "reproduce "
+                      + name
+                      + " takes no --data (relay-cifar, speedup and compression do)"));
     }
     return Experiments.named(name)
         .orElseThrow(() ->

@@ -3,7 +3,6 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.checkpoint.CheckpointException;
@@ -135,10 +134,7 @@ final class SimulateCommand implements Callable<Integer> {
   }
 
   private static void heading(ProgressDisplay display, RunFolder folder, RunFactory factory) {
-    factory
-        .describe()
-        .forEach(
-            (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
+    TrainCommand.facts(display, factory);
     display.message("  run       " + folder.path() + " (seconds are virtual)");
   }
 

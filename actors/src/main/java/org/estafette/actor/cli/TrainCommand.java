@@ -16,6 +16,7 @@ import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.monitor.RunMonitor;
@@ -317,11 +318,21 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
 
   /** Prints what the run consists of. */
   static void facts(ProgressDisplay display, RunFolder folder, RunFactory factory) {
+    facts(display, factory);
+    display.message("  run       " + folder.path());
+  }
+
+  /** Prints data, model and methods, and why tuning chose them. */
+  static void facts(ProgressDisplay display, RunFactory factory) {
     factory
         .describe()
         .forEach(
             (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
-    display.message("  run       " + folder.path());
+    String label = "  chosen    ";
+    for (String choice : ConfigReader.choices(factory.config())) {
+      display.message(label + choice);
+      label = " ".repeat(label.length());
+    }
   }
 
   /** Prints where the run can be joined and watched. */

@@ -90,6 +90,11 @@ public final class ConfigReader {
     return RenamedKeys.ALL.hints(config.source());
   }
 
+  /** What tuning chose for a run and why, a line for each key. */
+  public static List<String> choices(RunConfig config) {
+    return config.tuned() ? Tuning.reasons(config) : List.of();
+  }
+
   /** Whether a file gives this key a value, relative to {@code estafette}. */
   public static boolean sets(Path file, String key) {
     return RenamedKeys.ALL

@@ -153,9 +153,14 @@ public record RunConfig(
    * @param codec for pushes and answers
    * @param feedback whether what a push leaves out is added to the next one
    * @param flushEvery rounds after which all that was left out is sent; 0 for never
+   * @param stepAhead share of what was left out that a worker starts its rounds with
    */
   public record Exchange(
-      Overlap overlap, MethodChoice codec, ErrorFeedback feedback, int flushEvery) {
+      Overlap overlap,
+      MethodChoice codec,
+      ErrorFeedback feedback,
+      int flushEvery,
+      double stepAhead) {
     /** The settings that differ from the defaults, for the strategy's name. */
     String inWords() {
       return (overlap == Overlap.ON ? " overlapped" : "")

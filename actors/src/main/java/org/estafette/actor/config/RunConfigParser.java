@@ -138,7 +138,8 @@ final class RunConfigParser {
         codec,
         RunConfig.ErrorFeedback.valueOf(
             v.oneOf("exchange.error-feedback", "auto", "on", "off").toUpperCase(Locale.ROOT)),
-        v.count("exchange.flush-every", 0));
+        v.count("exchange.flush-every", 0),
+        v.within("exchange.step-ahead", 0, 1));
   }
 
   /** The number of local steps per round. */

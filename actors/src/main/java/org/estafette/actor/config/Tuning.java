@@ -5,8 +5,11 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.List;
 import java.util.Map;
+import org.estafette.algorithm.method.StrategyKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,16 +19,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class Tuning {
   private static final String KEY = "estafette.tuning";
+  private static final String COUNT = "estafette.local-steps.count";
+  private static final String SCHEDULE = "estafette.local-steps.schedule";
 
   /** Sections that steer training by hand. */
   private static final List<String> BY_HAND =
       List.of("local-steps", "outer", "staleness", "grace", "inner");
 
+  /** AdamW's usual beta1 would have a slow worker follow gradients of many rounds ago. */
   private static final Config INNER =
-      ConfigFactory.parseString("estafette.inner { optimizer = muon, momentum = 0.9 }");
+      ConfigFactory.parseString(
+          "estafette.inner { optimizer = muon, momentum = 0.9, beta1 = 0.7 }");
 
-  /** The learning rate of one worker alone. */
+  /** The learning rate of one worker alone, with a model up to {@link #WIDTH} wide. */
   private static final double RATE = 0.02;
+
+  private static final int WIDTH = 64;
 
   private static final Config WITH_SERVER =
       ConfigFactory.parseString(
@@ -48,23 +57,90 @@ final class Tuning {
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = "estafette.tuned";
 
+  /** Why a key has the value that was chosen, in the order in which users are told. */
+  private static final List<Map.Entry<String, String>> REASONS =
+      List.of(
+          Map.entry("inner.optimizer", "needs about half of AdamW's steps"),
+          Map.entry("inner.rate", "higher with more workers, lower for wider models"),
+          Map.entry(
+              "local-steps.schedule", "as few steps as the exchange allows, which learns best"),
+          Map.entry("outer.rule", "momentum overshoots in rounds this short"),
+          Map.entry("outer.weight", "more workers make a step better, not longer"),
+          Map.entry("grace.window", "workers that finish together go on from one model"),
+          Map.entry("exchange.codec", "compresses only where a link is slow"));
+
   private Tuning() {}
 
+  /** What was chosen for a run and why, a line for each key. */
+  static List<String> reasons(RunConfig config) {
+    Config all = config.source();
+    return REASONS.stream()
+        // Processes have optimizers of their own.
+        .filter(r -> !config.model().computedElsewhere() || !r.getKey().startsWith("inner."))
+        .filter(r -> chose(all, "estafette." + r.getKey()))
+        .map(r ->
+            r.getKey() + " = " + all.getAnyRef("estafette." + r.getKey()) + ": " + r.getValue())
+        .toList();
+  }
+
   /**
-   * The optimizer. The mean of more workers is less noisy and bears a higher learning rate: 0.026
-   * with four, 0.03 with eight.
+   * The optimizer. The mean of more workers is less noisy and bears a higher learning rate. Wider
+   * models need a lower one: the spectral norm of Muon's step grows with √width.
    */
   private static Config inner(Config all) {
-    String count = "estafette.workers.count";
-    Config known = all.hasPath(count) ? all : ConfigReader.reference();
-    int workers = new SectionReader(known.getConfig("estafette")).count("workers.count", 1);
-    double rate = Math.round(1000 * RATE * Math.pow(workers, 0.2)) / 1000.0;
+    double exact =
+        RATE
+            * Math.pow(workers(all), 0.2)
+            * Math.sqrt((double) WIDTH / Math.max(WIDTH, width(all)));
+    double rate = BigDecimal.valueOf(exact).round(new MathContext(2)).doubleValue();
     return INNER.withValue("estafette.inner.rate", ConfigValueFactory.fromAnyRef(rate));
+  }
+
+  /** The more workers, the less one's unsent steps say of their mean: 1 alone, 0.5 from four on. */
+  private static Config stepAhead(Config all) {
+    double share = Math.max(0.5, Math.round(10 / Math.sqrt(workers(all))) / 10.0);
+    return ConfigValueFactory.fromAnyRef(share).atPath("estafette.exchange.step-ahead");
+  }
+
+  private static int workers(Config all) {
+    return values(all).count("workers.count", 1);
+  }
+
+  private static int width(Config all) {
+    SectionReader v = values(all);
+    return MethodKind.MODEL
+        .methods()
+        .find(v.text("model.kind"))
+        .map(model -> {
+          StrategyKind any = model.methodInfo().strategies().iterator().next();
+          return model.width(MethodKind.MODEL.choose(v, any).values());
+        })
+        .orElse(0);
+  }
+
+  private static SectionReader values(Config all) {
+    return new SectionReader(
+        ShortForms.spellOut(all, "s")
+            .withFallback(ConfigReader.reference())
+            .getConfig("estafette"));
   }
 
   /** Whatever may be chosen for a run with this configuration. */
   private static Config choices(Config all) {
-    return inner(all).withFallback(ASYNC);
+    return inner(all).withFallback(ASYNC).withFallback(stepAhead(all));
+  }
+
+  /** Local steps and merging for the run's strategy. */
+  private static Config exchange(Config all) {
+    return switch (String.valueOf(all.getAnyRef("estafette.strategy"))) {
+      case "async" -> ASYNC.withFallback(stepAhead(all));
+      case "relay", "gossip" -> WITHOUT_SERVER;
+      default -> WITH_SERVER.withFallback(stepAhead(all));
+    };
+  }
+
+  private static boolean isAuto(Config config, String path) {
+    return config.hasPath(path) && config.getAnyRef(path).equals("auto");
   }
 
   /**
@@ -72,9 +148,12 @@ final class Tuning {
    * steer training by hand.
    */
   static Config suggest(Config settings) {
+    Config steering = isAuto(settings, COUNT) ? settings.withoutPath(COUNT) : settings;
     boolean decided =
         settings.hasPath(KEY) && !settings.getString(KEY).equals("auto")
-            || BY_HAND.stream().anyMatch(section -> settings.hasPath("estafette." + section));
+            || BY_HAND.stream()
+                .anyMatch(
+                    section -> !steering.withOnlyPath("estafette." + section).entrySet().isEmpty());
     return decided ? settings : settings.withValue(KEY, ConfigValueFactory.fromAnyRef("on"));
   }
 
@@ -87,7 +166,16 @@ final class Tuning {
    */
   static Config choose(@Nullable ConfigObject given, Config all, Config own) {
     Config chosen = chosen(given, all);
-    return own.withValue(KEY, ConfigValueFactory.fromAnyRef(chosen.isEmpty() ? "off" : "on"))
+    Config counted = own;
+    if (isAuto(all, COUNT)) {
+      // Also without tuning. Other nodes and the run's folder get the number.
+      counted =
+          (isAuto(all, SCHEDULE) ? own.withoutPath(SCHEDULE) : own)
+              .withoutPath(COUNT)
+              .withFallback(exchange(all).withOnlyPath("estafette.local-steps"));
+    }
+    return counted
+        .withValue(KEY, ConfigValueFactory.fromAnyRef(chosen.isEmpty() ? "off" : "on"))
         .withFallback(chosen);
   }
 
@@ -97,13 +185,7 @@ final class Tuning {
     if (!tuning.equals("on")) {
       return ConfigFactory.empty();
     }
-    String strategy = String.valueOf(all.getAnyRef("estafette.strategy"));
-    Config exchange =
-        switch (strategy) {
-          case "async" -> ASYNC;
-          case "relay", "gossip" -> WITHOUT_SERVER;
-          default -> WITH_SERVER;
-        };
+    Config exchange = exchange(all);
     if (given != null && given.toConfig().hasPath("exchange.bits")) {
       exchange = exchange.withoutPath("estafette.exchange.codec");
     }
@@ -114,11 +196,11 @@ final class Tuning {
 
   /** Whether a value of a complete configuration is one that was chosen for the run. */
   static boolean chose(Config all, String path) {
+    if (!all.hasPath(KEY) || !all.getString(KEY).equals("on")) {
+      return false;
+    }
     Config choices = choices(all);
-    return all.hasPath(KEY)
-        && all.getString(KEY).equals("on")
-        && choices.hasPath(path)
-        && choices.getValue(path).equals(all.getValue(path));
+    return choices.hasPath(path) && choices.getValue(path).equals(all.getValue(path));
   }
 
   /**

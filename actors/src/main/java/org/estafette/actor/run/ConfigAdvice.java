@@ -1,9 +1,9 @@
 package org.estafette.actor.run;
 
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Partition;
 
@@ -12,9 +12,6 @@ import org.estafette.algorithm.data.Partition;
  * Guide to Federated Optimization" (arXiv 2107.06917).
  */
 final class ConfigAdvice {
-  private static final Set<String> TUNED_TOGETHER =
-      Set.of("adamw", "fedadagrad", "fedadam", "fedyogi", "fedmom");
-
   private ConfigAdvice() {}
 
   static void advise(RunConfig config, Consumer<String> notices) {
@@ -22,7 +19,7 @@ final class ConfigAdvice {
       return;
     }
     String rule = config.outer().rule().name();
-    if (TUNED_TOGETHER.contains(rule)
+    if (MethodKind.OUTER.provider(config.outer().rule()).needsRateSearch()
         && (ConfigReader.isDefault(config, "outer.rate")
             || ConfigReader.isDefault(config, "inner.rate"))) {
       notices.accept(

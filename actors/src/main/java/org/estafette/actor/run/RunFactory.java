@@ -557,7 +557,7 @@ public final class RunFactory implements AutoCloseable {
     RunConfig.Privacy privacy = config.privacy();
     ServerWorker worker =
         encoder != null
-            ? new EncodingWorker(plain, encoder)
+            ? new EncodingWorker(plain, encoder, config.exchange().stepAhead())
             : privacy.masked()
                 ? new MaskingWorker(
                     plain,
@@ -661,12 +661,12 @@ public final class RunFactory implements AutoCloseable {
         "training",
         String.format(
             Locale.ROOT,
-            "%s, exchange every %d steps%s",
+            "%s, %d local steps (%s)",
             measuredByWorkers()
                 ? "as the processes do"
                 : inner.optimizer().name() + " at rate " + inner.rate(),
             config.localSteps().count(),
-            config.tuned() ? " or more (chosen; docs/tuning.md)" : ""));
+            config.localSteps().schedule().name()));
     if (config.withoutServer()) {
       facts.put("strategy", config.strategy());
       facts.put("graph", ConfiguredGraph.describe(config));

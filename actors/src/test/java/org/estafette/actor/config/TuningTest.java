@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,9 +33,11 @@ final class TuningTest {
   void shouldChooseWhereNothingIsSet() {
     RunConfig config = with("workers.count=4", "model.batch=2");
     assertThat(config.tuned()).isTrue();
-    assertThat(inner(config)).isEqualTo("muon 0.026");
-    assertThat(inner(with("workers.count=1"))).isEqualTo("muon 0.02");
-    assertThat(inner(with("workers.count=8"))).isEqualTo("muon 0.03");
+    assertThat(inner(config)).isEqualTo("muon 0.019");
+    assertThat(inner(with("workers.count=1"))).isEqualTo("muon 0.014");
+    assertThat(inner(with("workers.count=8"))).isEqualTo("muon 0.021");
+    assertThat(inner(with("workers.count=1", "model.gpt.width=32"))).isEqualTo("muon 0.02");
+    assertThat(inner(with("model.kind=llama", "model.llama.size=60m"))).isEqualTo("muon 0.0061");
     assertThat(config.outer().rule().name()).isEqualTo("sgd");
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
     assertThat(config.grace().window().open()).isTrue();
@@ -46,7 +49,7 @@ final class TuningTest {
   @ValueSource(strings = {"relay", "gossip"})
   void shouldChooseWithoutAServerToo(String strategy) {
     RunConfig config = with("strategy=" + strategy);
-    assertThat(inner(config)).isEqualTo("muon 0.023");
+    assertThat(inner(config)).isEqualTo("muon 0.016");
     assertThat(config.localSteps().count()).isEqualTo(2);
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
   }
@@ -75,7 +78,7 @@ final class TuningTest {
     RunConfig config = with("tuning=on", "local-steps.count=12");
     assertThat(config.localSteps().count()).isEqualTo(12);
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
-    assertThat(inner(config)).isEqualTo("muon 0.023");
+    assertThat(inner(config)).isEqualTo("muon 0.016");
     assertThat(inner(with("tuning=on", "inner.optimizer=adamw")))
         .as("another optimizer needs another rate")
         .isEqualTo("adamw 0.003");
@@ -87,7 +90,7 @@ final class TuningTest {
     Path released = Files.writeString(dir.resolve("a.conf"), "estafette.model.batch = 4");
     assertThat(inner(ConfigReader.read(released, Map.of()))).isEqualTo("adamw 0.003");
     Path asks = Files.writeString(dir.resolve("b.conf"), "estafette { tuning = on, tokens = 5 }");
-    assertThat(inner(ConfigReader.read(asks, Map.of()))).isEqualTo("muon 0.023");
+    assertThat(inner(ConfigReader.read(asks, Map.of()))).isEqualTo("muon 0.016");
   }
 
   @Test
@@ -113,5 +116,35 @@ final class TuningTest {
     assertThat(old.entrySet())
         .as("a method that it does not know")
         .noneMatch(e -> e.getKey().startsWith("estafette.inner."));
+  }
+
+  @Test
+  void automaticLocalStepsShouldGoByCostWithAndWithoutTuning() {
+    assertThat(with("local-steps.count=auto").tuned()).isTrue();
+    RunConfig byHand =
+        with("local-steps.count=auto", "local-steps.schedule=auto", "inner.rate=0.001");
+    assertThat(inner(byHand)).isEqualTo("adamw 0.001");
+    assertThat(byHand.localSteps()).isEqualTo(with().localSteps());
+    assertThat(
+            with("local-steps.count=auto", "local-steps.schedule=qsr")
+                .localSteps()
+                .schedule()
+                .name())
+        .isEqualTo("qsr");
+  }
+
+  @Test
+  void moreWorkersShouldTrustTheirUnsentStepsLess() {
+    assertThat(Stream.of(1, 2, 4, 64).map(n -> with("workers.count=" + n).exchange().stepAhead()))
+        .containsExactly(1.0, 0.7, 0.5, 0.5);
+    assertThat(with("tuning=off").exchange().stepAhead()).isEqualTo(1);
+  }
+
+  @Test
+  void shouldGiveReasonsOnlyForWhatItChose() {
+    assertThat(ConfigReader.choices(with("tuning=on", "inner.rate=0.001")))
+        .anyMatch(line -> line.startsWith("outer.weight = by-speed: "))
+        .noneMatch(line -> line.startsWith("inner.rate"));
+    assertThat(ConfigReader.choices(with("tuning=off"))).isEmpty();
   }
 }

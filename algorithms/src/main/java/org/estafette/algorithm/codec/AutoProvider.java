@@ -16,21 +16,22 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits and the largest
- * elements with which a push and its answer take at most a tenth of the round. So nothing is
- * compressed where it does not pay. The driver measures the link.
+ * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits and fragments
+ * with which a push and its answer take at most a tenth of the round. So nothing is compressed
+ * where it does not pay. The driver measures the link.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
   private static final List<CodecProvider> CODECS =
-      List.of(new EightBitProvider(), new TwoBitProvider(), new TopKProvider());
+      List.of(new EightBitProvider(), new TwoBitProvider(), new FragmentsProvider());
 
   private static final double SHARE_OF_ROUND = 0.1;
 
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
-            "auto", "The first of none, 8-bit, 2-bit and top-k that the worker's link can take.")
+            "auto",
+            "The first of none, 8-bit, 2-bit and fragments that the worker's link can take.")
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 
@@ -140,9 +141,9 @@ public final class AutoProvider implements CodecProvider {
     }
 
     @Override
-    public void stepAhead(FlatVector parameters) {
+    public void stepAhead(FlatVector parameters, double share) {
       if (feedback != null) {
-        feedback.stepAhead(parameters);
+        feedback.stepAhead(parameters, share);
       }
     }
 

@@ -123,8 +123,8 @@ final class ErrorFeedback implements PushCodec {
   }
 
   @Override
-  public void stepAhead(FlatVector parameters) {
-    parameters.axpy(-1, error);
+  public void stepAhead(FlatVector parameters, double share) {
+    parameters.axpy(-share, error);
   }
 
   @Override

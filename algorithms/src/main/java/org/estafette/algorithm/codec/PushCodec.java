@@ -88,9 +88,9 @@ public interface PushCodec extends PushPreparation {
 
   /**
    * Changes the parameters from which the worker is about to start a round: a codec that keeps what
-   * it did not send can put it back here. Does nothing by default.
+   * it did not send can put this share of it back here. Does nothing by default.
    */
-  default void stepAhead(FlatVector parameters) {}
+  default void stepAhead(FlatVector parameters, double share) {}
 
   /** The server has applied the push. Called only for codecs with memory. */
   default void applied() {}

@@ -284,8 +284,8 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /** See {@link PushCodec#stepAhead}. */
-  public synchronized void stepAhead(FlatVector parameters) {
-    codec.stepAhead(parameters);
+  public synchronized void stepAhead(FlatVector parameters, double share) {
+    codec.stepAhead(parameters, share);
   }
 
   /**

@@ -105,6 +105,11 @@ public final class Gpt extends Decoder<GptTensors> {
     }
 
     @Override
+    public int width(OptionValues values) {
+      return values.get(WIDTH);
+    }
+
+    @Override
     public Model create(Request request) {
       return new Gpt(request.device(), config(request), request.limits());
     }

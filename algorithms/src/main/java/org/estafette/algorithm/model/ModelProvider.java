@@ -23,6 +23,11 @@ public interface ModelProvider extends MethodProvider {
    */
   Model create(Request request);
 
+  /** Width of the hidden layers, which a tuned learning rate follows; 0 if it is not known. */
+  default int width(OptionValues values) {
+    return 0;
+  }
+
   /**
    * What Python's transformers wants in the config.json beside the weights, whose tensors then have
    * the names of GPT-2's state dict; empty for a model that it does not know.

@@ -17,6 +17,11 @@ public final class AdamWProvider implements OuterProvider {
       Option.number("epsilon", 1e-8, Range.above(0), "Added to the root of the second moments.");
 
   @Override
+  public boolean needsRateSearch() {
+    return true;
+  }
+
+  @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
         "adamw",

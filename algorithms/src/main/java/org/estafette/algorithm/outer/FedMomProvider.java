@@ -13,6 +13,11 @@ public final class FedMomProvider extends LinearProvider {
   private static final Option<Double> MOMENTUM = OuterOptions.MOMENTUM.withDefault(0.9);
 
   @Override
+  public boolean needsRateSearch() {
+    return true;
+  }
+
+  @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
         "fedmom", "FedAvg with server momentum, for rounds.", OuterOptions.RATE, MOMENTUM);

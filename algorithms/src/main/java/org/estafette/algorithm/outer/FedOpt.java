@@ -174,7 +174,7 @@ public final class FedOpt implements OuterOptimizer {
 
   /** {@code outer.rule = "fedadagrad"}. */
   @AutoService(OuterProvider.class)
-  public static final class FedAdagrad implements OuterProvider {
+  public static final class FedAdagrad extends Provider {
     private static final Option<Double> NO_MOMENTUM = OuterOptions.MOMENTUM.withDefault(0.0);
 
     @Override
@@ -191,7 +191,7 @@ public final class FedOpt implements OuterOptimizer {
 
   /** {@code outer.rule = "fedadam"}. */
   @AutoService(OuterProvider.class)
-  public static final class FedAdam implements OuterProvider {
+  public static final class FedAdam extends Provider {
     private static final Option<Boolean> UNBIASED =
         Option.flag(
             "unbiased",
@@ -212,7 +212,7 @@ public final class FedOpt implements OuterOptimizer {
 
   /** {@code outer.rule = "fedyogi"}. */
   @AutoService(OuterProvider.class)
-  public static final class FedYogi implements OuterProvider {
+  public static final class FedYogi extends Provider {
     @Override
     public MethodInfo methodInfo() {
       return MethodInfo.of(
@@ -222,6 +222,14 @@ public final class FedOpt implements OuterOptimizer {
     @Override
     public OuterOptimizer create(Request request) {
       return FedOpt.create(SecondMoment.YOGI, request.get(BETA2), false, request);
+    }
+  }
+
+  /** What the three rules have in common. */
+  abstract static class Provider implements OuterProvider {
+    @Override
+    public boolean needsRateSearch() {
+      return true;
     }
   }
 }

@@ -28,6 +28,11 @@ public interface OuterProvider extends MethodProvider {
     return false;
   }
 
+  /** Whether users should be told that the default inner and outer rates are only a start. */
+  default boolean needsRateSearch() {
+    return false;
+  }
+
   /**
    * For a rule that collects N pushes and takes one step for all of them: the rule of that step,
    * which is then applied to the result of an aggregation rule over the N pushes. Empty if each

@@ -36,6 +36,7 @@ public final class EncodingWorker extends ForwardingWorker {
   private static final String RECEIVED = "received-";
 
   private final PushEncoder encoder;
+  private final double stepAhead;
 
   /** The parameters that encoded answers build on; null if answers are not encoded. */
   private final @Nullable Received received;
@@ -96,7 +97,19 @@ public final class EncodingWorker extends ForwardingWorker {
    * @param encoder used by this worker only; the worker's next incarnation may take it over
    */
   public EncodingWorker(ServerWorker worker, PushEncoder encoder) {
+    this(worker, encoder, 1);
+  }
+
+  /**
+   * Wraps a worker that starts its rounds from x − γe. What it has not sent yet, e, is its guess at
+   * the mean of all workers' e, and partly its own noise: so with several workers, γ below 1 is the
+   * better guess.
+   *
+   * @param stepAhead γ, from 0 to 1
+   */
+  public EncodingWorker(ServerWorker worker, PushEncoder encoder, double stepAhead) {
     super(worker);
+    this.stepAhead = stepAhead;
     this.encoder = encoder;
     this.received = encoder.readsAnswers() ? new Received() : null;
   }
@@ -141,7 +154,7 @@ public final class EncodingWorker extends ForwardingWorker {
       }
       Lease start = lease();
       start.vector().copyFrom(parameters);
-      encoder.stepAhead(start.vector());
+      encoder.stepAhead(start.vector(), stepAhead);
       super.load(start.vector());
       start.close();
     }

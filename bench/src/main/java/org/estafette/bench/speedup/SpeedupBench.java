@@ -40,7 +40,9 @@ public final class SpeedupBench {
     boolean large = Boolean.parseBoolean(options.get("--large"));
     int seeds = Integer.parseInt(options.get("--seeds"));
     Experiment experiment =
-        large ? Experiments.largeSpeedup(data) : Experiments.speedup(data, seeds);
+        large
+            ? Experiments.largeSpeedup(data.toString())
+            : Experiments.speedup(data.toString(), seeds);
     long start = System.nanoTime();
     ExperimentResult found =
         experiment.run(

@@ -1,100 +1,83 @@
 package org.estafette.actor.lab.reproduce;
 
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.data.UnreadableDataException;
-import org.estafette.actor.lab.reproduce.SpeedupCase.Size;
 import org.estafette.simulation.experiment.ClaimsExperiment;
 import org.estafette.simulation.experiment.Experiment;
 import org.estafette.simulation.experiment.ExperimentResult;
+import org.estafette.simulation.experiment.ExperimentResult.Claim;
 import org.estafette.simulation.experiment.ExperimentResult.Figure;
-import org.estafette.simulation.experiment.ExperimentResult.Series;
 import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.simulation.experiment.compression.CompressionClaims;
 
 /**
- * What every codec costs and saves: the same GPT, trained by four workers over slow links, then the
- * claims of the methods on small problems.
+ * What codecs cost and save: the same GPT, trained by four workers over slow links. The small form
+ * has every codec, and then the claims of the methods on problems of their own; the large form has
+ * the strongest codec, and the project's goals.
  */
 final class Compression implements Experiment {
   private static final int WORKERS = 4;
-  private static final Size SIZE = new Size(1, 2, 64, 32, 900);
-
-  /** So little that a push in float32 takes many times as long as a step. */
-  private static final int BYTES_PER_SECOND = 15_000;
-
   private static final String NONE = "none";
+  private static final String STRONGEST = "fragments";
 
-  private final Map<String, String> data;
+  /** A run that ends above the loss of float32 is repeated with this multiple of its tokens. */
+  private static final double LONGER = 1.5;
+
+  private final String text;
+  private final boolean large;
 
   /**
-   * @param data settings of the data, such as {@code data.path}
+   * @param text file, folder or zip; empty for the JDK's sources
+   * @param large whether to train the model of conf/shakespeare.conf, on its 6 million tokens
    */
-  Compression(Map<String, String> data) {
-    this.data = Map.copyOf(data);
+  Compression(String text, boolean large) {
+    this.text = text;
+    this.large = large;
   }
 
   @Override
   public String name() {
-    return "compression";
+    return large ? "compression-large" : "compression";
   }
 
   @Override
   public String about() {
-    return "What every codec saves and costs over slow links, and what is claimed of the methods.";
+    return large
+        ? "What a hundredth of the bytes costs with the GPT of conf/shakespeare.conf; takes much"
+            + " longer."
+        : "What every codec saves and costs over slow links, and what is claimed of the methods.";
+  }
+
+  private GptTask task(Effort effort) {
+    int part = effort.quick() ? 3 : 1;
+    return large ? GptTask.large(2930 / part, text) : GptTask.small(900 / part, text);
+  }
+
+  /** For either model, a push in float32 takes as long as about 70 steps. */
+  private int bytesPerSecond() {
+    return large ? 50_000 : 7_000;
   }
 
   @Override
   public ExperimentResult run(Effort effort, Progress progress) {
-    Map<String, VirtualRun> runs = train(effort, progress);
-    VirtualRun whole = Objects.requireNonNull(runs.get(NONE));
-    List<List<Object>> rows = new ArrayList<>();
-    List<Series> curves = new ArrayList<>();
-    runs.forEach((codec, run) -> {
-      double seconds = run.secondsTo(whole.loss());
-      rows.add(
-          List.of(
-              codec,
-              run.bytesPerToken(),
-              whole.bytesPerToken() / run.bytesPerToken(),
-              run.loss(),
-              100 * (run.loss() / whole.loss() - 1),
-              run.seconds(),
-              Double.isInfinite(seconds) ? Double.NaN : whole.seconds() / seconds));
-      curves.add(run.curve());
-    });
-    ExperimentResult claims =
-        new ClaimsExperiment(name(), about(), CompressionClaims.class).run(effort, progress);
-    List<Table> tables = new ArrayList<>();
-    tables.add(
-        new Table(
-            "codecs",
-            "A GPT, trained by "
-                + WORKERS
-                + " workers with a step a second over links of "
-                + BYTES_PER_SECOND / 1000
-                + " kB/s",
-            List.of(
-                "codec",
-                "bytes a token",
-                "times fewer",
-                "loss",
-                "% above none",
-                "seconds",
-                "times sooner at the loss of none"),
-            rows));
-    tables.addAll(claims.tables());
-    return new ExperimentResult(
-        claims.claims(),
-        tables,
+    Stream<String> codecs =
+        large ? Stream.of(STRONGEST) : MethodKind.CODEC.methods().names().stream();
+    List<VirtualRun> runs =
+        new ArrayList<>(
+            train(Stream.concat(Stream.of(NONE), codecs).distinct().toList(), 1, effort, progress));
+    if (large && Double.isNaN(sooner(runs.getLast(), runs.getFirst()))) {
+      runs.addAll(train(List.of(STRONGEST), LONGER, effort, progress));
+    }
+    List<Table> tables = new ArrayList<>(List.of(table(runs, effort)));
+    List<Figure> figures =
         List.of(
             new Figure(
                 "Loss over slow links",
@@ -102,44 +85,113 @@ final class Compression implements Experiment {
                 "validation loss in nats per byte",
                 true,
                 false,
-                curves)));
+                runs.stream().map(VirtualRun::curve).toList()));
+    if (large) {
+      return new ExperimentResult(
+          goals(runs.getFirst(), runs.get(1), runs.getLast()), tables, figures);
+    }
+    ExperimentResult methods =
+        new ClaimsExperiment(name(), about(), CompressionClaims.class).run(effort, progress);
+    tables.addAll(methods.tables());
+    return new ExperimentResult(methods.claims(), tables, figures);
   }
 
-  private Map<String, VirtualRun> train(Effort effort, Progress progress) {
-    List<String> codecs =
-        MethodKind.CODEC.methods().all().stream().map(p -> p.methodInfo().name()).toList();
-    Map<String, Future<VirtualRun>> started = new LinkedHashMap<>();
-    Map<String, VirtualRun> runs = new LinkedHashMap<>();
+  private static List<Claim> goals(VirtualRun whole, VirtualRun compressed, VirtualRun longest) {
+    double bytes = compressed.bytesPerToken() / whole.bytesPerToken();
+    double above = percentAbove(compressed, whole);
+    double sooner = sooner(longest, whole);
+    return List.of(
+        Claim.of("at most 0.01 of float32's bytes, both ways", bytes <= 0.01, "%.4f", bytes),
+        Claim.of(
+            "a validation loss at most 1 % higher after the same tokens",
+            above <= 1, "%.3f against %.3f: %+.1f %%", compressed.loss(), whole.loss(), above),
+        Claim.of(
+            "float32's final loss at least 20 times as soon",
+            sooner >= 20,
+            Double.isNaN(sooner) ? "not reached" : "%.1f times",
+            sooner));
+  }
+
+  private static double percentAbove(VirtualRun run, VirtualRun whole) {
+    return 100 * (run.loss() / whole.loss() - 1);
+  }
+
+  private static double sooner(VirtualRun run, VirtualRun whole) {
+    return whole.secondsTo(whole.loss()) / run.secondsTo(whole.loss());
+  }
+
+  private Table table(List<VirtualRun> runs, Effort effort) {
+    VirtualRun whole = runs.getFirst();
+    List<List<Object>> rows = new ArrayList<>();
+    for (VirtualRun run : runs) {
+      rows.add(
+          List.of(
+              run.curve().name(),
+              run.bytesPerToken(),
+              whole.bytesPerToken() / run.bytesPerToken(),
+              run.loss(),
+              percentAbove(run, whole),
+              run.seconds(),
+              sooner(run, whole)));
+    }
+    GptTask task = task(effort);
+    return new Table(
+        "codecs",
+        String.format(
+            Locale.ROOT,
+            "%s; %d workers take %,d steps of a second each, over links of %d kB/s",
+            task,
+            WORKERS,
+            task.steps(),
+            bytesPerSecond() / 1000),
+        List.of(
+            "codec",
+            "bytes a token",
+            "times fewer",
+            "loss",
+            "% above none",
+            "seconds",
+            "times sooner at the loss of none"),
+        rows);
+  }
+
+  private List<VirtualRun> train(
+      List<String> codecs, double length, Effort effort, Progress progress) {
     try (ExecutorService pool =
         Executors.newFixedThreadPool(Runtime.getRuntime().availableProcessors())) {
-      started.put(NONE, pool.submit(() -> train(NONE, effort)));
-      codecs.forEach(
-          codec -> started.computeIfAbsent(codec, c -> pool.submit(() -> train(c, effort))));
-      started.forEach((codec, run) -> {
-        VirtualRun done = VirtualRun.await(run);
-        runs.put(codec, done);
+      List<Future<VirtualRun>> started =
+          codecs.stream().map(codec -> pool.submit(() -> train(codec, length, effort))).toList();
+      List<VirtualRun> runs = new ArrayList<>();
+      for (Future<VirtualRun> future : started) {
+        VirtualRun run = VirtualRun.await(future);
+        runs.add(run);
         progress.line(
             String.format(
                 Locale.ROOT,
-                "%-10s loss %.3f after %,.0f s, %.3g bytes a token",
-                codec,
-                done.loss(),
-                done.seconds(),
-                done.bytesPerToken()));
-      });
+                "%-10s %s, %,.1f bytes a token",
+                run.curve().name(),
+                run,
+                run.bytesPerToken()));
+      }
+      return runs;
     }
-    return runs;
   }
 
-  private VirtualRun train(String codec, Effort effort) throws UnreadableDataException {
-    Map<String, String> settings = new LinkedHashMap<>();
-    // The same rounds for all: otherwise workers take longer ones where an exchange costs much.
-    settings.put("tuning", "on");
-    settings.put("local-steps.schedule", "fixed");
-    settings.put("simulation.bandwidth", Integer.toString(BYTES_PER_SECOND));
-    settings.put("exchange.codec", codec);
-    long steps = (long) WORKERS * (effort.quick() ? SIZE.time() / 3 : SIZE.time());
-    return new SpeedupCase(codec, WORKERS, "equal", "slow", steps, settings)
-        .simulate(SIZE, data, effort.seed() + 1);
+  private VirtualRun train(String codec, double length, Effort effort)
+      throws UnreadableDataException {
+    // The same rounds for all, so that only the codec differs: tuning would lengthen and overlap
+    // them where an exchange costs much.
+    Map<String, String> settings =
+        Map.of(
+            "local-steps.schedule",
+            "fixed",
+            "exchange.overlap",
+            "false",
+            "simulation.bandwidth",
+            Integer.toString(bytesPerSecond()),
+            "exchange.codec",
+            codec);
+    String name = length == 1 ? codec : codec + ", " + length + " times the tokens";
+    return task(effort).train(name, WORKERS, WORKERS * length, effort.seed() + 1, settings);
   }
 }

@@ -2,8 +2,8 @@ package org.estafette.actor.lab.reproduce;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.estafette.actor.data.CifarReader;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.algorithm.data.Augmentation;
@@ -23,7 +23,7 @@ import org.estafette.simulation.experiment.optimizer.OptimizerClaims;
 
 /** The published experiments that can be reproduced. */
 public final class Experiments {
-  private static final List<Experiment> ALL =
+  private static final List<Experiment> WITHOUT_TEXT =
       List.of(
           new RelayQuadratics(),
           new RelayLoss(),
@@ -31,21 +31,18 @@ public final class Experiments {
           new RelaySpeeds(),
           new RelayNeighbours(),
           RelayCifar.generated(Devices.open("cpu")),
-          new Speedup(Map.of(), false, 2),
-          new Speedup(Map.of(), true, 1),
           new ClaimsExperiment(
               "optimizers",
               "What is claimed of the optimizers and schedules, each on a small problem of its"
                   + " own.",
               OptimizerClaims.class),
-          new Compression(Map.of()),
           new Regions());
 
   private Experiments() {}
 
   /** All experiments, in the order in which they are listed. */
   public static List<Experiment> all() {
-    return ALL;
+    return Stream.concat(WITHOUT_TEXT.stream(), onText("").stream()).toList();
   }
 
   /**
@@ -74,40 +71,30 @@ public final class Experiments {
   }
 
   /**
-   * {@code speedup} with a text of the user's.
+   * The experiments that train a language model.
    *
-   * @param text file, folder or zip
+   * @param text file, folder or zip; empty for the JDK's sources
    */
-  public static Experiment speedup(Path text) {
-    return speedup(text, 2);
+  public static List<Experiment> onText(String text) {
+    return List.of(
+        speedup(text, 2),
+        largeSpeedup(text),
+        new Compression(text, false),
+        new Compression(text, true));
   }
 
-  /**
-   * {@code speedup} with a text of the user's.
-   *
-   * @param text file, folder or zip
-   * @param seeds how often all runs are repeated
-   */
-  public static Experiment speedup(Path text, int seeds) {
-    return new Speedup(Map.of("data.path", text.toString()), false, seeds);
+  /** {@code speedup}, with all runs repeated for so many seeds. */
+  public static Experiment speedup(String text, int seeds) {
+    return new Speedup(GptTask.small(600, text), false, seeds);
   }
 
-  /** {@code speedup-large} with a text of the user's. */
-  public static Experiment largeSpeedup(Path text) {
-    return new Speedup(Map.of("data.path", text.toString()), true, 1);
-  }
-
-  /**
-   * {@code compression} with a text of the user's.
-   *
-   * @param text file, folder or zip
-   */
-  public static Experiment compression(Path text) {
-    return new Compression(Map.of("data.path", text.toString()));
+  /** {@code speedup-large}. */
+  public static Experiment largeSpeedup(String text) {
+    return new Speedup(GptTask.large(977, text), true, 1);
   }
 
   /** The experiment with that name. */
   public static Optional<Experiment> named(String name) {
-    return ALL.stream().filter(e -> e.name().equals(name)).findFirst();
+    return all().stream().filter(e -> e.name().equals(name)).findFirst();
   }
 }

@@ -2,6 +2,7 @@ package org.estafette.actor.lab.reproduce;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -72,7 +73,7 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
     }
   }
 
-  /** When the loss was first as low as that, between two validations; infinite if never. */
+  /** When the loss was first as low as that, between two validations; NaN if never. */
   double secondsTo(double wanted) {
     double before = Double.NaN;
     for (int i = 0; i < curve.x().size(); i++) {
@@ -84,6 +85,11 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
       }
       before = here;
     }
-    return loss <= wanted ? seconds : Double.POSITIVE_INFINITY;
+    return loss <= wanted ? seconds : Double.NaN;
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "loss %.3f after %,.0f s", loss, seconds);
   }
 }

@@ -87,13 +87,22 @@ public final class LlamaProvider implements ModelProvider {
   }
 
   @Override
+  public int width(OptionValues values) {
+    return values.get(WIDTH).orElse(size(values).width);
+  }
+
+  private static Size size(OptionValues values) {
+    return Objects.requireNonNull(Size.ALL.get(values.get(SIZE)));
+  }
+
+  @Override
   public Model create(Request request) {
     return new Llama(request.device(), config(request), request.limits());
   }
 
   private static LlamaConfig config(Request request) {
     OptionValues o = request.values();
-    Size size = Objects.requireNonNull(Size.ALL.get(o.get(SIZE)));
+    Size size = size(o);
     int width = o.get(WIDTH).orElse(size.width);
     int heads = o.get(HEADS).orElse(size.heads);
     if (width % heads != 0 || width / heads % 2 != 0) {

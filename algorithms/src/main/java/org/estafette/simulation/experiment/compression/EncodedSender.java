@@ -56,7 +56,7 @@ final class EncodedSender implements Sender {
   @Override
   public void startFrom(FlatVector parameters) {
     vector.copyFrom(parameters);
-    encoder.stepAhead(vector);
+    encoder.stepAhead(vector, 1);
     parameters.copyFrom(vector);
   }
 
