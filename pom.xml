@@ -78,9 +78,11 @@
     <test.groups.excluded>nightly</test.groups.excluded>
     <test.argLine/>
     <!-- For the JVMs that tests start: most end before the work of the optimising compiler pays. -->
-    <test.children>-XX:TieredStopAtLevel=1</test.children>
-    <!-- Tests wait much of their time: for time-outs, for processes, for each other. -->
-    <test.forks>3</test.forks>
+    <test.children>-XX:TieredStopAtLevel=1 ${test.unverified}</test.children>
+    <test.jit>${test.unverified} -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
+    <test.unverified>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.unverified>
+    <!-- Each further JVM loads and compiles everything again. -->
+    <test.forks>2</test.forks>
     <format.skip>false</format.skip>
   </properties>
 
@@ -400,7 +402,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- The JVM flags live in conf/jvm.options; -ea turns the bounds checks of tests back on. -->
-            <argLine>@${estafette.root}/conf/jvm.options -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=2 -ea -Xmx2g -XX:+UseSerialGC ${test.argLine}</argLine>
+            <argLine>@${estafette.root}/conf/jvm.options -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=2 -ea -Xmx2g -XX:+UseSerialGC ${test.jit} ${test.argLine}</argLine>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
             <environmentVariables>
@@ -425,12 +427,14 @@
             <showWarnings>true</showWarnings>
             <compilerArgs>
               <arg>-Xlint:all,-processing,-serial,-requires-automatic,-incubating,-restricted,-exports,-options,-classfile,-path,-try</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseSerialGC</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <!-- Off: what hot loops, idle strategies and numbers do on purpose (yield, ordinals as indices, arrays in
                    records that are never compared, long to double, fences outside of finally). -->
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:AnnotatedPackages=org.estafette -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:EnumOrdinal:OFF -Xep:FloatingPointLiteralPrecision:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:LongDoubleConversion:OFF -Xep:UnnecessaryLambda:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
+              <arg>-Xplugin:ErrorProne -XepIgnoreUnknownCheckNames -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:AnnotatedPackages=org.estafette -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:EnumOrdinal:OFF -Xep:FloatingPointLiteralPrecision:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:LongDoubleConversion:OFF -Xep:UnnecessaryLambda:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
               <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -465,11 +469,13 @@
             <execution>
               <id>default-testCompile</id>
               <configuration>
-                <!-- Tests hand in nulls and unused values on purpose: no Error Prone there. -->
-                <compilerArgs combine.self="override">
-                  <arg>-Xlint:all,-processing,-serial,-incubating,-restricted,-exports,-options,-classfile,-path,-try</arg>
-                </compilerArgs>
+                <!-- Without NullAway: tests pass nulls on purpose. -->
                 <annotationProcessorPaths combine.self="override">
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
                   <path>
                     <groupId>com.google.auto.service</groupId>
                     <artifactId>auto-service</artifactId>
@@ -629,6 +635,44 @@
     </plugins>
   </build>
   <profiles>
+    <profile>
+      <!-- Error Prone looks at the tests only where CI is set, as .ci/run does: it takes half a minute. -->
+      <id>tests-without-linter</id>
+      <activation>
+        <property>
+          <name>!env.CI</name>
+        </property>
+      </activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.self="override">
+                      <arg>-Xlint:all,-processing,-serial,-incubating,-restricted,-exports,-options,-classfile,-path,-try</arg>
+                      <arg>-J-XX:TieredStopAtLevel=1</arg>
+                      <arg>-J-XX:+UseSerialGC</arg>
+                    </compilerArgs>
+                    <annotationProcessorPaths combine.self="override">
+                      <path>
+                        <groupId>com.google.auto.service</groupId>
+                        <artifactId>auto-service</artifactId>
+                        <version>${auto-service.version}</version>
+                      </path>
+                    </annotationProcessorPaths>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <!-- For ./estafette in a checkout: only what running needs. `mvn verify` compiles with the linter. -->
       <id>quick</id>

@@ -8,6 +8,10 @@
   </parent>
   <artifactId>estafette-actors</artifactId>
   <name>Estafette: actors</name>
+  <properties>
+    <!-- These tests wait much of their time: for timeouts, for processes, for each other. -->
+    <test.forks>3</test.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>com.google.auto.service</groupId>

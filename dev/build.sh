@@ -76,10 +76,9 @@ build() {
   local module=$1 state=$2 began print id folder entry name own libraries
   began=$(date +%s.%N)
   print=$(fingerprint)
-  # The first stage of the JIT is enough for a minute. Another folder than that of `mvn verify`, which would
-  # otherwise take these classes for its own and not look at them with the linter.
-  (cd "$here" && MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${MAVEN_OPTS:-}" \
-    mvn -B -Dstyle.color=never -Pquick -Dmaven.test.skip=true -pl "$module" -am package \
+  # Another folder than that of `mvn verify`, which would otherwise take these classes for its own and not
+  # look at them with the linter.
+  (cd "$here" && mvn -B -Dstyle.color=never -Pquick -Dmaven.test.skip=true -pl "$module" -am package \
     dependency:build-classpath -Dmdep.outputFile=target/quick/runtime.classpath -DincludeScope=runtime 2>&1 |
     build_progress "$here/target/build.log"
     exit "${PIPESTATUS[0]}") || return 1

@@ -8,6 +8,10 @@
   </parent>
   <artifactId>estafette-topology</artifactId>
   <name>Estafette: topology</name>
+  <properties>
+    <!-- These tests take no longer than the start of a second JVM. -->
+    <test.forks>1</test.forks>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.hipparchus</groupId>

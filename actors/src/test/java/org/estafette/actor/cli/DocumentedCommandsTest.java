@@ -73,6 +73,8 @@ final class DocumentedCommandsTest {
         args.set(args.indexOf("--tokens") + 1, "1000000000");
         args.addAll(List.of("--set", "management.port=" + port, "--set", "management.writes=true"));
         args.addAll(List.of("--set", "faults.enabled=true"));
+        // It only has to be there, and leaves the processors to the other tests.
+        args.addAll(List.of("--set", "workers.speeds=[0.05,0.05]"));
         ended =
             CompletableFuture.supplyAsync(
                 () -> Main.commandLine().execute(args.toArray(String[]::new)));

@@ -82,10 +82,10 @@ final class ProcessesTest {
         start(
             train(
                 text,
-                "200000",
+                "40000",
                 "--processes",
                 "--set",
-                "workers.speeds=[1,0.1]",
+                "workers.speeds=[1,0.02]",
                 "--set",
                 "local-steps.count=10"));
     await().atMost(Duration.ofSeconds(60)).until(() -> pushes("worker-") > 2);

@@ -43,11 +43,12 @@ final class ReleasedCommandLineTest {
   @Test
   void everyOptionShouldTakeAsManyValuesAsItDid() throws IOException {
     List<String> missing = new ArrayList<>();
+    CommandLine main = Main.commandLine();
     for (String line : released("command-line.list")) {
       List<String> words = new ArrayList<>(Arrays.asList(line.split(" ")));
       Range values = Range.valueOf(words.removeLast());
       String option = words.removeLast();
-      CommandLine command = Main.commandLine();
+      CommandLine command = main;
       for (String word : words) {
         command = command == null ? null : command.getSubcommands().get(word);
       }

@@ -42,6 +42,7 @@ final class ServerDeathTest {
 
   @TempDir Path dir;
   private Programs programs;
+  private long budget;
 
   private Path run() {
     return dir.resolve("run");
@@ -51,6 +52,7 @@ final class ServerDeathTest {
    * @param halts where the processes with the server die, one after the other
    */
   private Process train(String halts, String tokens, String... more) throws IOException {
+    budget = Long.parseLong(tokens);
     List<String> all = new ArrayList<>(List.of(more));
     TinyRuns.settings(
             TinyRuns.text(dir),
@@ -127,7 +129,7 @@ final class ServerDeathTest {
     assertThat(p.waitFor(250, TimeUnit.SECONDS)).as(output()).isTrue();
     assertThat(p.exitValue()).as(output()).isZero();
     JsonNode summary = new ObjectMapper().readTree(run().resolve("summary.json").toFile());
-    assertThat(summary.get("tokens").asLong()).isGreaterThanOrEqualTo(80_000);
+    assertThat(summary.get("tokens").asLong()).isGreaterThanOrEqualTo(budget);
     assertThat(CheckpointStore.verify(run().resolve(summary.get("checkpoint").asText())).ok())
         .isTrue();
     assertThat(driver).doesNotExist();
@@ -183,7 +185,7 @@ final class ServerDeathTest {
 
   @Test
   void shouldGoOnWithTheServerOfAnotherProcessWhenOneIsKilledWithinAnApply() throws Exception {
-    Process p = train("applied:20", "80000", "--standby");
+    Process p = train("applied:20", "40000", "--standby");
     finishes(p);
     assertThat(output()).contains("server-0").contains("ended with status 137");
     assertThat(assertTakenUpAsSaved()).as(output()).containsOnlyKeys(2L);

@@ -3,6 +3,8 @@ package org.estafette.simulation.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.Refusal;
 import org.junit.jupiter.api.Test;
@@ -10,6 +12,12 @@ import org.junit.jupiter.api.Test;
 /** Random faults over many schedules; {@code -Dtest.argLine=-Destafette.seed=N} replays one. */
 class ChaosRunTest {
   private static final int SEEDS = 200;
+  private static final Map<Long, Verdict> VERDICTS = new HashMap<>();
+
+  /** All tests look at the same runs. */
+  private static Verdict disturbed(long seed) {
+    return VERDICTS.computeIfAbsent(seed, ChaosRun::of);
+  }
 
   @Test
   void noScheduleOfFaultsShouldBreakAPromise() {
@@ -18,7 +26,7 @@ class ChaosRunTest {
     int faults = 0;
     Set<Refusal> reasons = EnumSet.noneOf(Refusal.class);
     for (long seed = one == null ? 0 : one; seed < (one == null ? SEEDS : one + 1); seed++) {
-      Verdict v = ChaosRun.of(seed);
+      Verdict v = disturbed(seed);
       assertThat(v.good())
           .as(
               "%s%nreplay: mvn test -pl algorithms -am -Dtest=ChaosRunTest"
@@ -47,7 +55,7 @@ class ChaosRunTest {
   @Test
   void theSameSeedShouldGiveTheSameVerdict() {
     for (long seed = 0; seed < 20; seed++) {
-      assertThat(ChaosRun.of(seed)).isEqualTo(ChaosRun.of(seed));
+      assertThat(ChaosRun.of(seed)).isEqualTo(disturbed(seed));
     }
   }
 
@@ -61,7 +69,7 @@ class ChaosRunTest {
       assertThat(calm.refused())
           .as("a healthy run, seed %d", seed)
           .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.QUARANTINED, Refusal.DIVERGED);
-      double ratio = ChaosRun.of(seed).loss() / calm.loss();
+      double ratio = disturbed(seed).loss() / calm.loss();
       sum += ratio;
       worst = Math.max(worst, ratio);
     }

@@ -8,9 +8,13 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.SymbolLookup;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -60,7 +64,11 @@ final class EmulatedKernels {
   }
 
   private static synchronized Path library(String file) {
-    String header = resource("emulator.h");
+    String header =
+        "#define USES_DYNAMIC_SHARED "
+            + KernelSources.text(file).contains("dynamicShared")
+            + "\n"
+            + resource("emulator.h");
     String source =
         header
             + KernelSources.text(file)
@@ -75,12 +83,19 @@ final class EmulatedKernels {
     }
     try {
       Files.createDirectories(folder);
-      Path work = Files.createTempDirectory(folder, "build-");
-      Files.writeString(work.resolve(KernelSources.COMMON), common);
-      Path text = Files.writeString(work.resolve(file.replace(".cu", ".cpp")), source);
-      Path made = work.resolve("made.so");
-      compile(text, made);
-      Files.move(made, library, java.nio.file.StandardCopyOption.ATOMIC_MOVE);
+      // Several JVMs of the tests need the same library at the same time.
+      try (FileChannel lock =
+              FileChannel.open(
+                  folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+          FileLock _ = lock.lock()) {
+        if (!Files.exists(library)) {
+          Files.writeString(folder.resolve(KernelSources.COMMON), common);
+          Path text = Files.writeString(folder.resolve(file.replace(".cu", ".cpp")), source);
+          Path made = folder.resolve("made.so");
+          compile(text, made);
+          Files.move(made, library, StandardCopyOption.ATOMIC_MOVE);
+        }
+      }
       return library;
     } catch (IOException e) {
       throw new IllegalStateException("cannot emulate " + file + ": " + e, e);
@@ -93,7 +108,7 @@ final class EmulatedKernels {
             List.of(
                 "g++",
                 "-std=c++17",
-                "-O2",
+                "-O1",
                 "-march=x86-64-v3",
                 "-ffp-contract=off",
                 "-fPIC",

@@ -73,7 +73,8 @@ struct Copy {
 };
 
 static const int MOST = 1024;
-static const size_t STACK = 64 << 10;
+// No power of two, or the tops of all stacks would compete for the same cache sets.
+static const size_t STACK = (64 << 10) + 320;
 static const int COPIES = 256;
 static Copy copies[MOST][COPIES];
 static bool early;
@@ -110,7 +111,8 @@ estafette_switch:
   popq %r12
   popq %rbx
   popq %rbp
-  ret
+  popq %rax  # A ret would be mispredicted every time.
+  jmp *%rax
 )");
 
 static void pause(State state) {
@@ -161,7 +163,7 @@ static bool runWarp(int first, int end, int order) {
 }
 
 static void runBlock(int threads, int order) {
-  memset(dynamicShared, 0xff, sizeof dynamicShared);  // NaN
+  if (USES_DYNAMIC_SHARED) memset(dynamicShared, 0xff, sizeof dynamicShared);  // NaN
   any[0] = any[1] = any[2] = 0;
   for (int t = 0; t < threads; t++) begin(fibers[t], t);
   while (!fault) {
