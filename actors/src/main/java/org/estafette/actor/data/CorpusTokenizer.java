@@ -42,6 +42,7 @@ final class CorpusTokenizer {
       throws IOException {
     CorpusTokenizer run =
         new CorpusTokenizer(corpus, new DocumentEncoder(tokenizer), progress, into);
+    progress.on(0, corpus.size() + 1, 0);
     boolean whole = validation == 1 || corpus.hasMany();
     try {
       corpus.read(document -> {

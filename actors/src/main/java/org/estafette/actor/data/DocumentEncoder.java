@@ -1,7 +1,10 @@
 package org.estafette.actor.data;
 
+import java.nio.IntBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.OptionalInt;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -34,37 +37,40 @@ final class DocumentEncoder {
       int[] tokens = part.place() == 0 ? begun(text) : tokenizer.continued(text);
       return part.last() ? joined(tokens, end) : tokens;
     }
-    int[] tokens = {};
+    List<int[]> all = new ArrayList<>();
     boolean begins = part.place() == 0;
     int from = 0;
     for (; separator >= 0; separator = separator(text, from)) {
       String before = text.substring(from, separator).stripTrailing();
       if (!before.isBlank() || !begins) {
-        tokens = joined(tokens, begins ? begun(before.strip()) : tokenizer.continued(before));
-        tokens = joined(tokens, end);
+        all.add(begins ? begun(before.strip()) : tokenizer.continued(before));
+        all.add(end);
       }
       begins = true;
       from = separator + SEPARATOR.length();
     }
     String rest = text.substring(from).stripLeading();
     if (!rest.isEmpty()) {
-      tokens = joined(tokens, begun(rest));
-      return part.last() ? joined(tokens, end) : tokens;
+      all.add(begun(rest));
+      if (part.last()) {
+        all.add(end);
+      }
+    } else if (!part.last()) {
+      all.add(beginning);
     }
-    return part.last() ? tokens : joined(tokens, beginning);
+    return joined(all.toArray(int[][]::new));
   }
 
   private int[] begun(String text) {
     return joined(beginning, tokenizer.encode(text));
   }
 
-  private static int[] joined(int[] a, int[] b) {
-    if (a.length == 0 || b.length == 0) {
-      return a.length == 0 ? b : a;
+  private static int[] joined(int[]... parts) {
+    IntBuffer all = IntBuffer.allocate(Arrays.stream(parts).mapToInt(part -> part.length).sum());
+    for (int[] part : parts) {
+      all.put(part);
     }
-    int[] both = Arrays.copyOf(a, a.length + b.length);
-    System.arraycopy(b, 0, both, a.length, b.length);
-    return both;
+    return all.array();
   }
 
   /** The next separator that is alone on its line; −1 if there is none. */

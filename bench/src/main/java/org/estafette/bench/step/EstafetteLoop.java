@@ -11,6 +11,7 @@ import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
@@ -23,16 +24,17 @@ final class EstafetteLoop implements StepLoop {
   private static final OperatingSystemMXBean PROCESS =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
 
-  private final Device device = Devices.open("cpu");
+  private final Device device;
   private final DeviceTrainer trainer;
   private long step;
 
   /** With AdamW on all parameters, as in PyTorch. */
-  EstafetteLoop(StepSize size) {
-    this(size, new AdamW(0.9, 0.999, 1e-8, 0.1, false));
+  EstafetteLoop(StepSize size, ComputePrecision precision) {
+    this(size, precision, new AdamW(0.9, 0.999, 1e-8, 0.1, false));
   }
 
-  EstafetteLoop(StepSize size, InnerOptimizer optimizer) {
+  EstafetteLoop(StepSize size, ComputePrecision precision, InnerOptimizer optimizer) {
+    device = Devices.open("cpu", precision);
     LanguageModel model = size.create(device);
     Float32Vector parameters = Float32Vector.allocate(model.layout().length());
     model.initialize(parameters, SEED);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.estafette.algorithm.train.Muon;
 import org.estafette.bench.Machine;
+import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.kernel.GemmProviders;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrainingStepBench {
   private static final String PYTHON = "python3";
+  private static final ComputePrecision FASTEST = Devices.fastestPrecision("cpu");
 
   private TrainingStepBench() {}
 
@@ -68,6 +70,7 @@ public final class TrainingStepBench {
     report.put("machine", Machine.describe());
     report.put("commit", Machine.commit());
     report.put("gemm", GemmProviders.get().description());
+    report.put("precision", FASTEST.toString());
     report.put("kernels", RowKernels.reason());
     report.put("rounds", rounds);
     report.put("measured", Instant.now().toString());
@@ -117,7 +120,7 @@ public final class TrainingStepBench {
         Math.clamp(device.preferredRows(size.config.width()) / size.context, 1, size.batch)
             * size.context;
     try (TorchLoop torch = python == null ? null : new TorchLoop(python, size, device);
-        EstafetteLoop estafette = new EstafetteLoop(size)) {
+        EstafetteLoop estafette = new EstafetteLoop(size, FASTEST)) {
       if (torch != null) {
         result.put("compared_with", torch.description());
         // Both sides take the same number of steps, so that their losses can be compared.
@@ -147,8 +150,15 @@ public final class TrainingStepBench {
     result.put("ratio_to_sgemm_2048", gigaflops / square);
     result.put("ratio_to_sgemm_of_the_models_shapes", gigaflops / shapes);
     result.put("wanted_ratio_to_sgemm", 0.75);
+    if (FASTEST == ComputePrecision.BFLOAT16) {
+      result.put(
+          "bfloat16_over_float32",
+          slowdown(size, rounds, new EstafetteLoop(size, ComputePrecision.FLOAT32)));
+    }
     if (more) {
-      result.put("muon_time_over_adamw", muonOverAdamW(size, rounds));
+      result.put(
+          "muon_time_over_adamw",
+          slowdown(size, rounds, new EstafetteLoop(size, FASTEST, Muon.withDefaults(0.1))));
       result.put("wanted_muon_time_over_adamw", 1.15);
       result.put("two_workers_over_one", scaling(size, rounds));
       result.put("wanted_two_workers_over_one", size.wantedScaling);
@@ -170,15 +180,18 @@ public final class TrainingStepBench {
     return 1e9 * size.tokens() * size.steps / (loop.cpuNanos() - start);
   }
 
-  /** CPU time of a step with Muon relative to one with AdamW: the median of alternating rounds. */
-  private static double muonOverAdamW(StepSize size, int rounds) {
-    try (StepLoop adamW = new EstafetteLoop(size);
-        StepLoop muon = new EstafetteLoop(size, Muon.withDefaults(0.1))) {
-      warm(adamW);
-      warm(muon);
+  /**
+   * CPU time of another loop's step relative to the usual one: the median of alternating rounds.
+   * Closes the other loop.
+   */
+  private static double slowdown(StepSize size, int rounds, StepLoop other) {
+    try (other;
+        StepLoop usual = new EstafetteLoop(size, FASTEST)) {
+      warm(usual);
+      warm(other);
       double[] ratios = new double[rounds];
       for (int round = 0; round < rounds; round++) {
-        ratios[round] = rate(size, adamW) / rate(size, muon);
+        ratios[round] = rate(size, usual) / rate(size, other);
       }
       Arrays.sort(ratios);
       return ratios[rounds / 2];
@@ -187,8 +200,8 @@ public final class TrainingStepBench {
 
   /** Wall-clock throughput of two workers relative to one, in the best rounds. */
   private static double scaling(StepSize size, int rounds) throws InterruptedException {
-    try (StepLoop one = new EstafetteLoop(size);
-        StepLoop two = new EstafetteLoop(size)) {
+    try (StepLoop one = new EstafetteLoop(size, FASTEST);
+        StepLoop two = new EstafetteLoop(size, FASTEST)) {
       warm(one);
       double single = 0;
       double both = 0;

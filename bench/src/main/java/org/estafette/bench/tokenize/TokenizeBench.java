@@ -1,0 +1,79 @@
+package org.estafette.bench.tokenize;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.RunFactory;
+import org.estafette.bench.Machine;
+
+/**
+ * Tokenizes a text as a run does at its start: {@code dev/bench tokenize TEXT TOKENIZER [FILE]}.
+ * Every round loads the tokenizer anew, which is not counted, and has a cache folder of its own;
+ * the first also has a JVM that has compiled nothing yet.
+ */
+public final class TokenizeBench {
+  private static final int ROUNDS = 4;
+
+  private TokenizeBench() {}
+
+  /** Runs the benchmark and writes its results. */
+  public static void main(String[] args) throws IOException, InterruptedException {
+    if (args.length < 2) {
+      throw new IllegalArgumentException(
+          args.length + " arguments (expected TEXT TOKENIZER [FILE])");
+    }
+    Path text = Path.of(args[0]);
+    List<Double> rates = new ArrayList<>();
+    for (int round = 0; round < ROUNDS; round++) {
+      rates.add(1e3 * Files.size(text) / nanos(text, args[1]));
+    }
+    Map<String, Object> report = new LinkedHashMap<>();
+    report.put("benchmark", "tokenize");
+    report.put("machine", Machine.describe());
+    report.put("commit", Machine.commit());
+    report.put("measured", Instant.now().toString());
+    report.put("bytes", Files.size(text));
+    report.put("tokenizer", String.valueOf(Path.of(args[1]).getFileName()));
+    report.put("megabytes_per_second_by_round", rates);
+    report.put("wanted_megabytes_per_second", 5);
+    ObjectMapper json = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+    System.out.println(json.writeValueAsString(report));
+    json.writeValue(
+        Path.of(args.length > 2 ? args[2] : "bench/results/tokenize.json").toFile(), report);
+  }
+
+  /** From the first report of progress to the last. */
+  private static long nanos(Path text, String tokenizer) throws IOException {
+    Path cache = Files.createTempDirectory("tokens");
+    List<Long> reported = new ArrayList<>();
+    try {
+      RunConfig config =
+          ConfigReader.read(
+              null,
+              Map.of(
+                  "data.path", ConfigUtil.quoteString(text.toString()),
+                  "data.tokenizer", ConfigUtil.quoteString(tokenizer),
+                  "data.cache", ConfigUtil.quoteString(cache.toString())));
+      RunFactory.open(config, (_, _, _) -> reported.add(System.nanoTime()), _ -> {}).close();
+    } finally {
+      try (Stream<Path> files = Files.walk(cache)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+    return reported.getLast() - reported.getFirst();
+  }
+}
