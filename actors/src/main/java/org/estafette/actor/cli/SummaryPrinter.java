@@ -105,12 +105,12 @@ final class SummaryPrinter {
   private static void pushes(PrintStream out, Summary s) {
     out.printf(
         Locale.ROOT,
-        "  pushes    %d accepted, %d merged, %d refused %s; staleness %.2f mean, %d max; gain G ="
+        "  pushes    %d accepted, %d merged, %d refused%s; staleness %.2f mean, %d max; gain G ="
             + " %.2f%n",
         s.pushes().accepted(),
         s.pushes().merged(),
         s.pushes().refusals(),
-        s.pushes().refused().isEmpty() ? "" : s.pushes().refused(),
+        s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
         s.staleness().mean(),
         s.staleness().max(),
         s.gain());
@@ -127,14 +127,14 @@ final class SummaryPrinter {
   private static void exchanges(PrintStream out, Summary s, Exchanges e) {
     out.printf(
         Locale.ROOT,
-        "  exchanges %d rounds; messages: %d fresh, %d held, %d superseded, %d refused %s;"
+        "  exchanges %d rounds; messages: %d fresh, %d held, %d superseded, %d refused%s;"
             + " consensus distance %s%n",
         s.pushes().accepted(),
         e.fresh(),
         e.held(),
         e.superseded(),
         s.pushes().refusals(),
-        s.pushes().refused().isEmpty() ? "" : s.pushes().refused(),
+        s.pushes().refused().isEmpty() ? "" : " " + s.pushes().refused(),
         e.consensus() == null ? "not measured" : String.format(Locale.ROOT, "%.4g", e.consensus()));
     if (e.repairs() > 0) {
       out.printf(

@@ -71,7 +71,8 @@ public final class RunMonitor {
   private double divergesSince;
   private double latest;
 
-  private @Nullable BytesPerToken bytesPerToken;
+  private long pushBytes;
+  private long answerBytes;
   private boolean finished;
   private double startsAt;
   private double trainedBefore;
@@ -368,9 +369,15 @@ public final class RunMonitor {
 
   /** Records the bytes of pushes that the server has received, and of answers that it has sent. */
   public void exchanged(long pushBytes, long answerBytes) {
+    this.pushBytes = pushBytes;
+    this.answerBytes = answerBytes;
+  }
+
+  private @Nullable BytesPerToken bytesPerToken() {
     double trained = tokens - tokensBefore;
-    bytesPerToken =
-        trained > 0 ? new BytesPerToken(pushBytes / trained, answerBytes / trained) : null;
+    return trained > 0 && pushBytes + answerBytes > 0
+        ? new BytesPerToken(pushBytes / trained, answerBytes / trained)
+        : null;
   }
 
   /** Mailboxes have replaced that many messages by newer ones. */
@@ -436,7 +443,7 @@ public final class RunMonitor {
             rate,
             version,
             participants.live(),
-            counts.pushes().with(bytesPerToken),
+            counts.pushes().with(bytesPerToken()),
             counts.staleness(),
             exchanges.exchanges(),
             telemetry.now(),
@@ -466,7 +473,7 @@ public final class RunMonitor {
         version,
         participants.live(),
         participants.restarts(),
-        counts.pushes().with(bytesPerToken),
+        counts.pushes().with(bytesPerToken()),
         counts.staleness(),
         exchanges.exchanges(),
         finished,

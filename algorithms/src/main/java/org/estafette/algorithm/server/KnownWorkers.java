@@ -38,6 +38,8 @@ final class KnownWorkers {
     /** Whether its rounds are assigned ahead. */
     boolean overlaps;
 
+    final HiddenExchange hidden = new HiddenExchange();
+
     /** Order of the current round; set only if rounds are assigned ahead. */
     @Nullable TrainOrder order;
 

@@ -197,6 +197,9 @@ public final class ParameterServer extends ModelServer {
     if (member.busySteps > 0) {
       longestRound = Math.max(longestRound, at - member.assignedAt);
       double overhead = at - member.assignedAt - push.report().seconds();
+      if (!member.begins) {
+        member.hidden.measured(at - member.assignedAt, push.report().seconds(), member.overlaps);
+      }
       // A worker that starts rounds early may arrive before its steps would be done: the overhead
       // is negative then.
       exchanged(member, member.overlaps ? overhead : Math.max(0, overhead));

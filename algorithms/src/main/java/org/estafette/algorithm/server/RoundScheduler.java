@@ -93,7 +93,7 @@ final class RoundScheduler {
                     knownWorkers.fastestSpeed(),
                     inRounds ? knownWorkers.slowestSpeed() : Double.NaN,
                     given,
-                    member.overhead,
+                    plan.ahead() ? member.hidden.cost() : member.overhead,
                     () -> knownWorkers.shareOf(member),
                     step -> plan.rate().at(first.scheduleStep() + step * first.scheduleStride()),
                     Math.ceilDiv(left, Math.max(1, sharers > 0 ? sharers : knownWorkers.live())))));
