@@ -27,7 +27,8 @@ public final class Devices {
    *
    * @param name {@code auto} (a GPU if there is one, otherwise the CPU), {@code cpu} or {@code
    *     cuda:N}
-   * @param precision compute precision; without oneDNN the CPU takes float32 whatever this says
+   * @param precision compute precision. A CPU without units for bfloat16 emulates it if it is
+   *     named, and takes float32 for {@code auto} or without oneDNN
    * @throws IllegalArgumentException if there is no such device; the message says what to do
    */
   public static Device open(String name, ComputePrecision precision) {
@@ -87,7 +88,8 @@ public final class Devices {
         return provider.open(0, precision);
       }
     }
-    return cpu(precision);
+    // Such a configuration may be meant for GPUs, and should not slow down the nodes without one.
+    return cpu(precision == ComputePrecision.BFLOAT16 ? fastestPrecision("cpu") : precision);
   }
 
   /** Which device {@code auto} selects and why, in one sentence. */

@@ -140,6 +140,22 @@ public final class MixingMatrix {
     return new MixingMatrix(size, half);
   }
 
+  /**
+   * What is left when a node dies: what the others gave it goes back to themselves, so that a
+   * symmetric W stays symmetric and doubly stochastic. The dead node keeps its number and only
+   * itself.
+   */
+  public MixingMatrix without(int dead) {
+    double[] w = weights.clone();
+    for (int i = 0; i < size; i++) {
+      w[i * size + i] += w[i * size + dead];
+      w[i * size + dead] = 0;
+    }
+    Arrays.fill(w, dead * size, (dead + 1) * size, 0);
+    w[dead * size + dead] = 1;
+    return new MixingMatrix(size, w);
+  }
+
   /** The weights, [size][size]; a copy. */
   public double[][] toArray() {
     double[][] rows = new double[size][];

@@ -30,6 +30,32 @@ public record TimeVaryingExponential(int n) {
     return 1 << Math.floorMod(averaging, period());
   }
 
+  /**
+   * The offset of averaging {@code j} of round {@code t}: 2^((t·perRound + j) mod log₂ n), every
+   * offset in turn.
+   *
+   * @param t round, from 0
+   * @param j averaging within the round, from 0
+   * @param perRound averagings of each round
+   */
+  public int offset(long t, int j, int perRound) {
+    return offset(t * perRound + j);
+  }
+
+  /**
+   * What the deep-learning code published with RelaySGD computes: 2^((t·(perRound + j)) mod log₂
+   * n), a slip of precedence, by which not every offset is used equally often. Only for repeating
+   * its runs.
+   */
+  public int offsetAsPublished(long t, int j, int perRound) {
+    return offset(t * (perRound + j));
+  }
+
+  /** To whom a node sends at an offset. */
+  public int target(int node, int offset) {
+    return Math.floorMod(node + offset, n);
+  }
+
   /** From whom a node receives at an offset. */
   public int source(int node, int offset) {
     return Math.floorMod(node - offset, n);

@@ -18,7 +18,8 @@ final class MixingMatrixTest {
         List.of(
             MixingMatrix.metropolisHastings(graph),
             MixingMatrix.maxDegree(graph),
-            MixingMatrix.metropolisHastings(graph).lazy())) {
+            MixingMatrix.metropolisHastings(graph).lazy(),
+            MixingMatrix.metropolisHastings(graph).without((int) seed))) {
       assertThat(w.asymmetry()).as("seed " + seed).isZero();
       assertThat(w.rowStochastic()).as("seed " + seed).isTrue();
       assertThat(w.columnStochastic()).as("seed " + seed).isTrue();
@@ -59,6 +60,13 @@ final class MixingMatrixTest {
         .isFalse();
     assertThat(DirectedGraph.exponential(8).targets(6)).containsExactly(0, 2, 7);
     assertThat(DirectedGraph.exponential(8).sources(0)).containsExactly(4, 6, 7);
+  }
+
+  @Test
+  void shouldGiveADeadNodesWeightBackToItsNeighbours() {
+    Graph chain = Topologies.named("chain", 3, TopologyOptions.defaults());
+    MixingMatrix w = MixingMatrix.metropolisHastings(chain).without(1);
+    assertThat(w.toArray()).isDeepEqualTo(new double[][] {{1, 0, 0}, {0, 1, 0}, {0, 0, 1}});
   }
 
   @Test

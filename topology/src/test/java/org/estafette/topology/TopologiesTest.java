@@ -129,13 +129,19 @@ final class TopologiesTest {
       bothInner += trees.a().degree(i) > 1 && trees.b().degree(i) > 1 ? 1 : 0;
     }
     assertThat(bothInner).isZero();
+    assertThat(trees.treeOf(6)).isSameAs(trees.a());
+    assertThat(trees.treeOf(7)).isSameAs(trees.b());
   }
 
   @Test
-  void shouldUseEveryOffsetInTurn() {
+  void shouldUseEveryOffsetInTurnUnlessAsPublished() {
     TimeVaryingExponential graph = new TimeVaryingExponential(8);
-    assertThat(List.of(graph.offset(0), graph.offset(1), graph.offset(2))).containsExactly(1, 2, 4);
+    assertThat(List.of(graph.offset(0, 0, 2), graph.offset(0, 1, 2), graph.offset(1, 0, 2)))
+        .containsExactly(1, 2, 4);
+    assertThat(List.of(graph.offsetAsPublished(1, 0, 2), graph.offsetAsPublished(1, 1, 2)))
+        .containsExactly(4, 1); // 2^(1·2 mod 3), 2^(1·3 mod 3)
     assertThat(graph.source(0, 4)).isEqualTo(4);
+    assertThat(graph.target(7, 2)).isEqualTo(1);
     assertThatThrownBy(() -> new TimeVaryingExponential(12)).hasMessageContaining("power of two");
   }
 }

@@ -131,6 +131,8 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private Map<String, String> settings(Map<String, String> usual) {
     Map<String, String> settings = new LinkedHashMap<>(usual);
+    // A model's loss should not depend on the processor that measures it.
+    settings.put("compute.precision", "float32");
     settings.putAll(RunOptions.parse(set));
     if (data != null) {
       settings.put("data.path", RunOptions.quoted(data.toAbsolutePath().normalize()));

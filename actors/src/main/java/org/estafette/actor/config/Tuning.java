@@ -208,7 +208,9 @@ final class Tuning {
    * release ignore them and train as they always did.
    */
   static Config apart(Config told) {
-    Config choices = choices(told);
+    Config choices =
+        choices(told)
+            .withValue("estafette.compute.precision", ConfigValueFactory.fromAnyRef("auto"));
     Config rest = told;
     for (Map.Entry<String, ConfigValue> e : told.entrySet()) {
       if (choices.hasPath(e.getKey()) && choices.getValue(e.getKey()).equals(e.getValue())) {

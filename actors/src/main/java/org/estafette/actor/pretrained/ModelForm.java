@@ -44,11 +44,6 @@ public final class ModelForm {
     }
   }
 
-  /** The same for its content. */
-  public static ModelForm of(Map<String, Object> content) {
-    return of((JsonNode) JSON.valueToTree(content));
-  }
-
   private static ModelForm of(JsonNode node) {
     if (!(node instanceof ObjectNode json)) {
       throw new UnknownModelException("it is no JSON object");

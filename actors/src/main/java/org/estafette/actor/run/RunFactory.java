@@ -492,7 +492,7 @@ public final class RunFactory implements AutoCloseable {
             config.workers().count(),
             30);
     if (config.privacy().masked()) {
-      rounds.neverAlone();
+      rounds.requireSeveralWorkers();
     }
     return rounds;
   }

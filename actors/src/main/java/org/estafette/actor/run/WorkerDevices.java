@@ -10,7 +10,6 @@ import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.Devices;
-import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
 import org.jspecify.annotations.Nullable;
 
@@ -44,15 +43,13 @@ final class WorkerDevices implements AutoCloseable {
       if (first.name().equals("cpu") && !GemmProviders.refusal().isEmpty()) {
         notices.accept(GemmProviders.refusal());
       }
-      if (first.name().equals("cpu") && config.precision() == ComputePrecision.BFLOAT16) {
-        GemmBfloat16 mixed = GemmBfloat16.of(GemmProviders.get()).orElse(null);
-        if (mixed == null) {
-          notices.accept("compute.precision=bfloat16 needs oneDNN; this CPU takes float32");
-        } else if (!mixed.accelerated()) {
-          notices.accept(
-              "compute.precision=bfloat16 is emulated, and slower than float32: this processor has"
-                  + " neither AVX512-BF16 nor AMX. \"auto\" takes the faster one.");
-        }
+      if (first.name().equals("cpu")
+          && config.precision() == ComputePrecision.BFLOAT16
+          && Devices.fastestPrecision("cpu") == ComputePrecision.FLOAT32) {
+        notices.accept(
+            "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this CPU"
+                + " takes float32, and with device=cpu oneDNN emulates the rounding. "
+                + Devices.autoReason());
       }
       return devices;
     } catch (IllegalArgumentException e) {

@@ -11,6 +11,8 @@ final class ServerLink {
   /** A frame of which nothing has come for this long is not arriving any more. */
   private static final long SILENCE = TimeUnit.SECONDS.toNanos(5);
 
+  private static final double SLOWER = 4;
+
   private final LongSupplier nanos;
   private volatile double bytesPerSecond = Double.POSITIVE_INFINITY;
   private volatile long lastFragment;
@@ -37,9 +39,19 @@ final class ServerLink {
     return bytesPerSecond;
   }
 
-  /** How long so many bytes may take: infinite while the first answer is still arriving. */
-  double secondsFor(long bytes) {
-    boolean first = Double.isInfinite(bytesPerSecond) && nanos.getAsLong() - lastFragment < SILENCE;
-    return first ? Double.POSITIVE_INFINITY : bytes / bytesPerSecond;
+  /**
+   * How long an exchange may take. While an answer is arriving, that may be a whole model for
+   * another worker, on a link that has become slower; the very first may take any time.
+   *
+   * @param usual bytes that are expected to cross the link
+   * @param whole the same without compression
+   */
+  double secondsFor(long usual, long whole) {
+    if (nanos.getAsLong() - lastFragment >= SILENCE) {
+      return usual / bytesPerSecond;
+    }
+    return Double.isInfinite(bytesPerSecond)
+        ? Double.POSITIVE_INFINITY
+        : SLOWER * whole / bytesPerSecond;
   }
 }

@@ -63,6 +63,7 @@ public final class TensorPort implements AutoCloseable {
   private final @Nullable NodeFaults activeFaults;
   private final PortHistory history = new PortHistory();
   private volatile @Nullable String lost;
+  private volatile long lastSent;
   private final ServerLink link = new ServerLink(System::nanoTime);
   private final String advertised;
   private final String keys;
@@ -184,6 +185,8 @@ public final class TensorPort implements AutoCloseable {
     long bytes = encoded == null ? FrontOfVector.bytes(tensor) : encoded.bytes();
     if (h.sender().isServer()) {
       answerBytes.addAndGet(bytes);
+    } else {
+      lastSent = bytes;
     }
     try {
       outlet.send(
@@ -223,9 +226,13 @@ public final class TensorPort implements AutoCloseable {
     return link.bytesPerSecond();
   }
 
-  /** Seconds that the link may need for a whole push and answer of each worker at this port. */
+  /**
+   * Seconds that the link may need for a push like the last one, and its answer, of each worker at
+   * this port.
+   */
   public double exchangeSeconds() {
-    return link.secondsFor(2L * sinks.size() * Float.BYTES * incoming.length());
+    long frames = 2L * sinks.size();
+    return link.secondsFor(frames * lastSent, frames * Float.BYTES * incoming.length());
   }
 
   /** Bytes of the tensors that have reached the server at this port. */

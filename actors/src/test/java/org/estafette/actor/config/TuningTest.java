@@ -147,4 +147,11 @@ final class TuningTest {
         .noneMatch(line -> line.startsWith("inner.rate"));
     assertThat(ConfigReader.choices(with("tuning=off"))).isEmpty();
   }
+
+  @Test
+  void nodesOfTheFirstReleaseShouldNotSeeAPrecisionThatTheyRefuse() {
+    String sent = ConfigReader.renderForNodes(with("compute.precision=auto"));
+    assertThat(ConfigFactory.parseString(sent).hasPath("estafette.compute.precision")).isFalse();
+    assertThat(ConfigReader.parse(sent, Map.of(), unknown -> {}).device().precision()).isNull();
+  }
 }

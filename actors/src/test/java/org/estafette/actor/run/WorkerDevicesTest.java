@@ -51,7 +51,10 @@ class WorkerDevicesTest {
     }
     try (WorkerDevices devices = open("cpu", ComputePrecision.BFLOAT16)) {
       assertThat(devices.of(0).description()).contains("bfloat16");
-      assertThat(notices).hasSize(units ? 0 : 1).allMatch(n -> n.contains("is emulated"));
+      assertThat(notices).hasSize(units ? 0 : 1).allMatch(n -> n.contains("emulates"));
+    }
+    try (WorkerDevices devices = open("auto", ComputePrecision.BFLOAT16)) {
+      assertThat(devices.of(0).description()).doesNotContain("emulated");
     }
   }
 

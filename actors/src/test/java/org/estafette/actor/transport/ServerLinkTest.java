@@ -13,18 +13,19 @@ class ServerLinkTest {
 
   @Test
   void theFirstAnswerShouldBeAwaitedForAsLongAsItMakesProgress() {
-    assertThat(link.secondsFor(1000)).isZero();
+    assertThat(link.secondsFor(10, 1000)).isZero();
     link.arriving();
-    assertThat(link.secondsFor(1000)).isInfinite();
+    assertThat(link.secondsFor(10, 1000)).isInfinite();
     now.addAndGet(6 * SECOND);
-    assertThat(link.secondsFor(1000)).isZero();
+    assertThat(link.secondsFor(10, 1000)).isZero();
   }
 
   @Test
-  void laterOnesShouldGetTheTimeOfTheLastLargeFrameWhateverElseArrives() {
+  void laterOnesShouldGetTheirOwnTimeAndALimitedOneWhileOthersArrive() {
     link.measured(1_000_000, 8 * SECOND);
     link.measured(1_000, 8 * SECOND);
+    assertThat(link.secondsFor(250_000, 2_000_000)).isEqualTo(2);
     link.arriving();
-    assertThat(link.secondsFor(2_000_000)).isEqualTo(16);
+    assertThat(link.secondsFor(250_000, 2_000_000)).isEqualTo(64);
   }
 }

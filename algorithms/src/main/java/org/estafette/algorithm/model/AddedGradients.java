@@ -42,8 +42,9 @@ public final class AddedGradients {
 
   /** Zeroes them. */
   public void clear(Device device) {
-    for (DeviceVector piece : pieces) {
-      device.fill(piece, 0);
+    // By index: this runs too rarely for the JIT to remove an iterator.
+    for (int i = 0; i < pieces.size(); i++) {
+      device.fill(pieces.get(i), 0);
     }
   }
 }

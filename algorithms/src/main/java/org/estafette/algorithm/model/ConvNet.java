@@ -61,6 +61,11 @@ public final class ConvNet implements Model {
     this.hits = new AccuracyCounter(plan.images(), config.classes());
   }
 
+  /** The sizes. */
+  public ConvNetConfig config() {
+    return config;
+  }
+
   @Override
   public Layout layout() {
     return layout;

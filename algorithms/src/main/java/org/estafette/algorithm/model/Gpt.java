@@ -60,6 +60,11 @@ public final class Gpt extends Decoder<GptTensors> {
    * GPT-2's initial values: normal of deviation 0.02, for the projections into the residual stream
    * 0.02/√(2L); biases 0, layer norms 1.
    */
+  /** The sizes. */
+  public GptConfig config() {
+    return config;
+  }
+
   @Override
   public void initialize(Float32Vector parameters, long seed) {
     parameters.fill(0);

@@ -57,6 +57,11 @@ public final class Mlp implements Model {
     this.hits = new AccuracyCounter(batch, widths[widths.length - 1]);
   }
 
+  /** The sizes. */
+  public MlpConfig config() {
+    return config;
+  }
+
   @Override
   public Layout layout() {
     return layout;

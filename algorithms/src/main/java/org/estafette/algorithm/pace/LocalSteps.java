@@ -202,7 +202,7 @@ public interface LocalSteps {
    */
   record ByCost(int least, double share) implements LocalSteps {
     private static final int MOST = 1 << 12;
-    private static final int MOST_BESIDE_ONE = 100;
+    private static final int MOST_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
 
     /** Checks the least. */
@@ -231,7 +231,7 @@ public interface LocalSteps {
       if (now.slowestAwaited() > 0) {
         // Others have this many steps' time while the slowest takes one.
         double during = Math.ceil(fastestSpeed / now.slowestAwaited() - Dynamic.ROUNDING);
-        fastest = (int) Math.clamp(during, least, MOST_BESIDE_ONE);
+        fastest = (int) Math.clamp(during, least, MOST_PER_SLOWEST_STEP);
       }
       while (now.exchange() * fastestSpeed > share * fastest && fastest < MOST) {
         fastest *= 2;

@@ -44,7 +44,7 @@ public record PeerPlan(
       throw new IllegalArgumentException("rounds=" + rounds + " (expected >= 0)");
     }
     if (!(timeout > 0)) {
-      throw new IllegalArgumentException("patience=" + timeout + " s (expected > 0)");
+      throw new IllegalArgumentException("timeout=" + timeout + " s (expected > 0)");
     }
     if (!(askAgain > 0 && askAgain < Double.POSITIVE_INFINITY)) {
       throw new IllegalArgumentException("askAgain=" + askAgain + " s (expected > 0, finite)");

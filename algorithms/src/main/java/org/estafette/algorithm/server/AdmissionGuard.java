@@ -207,7 +207,7 @@ final class AdmissionGuard {
       if (why.reason() == Refusal.NORM_TOO_LARGE && !standing.quarantined()) {
         history.refused();
       }
-      if (standing.bad(plan) && fewAreOut(knownWorkers)) {
+      if (standing.bad(plan) && fewAreQuarantined(knownWorkers)) {
         standing.quarantine();
         left(member);
         effects.decided(
@@ -218,7 +218,7 @@ final class AdmissionGuard {
   }
 
   /** Quarantine is only sound for a minority: one worker of three, but never one of two. */
-  private static boolean fewAreOut(KnownWorkers knownWorkers) {
+  private static boolean fewAreQuarantined(KnownWorkers knownWorkers) {
     int live = 0;
     int out = 1;
     for (KnownWorkers.Member m : knownWorkers.all()) {

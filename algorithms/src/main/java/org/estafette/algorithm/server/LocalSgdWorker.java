@@ -78,7 +78,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
    */
   public LocalSgdWorker(long run, double timeout, double secondsPerStep) {
     if (!(timeout > 0)) {
-      throw new IllegalArgumentException("patience=" + timeout + " s (expected > 0)");
+      throw new IllegalArgumentException("timeout=" + timeout + " s (expected > 0)");
     }
     this.run = run;
     this.timeout = timeout;

@@ -273,7 +273,7 @@ public final class RoundCoordinator extends ModelServer {
    * Never gives a round to one worker alone as long as there are others, as secure aggregation
    * needs: the last steps of the budget are shared.
    */
-  public void neverAlone() {
+  public void requireSeveralWorkers() {
     work.evenly = true;
   }
 

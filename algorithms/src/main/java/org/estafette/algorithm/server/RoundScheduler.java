@@ -93,7 +93,9 @@ final class RoundScheduler {
                     knownWorkers.fastestSpeed(),
                     inRounds ? knownWorkers.slowestSpeed() : Double.NaN,
                     given,
-                    plan.ahead() ? member.hidden.cost() : member.overhead,
+                    hides(member, plan.localSteps().fastest())
+                        ? member.hidden.cost()
+                        : member.overhead,
                     () -> knownWorkers.shareOf(member),
                     step -> plan.rate().at(first.scheduleStep() + step * first.scheduleStride()),
                     Math.ceilDiv(left, Math.max(1, sharers > 0 ? sharers : knownWorkers.live())))));
@@ -123,10 +125,15 @@ final class RoundScheduler {
    * is not measured any more, so it keeps to it.
    */
   private boolean overlaps(KnownWorkers.Member member) {
-    member.overlaps |=
-        plan.hiding() == 0
-            || member.overhead > plan.hiding() * member.busySteps * member.secondsPerStep();
+    member.overlaps = hides(member, member.busySteps);
     return member.overlaps;
+  }
+
+  /** Whether it would do so with a round of so many steps. */
+  private boolean hides(KnownWorkers.Member member, int steps) {
+    return member.overlaps
+        || plan.hiding() == 0
+        || member.overhead > plan.hiding() * steps * member.secondsPerStep();
   }
 
   /**

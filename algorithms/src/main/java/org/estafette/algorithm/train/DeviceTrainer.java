@@ -71,8 +71,9 @@ public final class DeviceTrainer implements LocalTrainer {
    *
    * @param model used by this trainer only, and closed with it, even if this throws
    * @param batchSize samples per step
-   * @param beside whether to copy Δ and the parameters asynchronously during steps, which takes one
-   *     more vector. Otherwise {@link #rebase} must follow {@link #bring} before the next step
+   * @param asynchronous whether to copy Δ and the parameters asynchronously during steps, which
+   *     takes one more vector. Otherwise {@link #rebase} must follow {@link #bring} before the next
+   *     step
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public DeviceTrainer(
@@ -81,7 +82,7 @@ public final class DeviceTrainer implements LocalTrainer {
       Dataset data,
       int batchSize,
       TrainerOptions options,
-      boolean beside) {
+      boolean asynchronous) {
     this.device = device;
     this.model = model;
     this.data = data;
@@ -92,7 +93,7 @@ public final class DeviceTrainer implements LocalTrainer {
       long workspace = optimizer.workspace(model.layout());
       this.memory =
           new TrainerMemory(
-              device, model, optimizer.moments(), workspace, beside, options.steps() > 0);
+              device, model, optimizer.moments(), workspace, asynchronous, options.steps() > 0);
     } catch (RuntimeException | Error e) {
       model.close();
       throw e;

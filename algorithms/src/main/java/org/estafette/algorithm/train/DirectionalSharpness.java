@@ -20,16 +20,16 @@ public final class DirectionalSharpness {
    * @param x the parameters
    * @param u the direction, of any length
    * @param here overwritten
-   * @param beside overwritten
+   * @param shifted overwritten
    * @return NaN if u is 0
    */
   public static double of(
-      Losses losses, long batch, FlatVector x, FlatVector u, FlatVector here, FlatVector beside) {
+      Losses losses, long batch, FlatVector x, FlatVector u, FlatVector here, FlatVector shifted) {
     double square = u.squaredNorm();
     double length = DIFFERENCE * Math.sqrt(x.length() / square);
-    beside.copyFrom(x);
-    beside.axpy(length, u);
-    losses.gradient(batch, beside, here);
+    shifted.copyFrom(x);
+    shifted.axpy(length, u);
+    losses.gradient(batch, shifted, here);
     double there = here.dot(u);
     losses.gradient(batch, x, here);
     return (there - here.dot(u)) / (length * square);

@@ -30,7 +30,7 @@ public record GradientReport(GradientNoise noise, double sharpness) {
     try (model;
         DeviceArena arena = device.allocate("a gradient, its mean and two parameters", 5 * n)) {
       DeviceVector parameters = arena.all().slice(0, n);
-      DeviceVector beside = arena.all().slice(n, n);
+      DeviceVector shifted = arena.all().slice(n, n);
       DeviceVector gradient = arena.all().slice(2 * n, n);
       DeviceVector mean = arena.all().slice(3 * n, n);
       DeviceVector change = arena.all().slice(4 * n, n);
@@ -39,9 +39,9 @@ public record GradientReport(GradientNoise noise, double sharpness) {
       double meanSquare = mean(device, model, data, batch, parameters, gradient, mean, batches);
       double square = device.squaredNorm(mean);
       double length = DIFFERENCE * Math.sqrt(n / square);
-      device.copy(parameters, beside);
-      device.axpy((float) length, mean, beside);
-      mean(device, model, data, batch, beside, gradient, change, batches);
+      device.copy(parameters, shifted);
+      device.axpy((float) length, mean, shifted);
+      mean(device, model, data, batch, shifted, gradient, change, batches);
       double sharpness = (device.dot(change, mean) - square) / (length * square);
       return new GradientReport(
           GradientNoise.of(batchSize, meanSquare, (double) batchSize * batches, square), sharpness);

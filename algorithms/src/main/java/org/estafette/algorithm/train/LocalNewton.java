@@ -98,7 +98,7 @@ public record LocalNewton(
     private final FlatVector residual;
     private final FlatVector direction;
     private final FlatVector product;
-    private final FlatVector beside;
+    private final FlatVector shifted;
 
     /** Whether a round has begun. */
     private final double[] begun = new double[1];
@@ -112,7 +112,7 @@ public record LocalNewton(
       this.residual = vectors.scratch().get(1);
       this.direction = vectors.scratch().get(2);
       this.product = vectors.scratch().get(3);
-      this.beside = vectors.scratch().get(4);
+      this.shifted = vectors.scratch().get(4);
       this.start =
           vectors.moments().isEmpty() ? vectors.scratch().get(5) : vectors.moments().getFirst();
     }
@@ -218,9 +218,9 @@ public record LocalNewton(
     private void multiply(long batch) {
       double length =
           DIFFERENCE * Math.sqrt(x.length() / Math.max(direction.squaredNorm(), 1e-300));
-      beside.copyFrom(x);
-      beside.axpy(length, direction);
-      losses.gradient(batch, beside, product);
+      shifted.copyFrom(x);
+      shifted.axpy(length, direction);
+      losses.gradient(batch, shifted, product);
       product.axpy(-1, gradient);
       product.scale(1 / length);
       product.axpy(ridge, direction);
@@ -241,9 +241,9 @@ public record LocalNewton(
     }
 
     private double loss(long batch, double mu, FlatVector step) {
-      beside.copyFrom(start);
-      beside.axpy(-mu, step);
-      return losses.loss(batch, beside);
+      shifted.copyFrom(start);
+      shifted.axpy(-mu, step);
+      return losses.loss(batch, shifted);
     }
 
     /** Answers with the losses for all μ; the mean step is in place of the parameters. */

@@ -176,10 +176,10 @@ public record Savic(
 
     /** Turns the gradient at x into z⊙(∇²f·z), by the gradient at a small distance along z. */
     private void curvature(long batch) {
-      FlatVector beside = v.scratch().get(1);
+      FlatVector shifted = v.scratch().get(1);
       FlatVector there = v.scratch().get(2);
       int shard = losses.shard();
-      beside.copyFrom(x);
+      shifted.copyFrom(x);
       each.apply(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {
@@ -187,8 +187,8 @@ public record Savic(
             }
           },
           1,
-          beside);
-      losses.gradient(batch, beside, there);
+          shifted);
+      losses.gradient(batch, shifted, there);
       each.apply(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {

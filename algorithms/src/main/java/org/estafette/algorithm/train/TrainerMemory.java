@@ -43,14 +43,19 @@ final class TrainerMemory implements AutoCloseable {
    *
    * @param moments vectors that the optimizer keeps
    * @param workspace elements that its steps need besides
-   * @param beside whether to add a buffer for copies during steps
+   * @param asynchronous whether to add a buffer for copies during steps
    * @param summing whether to add one for a sum of gradients
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory; nothing
    *     is allocated then
    * @throws IllegalArgumentException if the model asks for a negative size
    */
   TrainerMemory(
-      Device device, Model model, int moments, long workspace, boolean beside, boolean summing) {
+      Device device,
+      Model model,
+      int moments,
+      long workspace,
+      boolean asynchronous,
+      boolean summing) {
     long n = model.layout().length();
     ModelMemory asked = model.memory();
     long activations = asked.elements();
@@ -63,7 +68,7 @@ final class TrainerMemory implements AutoCloseable {
               activations));
     }
     int own = 3 + moments;
-    int count = own + (beside ? 1 : 0) + (summing ? 1 : 0);
+    int count = own + (asynchronous ? 1 : 0) + (summing ? 1 : 0);
     long stride = ceil(n, LINE);
     long vectorsAndWork = Math.addExact(count * stride, workspace);
     long behind = activations == 0 ? vectorsAndWork : ceil(vectorsAndWork, BOUNDARY);
@@ -78,7 +83,7 @@ final class TrainerMemory implements AutoCloseable {
       start = vectors[1];
       gradient = vectors[2];
       this.moments = Arrays.copyOfRange(vectors, 3, own);
-      travelling = beside ? vectors[own] : null;
+      travelling = asynchronous ? vectors[own] : null;
       sum = summing ? vectors[count - 1] : null;
       work = arena.all().slice(count * stride, workspace);
       exchange = Float32Vector.allocate(n);

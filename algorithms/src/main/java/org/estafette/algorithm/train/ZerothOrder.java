@@ -90,7 +90,7 @@ public record ZerothOrder(
     private final List<FlatVector> kept;
     private final FlatVector mean;
     private final FlatVector one;
-    private final FlatVector beside;
+    private final FlatVector shifted;
     private final FlatVector direction;
     private final Elementwise each = new Elementwise(1);
 
@@ -105,7 +105,7 @@ public record ZerothOrder(
       this.kept = v.moments();
       this.mean = kept.isEmpty() ? gradient : kept.getLast();
       this.one = v.scratch().get(0);
-      this.beside = v.scratch().get(1);
+      this.shifted = v.scratch().get(1);
       this.direction = v.scratch().get(2);
     }
 
@@ -187,14 +187,14 @@ public record ZerothOrder(
 
     /** Σⱼ (f(x + μeⱼ) − f(x − μeⱼ))/2μ · eⱼ. */
     private void coordinates(long batch, FlatVector at, FlatVector into) {
-      beside.copyFrom(at);
+      shifted.copyFrom(at);
       for (long j = 0; j < at.length(); j++) {
         double here = at.get(j);
-        beside.set(j, here + smoothing);
-        double above = losses.loss(batch, beside);
-        beside.set(j, here - smoothing);
-        double below = losses.loss(batch, beside);
-        beside.set(j, here);
+        shifted.set(j, here + smoothing);
+        double above = losses.loss(batch, shifted);
+        shifted.set(j, here - smoothing);
+        double below = losses.loss(batch, shifted);
+        shifted.set(j, here);
         into.set(j, (above - below) / (2 * smoothing));
       }
     }
@@ -214,9 +214,9 @@ public record ZerothOrder(
             1,
             direction);
         vectors.clearPadding(direction);
-        beside.copyFrom(at);
-        beside.axpy(smoothing, direction);
-        double slope = (losses.loss(batch, beside) - here) / smoothing;
+        shifted.copyFrom(at);
+        shifted.axpy(smoothing, direction);
+        double slope = (losses.loss(batch, shifted) - here) / smoothing;
         into.axpy(slope / directions, direction);
       }
     }

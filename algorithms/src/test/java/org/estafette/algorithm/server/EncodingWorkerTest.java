@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
+import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Outcome;
@@ -18,13 +19,17 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.View;
+import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.OneBitProvider;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.PushReturn;
+import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
@@ -328,5 +333,28 @@ class EncodingWorkerTest {
     worker.restore(old);
     assertThat(worker.state().sequence()).isEqualTo(9);
     assertThat(error()).containsExactly(0.0, 0.0);
+  }
+
+  @Test
+  void aRoundShouldBeginWithItsShareOfWhatWasNotSent() {
+    CodecProvider.Request request =
+        new CodecProvider.Request(Layout.of("x", LENGTH), 1, OptionValues.none(), true);
+    PushEncoder bits = PushEncoder.of(new OneBitProvider(), request).orElseThrow();
+    bits.memory().firstEntry().getValue().fill(8);
+    List<Double> loaded = new ArrayList<>();
+    Effects watching =
+        new ForwardingEffects(effects) {
+          @Override
+          public void load(FlatVector parameters) {
+            loaded.add(parameters.get(0));
+          }
+        };
+    try (EncodingWorker cautious = new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), bits, 0.25)) {
+      cautious.on(new Event.Started(view(1), 0), watching);
+      Event.Received answer = (Event.Received) received(1, 1, new Outcome.Welcome());
+      ((GlobalModel) answer.message()).parameters().vector().fill(10);
+      cautious.on(answer, watching);
+    }
+    assertThat(loaded).containsExactly(10 - 0.25 * 8);
   }
 }

@@ -5,7 +5,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
-import org.estafette.channel.ChannelStats;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.Refusal;
@@ -46,10 +45,6 @@ final class ChannelPath implements Route, ChannelListener {
 
   Endpoint endpoint() {
     return channel.endpoint();
-  }
-
-  ChannelStats stats() {
-    return channel.stats();
   }
 
   void connect(Endpoint to) {

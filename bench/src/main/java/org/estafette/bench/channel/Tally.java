@@ -18,10 +18,6 @@ final class Tally {
     this.placement = placement;
   }
 
-  String placement() {
-    return placement;
-  }
-
   void rate(String path, double gigabytesPerSecond) {
     rates.computeIfAbsent(path, p -> new ArrayList<>()).add(gigabytesPerSecond);
   }

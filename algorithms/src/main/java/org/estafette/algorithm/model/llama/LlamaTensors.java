@@ -53,15 +53,15 @@ final class LlamaTensors {
 
   /** Must precede the use of a vector that may have changed. */
   void gather(Device device) {
-    for (JoinedTensors tensors : joined) {
-      tensors.gather(device);
+    for (int i = 0; i < joined.size(); i++) {
+      joined.get(i).gather(device);
     }
   }
 
   /** Must follow the last change. */
   void scatter(Device device) {
-    for (JoinedTensors tensors : joined) {
-      tensors.scatter(device);
+    for (int i = 0; i < joined.size(); i++) {
+      joined.get(i).scatter(device);
     }
   }
 
