@@ -59,6 +59,8 @@ public final class Conformance {
     REPLAYS.put(Pattern.compile("decoupled_diloco"), RegionReplays::fragments);
     REPLAYS.put(Pattern.compile("decoupled_diloco_rda"), RegionReplays::radialMean);
     REPLAYS.put(Pattern.compile("decoupled_diloco_quorum"), RegionReplays::quorum);
+    REPLAYS.put(Pattern.compile("decoupled_diloco_weights"), RegionReplays::weights);
+    REPLAYS.put(Pattern.compile("decoupled_diloco_grace"), RegionReplays::slack);
     REPLAYS.put(Pattern.compile("acpd_server"), RegionReplays::firstOfAll);
     REPLAYS.put(Pattern.compile("lessbit_option_B"), LessBitReplay::run);
     REPLAYS.put(Pattern.compile("fedopt_family"), FederatedReplays::servers);

@@ -29,6 +29,7 @@ import org.estafette.algorithm.robust.RadialMean;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RegionServer;
+import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
@@ -333,8 +334,7 @@ final class RegionReplays {
         List<Double> weights = new ArrayList<>();
         for (JsonNode one : given.get("contributions")) {
           deltas.add(Trace.vector(one.get("delta")));
-          double tokens = one.get("tokens").asDouble();
-          weights.add(tokens * tokens / one.get("steps").asDouble());
+          weights.add(weight(one));
         }
         FlatVector delta =
             merged(
@@ -352,5 +352,34 @@ final class RegionReplays {
       checks.add(c.done());
     }
     return checks;
+  }
+
+  private static double weight(JsonNode push) {
+    return RoundCoordinator.Averaging.QUALITY.weight(
+        new RoundReport(push.get("steps").asInt(), push.get("tokens").asLong(), 1, 1, 0));
+  }
+
+  /** Decoupled DiLoCo: what a learner's push weighs. */
+  static List<Check> weights(Trace t) {
+    Compare c = t.compare();
+    for (JsonNode push : t.entry()) {
+      c.number(push.toString(), push.get("weight"), weight(push));
+    }
+    return List.of(c.done());
+  }
+
+  /** Decoupled DiLoCo: how long the server waits after the quorum. */
+  static List<Check> slack(Trace t) {
+    Compare c = t.compare();
+    for (JsonNode e : t.entry()) {
+      double used = e.get("seconds_to_quorum").asDouble() + e.get("seconds_to_sync").asDouble();
+      c.number(
+          e.toString(),
+          e.get("grace"),
+          GraceWindow.ofSlack(e.get("margin").asDouble())
+              .slackSeconds(
+                  e.get("overlap_steps").asInt(), e.get("seconds_per_step").asDouble(), used));
+    }
+    return List.of(c.done());
   }
 }

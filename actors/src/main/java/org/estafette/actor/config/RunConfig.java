@@ -14,6 +14,7 @@ import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
+import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.device.ComputePrecision;
 import org.estafette.topology.advice.GraphNeeds;
 import org.jspecify.annotations.Nullable;
@@ -191,10 +192,15 @@ public record RunConfig(
       double weightDecay,
       int workers,
       double weight,
-      boolean byTokens,
+      RoundCoordinator.Averaging averaging,
       double average,
       MethodChoice aggregation,
       Clip clip) {
+    /** Whether the tokens of a push count in its weight. */
+    public boolean byTokens() {
+      return averaging != RoundCoordinator.Averaging.UNIFORM;
+    }
+
     /** Whether pushes are averaged; other aggregation rules need a buffer. */
     public boolean mean() {
       return isMean(aggregation);

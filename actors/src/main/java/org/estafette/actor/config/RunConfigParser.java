@@ -18,6 +18,7 @@ import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.peer.PeerProvider;
+import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.device.ComputePrecision;
 
@@ -174,18 +175,32 @@ final class RunConfigParser {
         v.within("outer.weight-decay", 0, 1e3),
         rounds ? 1 : workers,
         weight,
-        v.oneOf("outer.averaging", "uniform", "tokens").equals("tokens"),
+        averaging(),
         v.is("outer.average", "off") ? 0 : v.below("outer.average", 1e-9, 1),
         aggregation(strategy),
         clipping());
   }
 
+  private RoundCoordinator.Averaging averaging() {
+    return RoundCoordinator.Averaging.valueOf(
+        v.oneOf("outer.averaging", "uniform", "tokens", "quality").toUpperCase(Locale.ROOT));
+  }
+
   private RunConfig.Grace grace(int workers) {
+    boolean slack = v.is("grace.window", "slack");
+    if (slack && !v.is("exchange.overlap", "auto") && !v.flag("exchange.overlap")) {
+      throw v.wrong(
+          "grace.window",
+          "a duration or auto, or exchange.overlap = true: workers that wait for every answer have"
+              + " no slack");
+    }
     boolean predictive = v.flag("grace.predictive");
     GraceWindow window =
         v.is("grace.window", "auto")
             ? GraceWindow.ofRound(0.25)
-            : new GraceWindow(v.seconds("grace.window"), predictive);
+            : slack
+                ? GraceWindow.ofSlack(0.5)
+                : new GraceWindow(v.seconds("grace.window"), predictive);
     int quorum = (int) v.whole("grace.quorum", 0, workers);
     int together = v.count("grace.together", 0);
     if (together > 0 && quorum == 0) {
@@ -265,7 +280,7 @@ final class RunConfigParser {
                       .filter(RunConfigParser::collects)
                       .toList()));
     }
-    if (v.oneOf("outer.averaging", "uniform", "tokens").equals("tokens")) {
+    if (averaging() != RoundCoordinator.Averaging.UNIFORM) {
       throw v.wrong("outer.averaging", "uniform: only the mean weighs pushes");
     }
     if (clipping().active()) {

@@ -476,16 +476,12 @@ public final class RunFactory implements AutoCloseable {
     if (!config.synchronous()) {
       return new ParameterServer(plan, parameters, outer);
     }
-    RoundCoordinator.Averaging averaging =
-        config.outer().byTokens()
-            ? RoundCoordinator.Averaging.TOKENS
-            : RoundCoordinator.Averaging.UNIFORM;
     RoundCoordinator rounds =
         new RoundCoordinator(
             plan,
             parameters,
             outer,
-            averaging,
+            config.outer().averaging(),
             config.privacy().promised()
                 ? new PrivateMean(RunPrivacy.plan(config, budget()), layout(), key)
                 : ConfiguredMethods.aggregation(config),

@@ -7,6 +7,7 @@ package org.estafette.algorithm.pace;
  * @param seconds τ_grace; 0 lets every worker go on at once
  * @param share of the longest round among the arrivals that the window lasts; 0 if the seconds say
  *     it
+ * @param slack share of the spare time that it lasts instead, see {@link #ofSlack}; 0 if not
  * @param predictive false: the whole window is waited for. True: it closes as soon as no busy
  *     worker is expected within it, judged from measured speeds; with exact speeds this is the
  *     published simulator's clairvoyant window
@@ -15,13 +16,13 @@ package org.estafette.algorithm.pace;
  * @param together from how many groups of that size one waits for all workers; 0 for none
  */
 public record GraceWindow(
-    double seconds, double share, boolean predictive, int quorum, int together) {
+    double seconds, double share, double slack, boolean predictive, int quorum, int together) {
   /** No window. */
   public static final GraceWindow NONE = new GraceWindow(0, false);
 
   /** A window of fixed length. */
   public GraceWindow(double seconds, boolean predictive) {
-    this(seconds, 0, predictive, 0, 0);
+    this(seconds, 0, 0, predictive, 0, 0);
   }
 
   /**
@@ -30,12 +31,20 @@ public record GraceWindow(
    * 2604.21428).
    */
   public GraceWindow after(int arrivals, int groupsTogether) {
-    return new GraceWindow(seconds, share, predictive, arrivals, groupsTogether);
+    return new GraceWindow(seconds, share, slack, predictive, arrivals, groupsTogether);
   }
 
   /** A window that lasts at most this share of a round, and ends where nobody else is expected. */
   public static GraceWindow ofRound(double share) {
-    return new GraceWindow(0, share, true, 0, 0);
+    return new GraceWindow(0, share, 0, true, 0, 0);
+  }
+
+  /**
+   * The window of Decoupled DiLoCo, which keeps nobody from training: this share of the time that
+   * overlapped steps leave after quorum and exchange, and at most a step.
+   */
+  public static GraceWindow ofSlack(double share) {
+    return new GraceWindow(0, 0, share, false, 0, 0);
   }
 
   /** Checks the seconds. */
@@ -55,7 +64,7 @@ public record GraceWindow(
 
   /** Whether workers are held at all. */
   public boolean open() {
-    return seconds > 0 || share > 0 || quorum > 0;
+    return seconds > 0 || share > 0 || slack > 0 || quorum > 0;
   }
 
   /**
@@ -75,5 +84,16 @@ public record GraceWindow(
    */
   public double seconds(double round) {
     return share > 0 ? share * round : seconds;
+  }
+
+  /**
+   * How long a window {@link #ofSlack} lasts for a worker.
+   *
+   * @param overlapped steps that it can take before it needs the answer
+   * @param step seconds of each
+   * @param used seconds that quorum and exchange take
+   */
+  public double slackSeconds(int overlapped, double step, double used) {
+    return Math.min(slack * Math.max(overlapped * step - used, 0), step);
   }
 }

@@ -33,6 +33,10 @@ final class HiddenExchange {
     last = now;
   }
 
+  double seconds() {
+    return seconds;
+  }
+
   /** The seconds of waiting that would be as bad. */
   double cost() {
     return WEIGHT * seconds;

@@ -34,6 +34,7 @@ final class KnownWorkers {
     int busySteps;
     int busyShard;
     double assignedAt;
+    double pushedAt;
 
     /** Whether its rounds are assigned ahead. */
     boolean overlaps;

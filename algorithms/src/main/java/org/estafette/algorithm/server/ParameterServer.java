@@ -194,6 +194,7 @@ public final class ParameterServer extends ModelServer {
 
   private void measured(KnownWorkers.Member member, PseudoGradient push, double at) {
     knownWorkers.measured(member, push.report().secondsPerStep());
+    member.pushedAt = at;
     if (member.busySteps > 0) {
       longestRound = Math.max(longestRound, at - member.assignedAt);
       double overhead = at - member.assignedAt - push.report().seconds();
@@ -261,7 +262,7 @@ public final class ParameterServer extends ModelServer {
       }
     }
     if (Double.isNaN(windowEnds)) {
-      double window = plan.grace().seconds(longestRound);
+      double window = plan.grace().slack() > 0 ? slack(at) : plan.grace().seconds(longestRound);
       if (window == 0) {
         closeWindow(at, effects);
         return;
@@ -273,6 +274,21 @@ public final class ParameterServer extends ModelServer {
       effects.cancelTimer(GRACE);
       closeWindow(at, effects);
     }
+  }
+
+  /** The window that all workers whose answers are held can spare. */
+  private double slack(double at) {
+    double window = Double.POSITIVE_INFINITY;
+    for (Reply reply : held) {
+      KnownWorkers.Member m = reply.member();
+      if (m.ahead == null || Double.isNaN(m.secondsPerStep())) {
+        return 0;
+      }
+      double used = at - m.pushedAt + m.hidden.seconds();
+      window =
+          Math.min(window, plan.grace().slackSeconds(m.ahead.steps(), m.secondsPerStep(), used));
+    }
+    return window;
   }
 
   private boolean nobodyBusy() {

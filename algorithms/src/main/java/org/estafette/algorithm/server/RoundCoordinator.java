@@ -38,7 +38,18 @@ public final class RoundCoordinator extends ModelServer {
     /** Equally, as in DiLoCo. */
     UNIFORM,
     /** By tokens seen, as FedAvg weights by samples. */
-    TOKENS
+    TOKENS,
+    /** By tokens seen times the tokens of a step, as in Decoupled DiLoCo (arXiv 2604.21428). */
+    QUALITY;
+
+    /** A push's weight, relative to the others of its round. */
+    public double weight(RoundReport report) {
+      return switch (this) {
+        case UNIFORM -> 1;
+        case TOKENS -> report.tokens();
+        case QUALITY -> (double) report.tokens() * report.tokens() / report.steps();
+      };
+    }
   }
 
   private final FlatVector mean;
@@ -389,7 +400,7 @@ public final class RoundCoordinator extends ModelServer {
       weights[j] =
           plan.weighsBySpeed() || plan.localSteps().updates() > 0
               ? report.steps()
-              : averaging == Averaging.TOKENS ? report.tokens() : 1;
+              : averaging.weight(report);
       total += weights[j++];
     }
     for (j = 0; j < weights.length; j++) {

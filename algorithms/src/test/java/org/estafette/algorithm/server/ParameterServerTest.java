@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.estafette.algorithm.Decision;
@@ -597,6 +598,20 @@ class ParameterServerTest {
           .extracting(d -> d.worker().slot())
           .containsExactly(0, 1, 2, 3);
       assertThat(rig.effects.sent.getFirst().to()).isEqualTo(PeerId.worker(0));
+    }
+  }
+
+  @Test
+  void aWindowBySlackShouldLastHalfOfWhatTheLongestWaitingWorkerCanSpare() {
+    ServerPlan plan = ServerRig.plan(1000, ALL, 0, TEN, GraceWindow.ofSlack(0.5).after(2, 0));
+    for (boolean overlap : List.of(true, false)) {
+      try (ServerRig rig = rig(plan.withAhead(overlap), 3)) {
+        rig.now = 5; // Ten steps of half a second; the next ten last until 10.
+        rig.give(rig.push(0, 2, 1));
+        rig.now = 9.5;
+        rig.give(rig.push(1, 2, 1));
+        assertThat(rig.effects.timers).isEqualTo(overlap ? Map.of("grace", 0.25) : Map.of());
+      }
     }
   }
 }
