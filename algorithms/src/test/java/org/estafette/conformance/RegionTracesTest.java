@@ -20,7 +20,7 @@ class RegionTracesTest {
       checks.addAll(Conformance.replay(Path.of("src/test/resources/oracles", file), unknown));
       assertThat(unknown).isEmpty();
     }
-    assertThat(checks).hasSize(7);
+    assertThat(checks).hasSize(9);
     return checks.stream()
         .map(c ->
             DynamicTest.dynamicTest(c.name(), () -> assertThat(c.ok()).as(c.line("")).isTrue()));

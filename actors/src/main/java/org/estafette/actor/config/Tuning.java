@@ -54,6 +54,13 @@ final class Tuning {
   private static final Config WITHOUT_SERVER =
       ConfigFactory.parseString("estafette.local-steps { count = 2, schedule = by-cost }");
 
+  /**
+   * Averaging whole models of distant workers, which are rounds old, undoes much of each step. All
+   * nodes must relay alike, so those of the first release are told of this choice.
+   */
+  private static final Config RELAY =
+      ConfigFactory.parseString("estafette.relay { form = mix, mix = 0.8 }");
+
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = "estafette.tuned";
 
@@ -67,6 +74,7 @@ final class Tuning {
           Map.entry("outer.rule", "momentum overshoots in rounds this short"),
           Map.entry("outer.weight", "more workers make a step better, not longer"),
           Map.entry("grace.window", "workers that finish together go on from one model"),
+          Map.entry("relay.form", "the old models of distant workers hold a step back less"),
           Map.entry("exchange.codec", "compresses only where a link is slow"));
 
   private Tuning() {}
@@ -134,7 +142,8 @@ final class Tuning {
   private static Config exchange(Config all) {
     return switch (String.valueOf(all.getAnyRef("estafette.strategy"))) {
       case "async" -> ASYNC.withFallback(stepAhead(all));
-      case "relay", "gossip" -> WITHOUT_SERVER;
+      case "relay" -> WITHOUT_SERVER.withFallback(RELAY);
+      case "gossip" -> WITHOUT_SERVER;
       default -> WITH_SERVER.withFallback(stepAhead(all));
     };
   }
@@ -189,6 +198,9 @@ final class Tuning {
     if (given != null && given.toConfig().hasPath("exchange.bits")) {
       exchange = exchange.withoutPath("estafette.exchange.codec");
     }
+    if (given != null && given.containsKey("relay")) {
+      exchange = exchange.withoutPath("estafette.relay");
+    }
     // The learning rate is the chosen optimizer's.
     boolean ownOptimizer = given != null && given.toConfig().hasPath("inner.optimizer");
     return ownOptimizer ? exchange : exchange.withFallback(inner(all));
@@ -199,7 +211,7 @@ final class Tuning {
     if (!all.hasPath(KEY) || !all.getString(KEY).equals("on")) {
       return false;
     }
-    Config choices = choices(all);
+    Config choices = choices(all).withFallback(RELAY);
     return choices.hasPath(path) && choices.getValue(path).equals(all.getValue(path));
   }
 

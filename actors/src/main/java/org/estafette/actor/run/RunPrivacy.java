@@ -67,7 +67,9 @@ final class RunPrivacy {
                             + config.exchange().codec().name()
                             + " (expected none: masked pushes cannot be rounded)"
                         : masked && config.outer().byTokens()
-                            ? "outer.averaging = tokens (expected uniform)"
+                            ? "outer.averaging = "
+                                + config.source().getString("estafette.outer.averaging")
+                                + " (expected uniform)"
                             : masked && config.workers().count() < 2
                                 ? "workers.count = 1 (expected at least 2, who hide each other)"
                                 : null;

@@ -154,4 +154,12 @@ final class TuningTest {
     assertThat(ConfigFactory.parseString(sent).hasPath("estafette.compute.precision")).isFalse();
     assertThat(ConfigReader.parse(sent, Map.of(), unknown -> {}).device().precision()).isNull();
   }
+
+  @Test
+  void allNodesShouldRelayInTheChosenFormUnlessTheUserHasSetUpTheRelay() {
+    String sent = ConfigReader.renderForNodes(with("strategy=relay"));
+    assertThat(ConfigFactory.parseString(sent).getString("estafette.relay.form")).isEqualTo("mix");
+    assertThat(with("strategy=relay", "relay.form=mix").source().getDouble("estafette.relay.mix"))
+        .isEqualTo(0.5);
+  }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.lab.reproduce.SpeedupCase.Machines;
 import org.estafette.simulation.experiment.Experiment;
@@ -28,8 +29,6 @@ import org.estafette.simulation.experiment.ExperimentResult.Table;
  * the worker alone has the best of several learning rates.
  */
 final class Speedup implements Experiment {
-  private static final double[] RATES = {0.01, 0.014, 0.02};
-  private static final double[] LARGE_RATES = {0.007, 0.014};
   private static final double[] ADAM_RATES = {0.0015, 0.003, 0.006};
 
   /** The least that these cases should be worth. */
@@ -123,10 +122,10 @@ final class Speedup implements Experiment {
     int most = cases.stream().mapToInt(SpeedupCase::workers).max().orElseThrow();
     double[] lengths =
         large
-            ? new double[] {0.3, 1, 3}
+            ? new double[] {0.3, 1, 2.5, 3.5}
             : most > 4 ? new double[] {0.25, 0.5, 1, 2, 3, 6} : new double[] {0.25, 0.5, 1, 2, 4};
     for (double length : lengths) {
-      for (double rate : large ? LARGE_RATES : RATES) {
+      for (double rate : rates(length)) {
         muon.add(pool.submit(() -> alone("Muon", rate, length, seed, Map.of())));
       }
     }
@@ -158,6 +157,13 @@ final class Speedup implements Experiment {
       progress.line(String.format(Locale.ROOT, "%s: %s, worth %.2f", c, run, trial.worth(run)));
     });
     return trial;
+  }
+
+  /** Muon's rates to try. The best one falls with the square root of width and steps. */
+  private double[] rates(double length) {
+    double centre = 2.8 / Math.sqrt(task.width() * length * task.steps());
+    DoubleStream factors = large ? DoubleStream.of(0.9, 1.4) : DoubleStream.of(0.7, 1, 1.4);
+    return factors.map(factor -> Math.round(1e4 * factor * centre) / 1e4).toArray();
   }
 
   private VirtualRun alone(
