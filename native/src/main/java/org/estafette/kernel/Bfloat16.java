@@ -7,9 +7,6 @@ final class Bfloat16 {
   /** The bits of every NaN, which rounding could otherwise turn into a number. */
   static final int NAN = 0x7fc00000;
 
-  private static final boolean FAST =
-      OuterKernels.best() != OuterKernels.scalar() && BlockQuantizerVector.possible();
-
   private Bfloat16() {}
 
   /** The bits of the rounded value as a float32. */
@@ -20,7 +17,7 @@ final class Bfloat16 {
 
   /** Rounds n floats and writes them in two bytes each. */
   static void narrow(long from, long to, int n) {
-    for (int i = FAST ? Bfloat16Vector.narrow(from, to, n) : 0; i < n; i++) {
+    for (int i = BlockQuantizer.FAST ? Bfloat16Vector.narrow(from, to, n) : 0; i < n; i++) {
       short half = (short) (bits(VectorsMemory.get(from + 4L * i)) >>> 16);
       VectorsMemory.ALL.set(ValueLayout.JAVA_SHORT, to + 2L * i, half);
     }
@@ -28,7 +25,7 @@ final class Bfloat16 {
 
   /** Rounds n floats and writes them as floats. */
   static void round(long from, long to, int n) {
-    for (int i = FAST ? Bfloat16Vector.round(from, to, n) : 0; i < n; i++) {
+    for (int i = BlockQuantizer.FAST ? Bfloat16Vector.round(from, to, n) : 0; i < n; i++) {
       VectorsMemory.set(to + 4L * i, Float.intBitsToFloat(bits(VectorsMemory.get(from + 4L * i))));
     }
   }

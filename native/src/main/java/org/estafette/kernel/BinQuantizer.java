@@ -31,11 +31,8 @@ public final class BinQuantizer {
   /** Partial sums, so that vectors of 8 and 16 lanes add in the same order as single elements. */
   static final int SUMS = 16;
 
-  private static final boolean FAST =
-      OuterKernels.best() != OuterKernels.scalar() && BlockQuantizerVector.possible();
-
-  private static final BinQuantizer ONE = new BinQuantizer(1, FAST);
-  private static final BinQuantizer TWO = new BinQuantizer(2, FAST);
+  private static final BinQuantizer ONE = new BinQuantizer(1, BlockQuantizer.FAST);
+  private static final BinQuantizer TWO = new BinQuantizer(2, BlockQuantizer.FAST);
 
   private final int bits;
   private final boolean fast;

@@ -32,7 +32,8 @@ public final class BlockQuantizer {
   /** Below it 2⁻ᵉ would be infinite. */
   private static final int LEAST_EXPONENT = -126;
 
-  private static final boolean FAST =
+  /** Whether the vector loops of quantizers can be used here. */
+  static final boolean FAST =
       OuterKernels.best() != OuterKernels.scalar() && BlockQuantizerVector.possible();
 
   private static final BlockQuantizer EIGHT = new BlockQuantizer(8, FAST);

@@ -157,7 +157,7 @@ public final class GemmBfloat16 implements Gemm {
       long line = (long) columns * (narrow ? Short.BYTES : Float.BYTES);
       if (memory.byteSize() < rows * line) {
         // A power of two, so that growing shapes leave little garbage.
-        memory = Arena.ofAuto().allocate(Long.highestOneBit(2 * rows * line - 1), 64);
+        memory = Arena.ofAuto().allocate(Long.highestOneBit(2L * rows * line - 1), 64);
       }
       for (int r = 0; r < rows; r++) {
         long from = matrix + 4 * ((long) (row + r) * ld + column);

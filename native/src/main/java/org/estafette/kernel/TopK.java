@@ -50,9 +50,6 @@ public final class TopK {
     SIGMA
   }
 
-  private static final boolean FAST =
-      OuterKernels.best() != OuterKernels.scalar() && BlockQuantizerVector.possible();
-
   private final boolean fast;
   private final int chunk;
   private final int most;
@@ -75,7 +72,7 @@ public final class TopK {
    * @throws IllegalArgumentException unless 1 ≤ most ≤ chunk ≤ {@value #CHUNK}
    */
   public TopK(int chunk, int most, Levels levels) {
-    this(chunk, most, levels, FAST);
+    this(chunk, most, levels, BlockQuantizer.FAST);
   }
 
   /** With vectors, or element by element. */

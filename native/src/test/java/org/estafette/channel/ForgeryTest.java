@@ -297,7 +297,7 @@ class ForgeryTest {
     appender.start();
     logger.addAppender(appender);
     try {
-      exchange.get();
+      var _ = exchange.get();
       synchronized (appender) {
         return appender.list.stream()
             .map(ILoggingEvent::getFormattedMessage)
