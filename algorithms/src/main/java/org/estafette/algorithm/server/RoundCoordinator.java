@@ -213,7 +213,9 @@ public final class RoundCoordinator extends ModelServer {
     if (refused != null || member == null) {
       Outcome.Refused why = refuse(push, refused, effects);
       if (why.reason() == Refusal.DUPLICATE && member != null && member.live()) {
-        askedAgain(member, member.told(h, why, epoch), at, effects);
+        // The answer is to the worker's newest message, of which an older copy says nothing.
+        boolean older = h.sequence() < member.lastSequence;
+        askedAgain(member, older ? member.lastOutcome() : member.told(h, why, epoch), at, effects);
       } else if (why.reason() != Refusal.WRONG_RUN && why.reason() != Refusal.OLD_INCARNATION) {
         drop(h, why, effects, at);
       }

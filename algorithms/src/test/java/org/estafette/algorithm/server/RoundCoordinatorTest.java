@@ -302,4 +302,18 @@ class RoundCoordinatorTest {
       assertThat(rig.effects.lastTo(0).model().header().version()).isEqualTo(1);
     }
   }
+
+  @Test
+  void aLateCopyOfAnOlderPushShouldNotPassForTheOutcomeOfARefusedOne() {
+    try (ServerRig rig =
+        new ServerRig(server(1000, 1, RoundCoordinator.Averaging.UNIFORM)).start(1)) {
+      rig.give(rig.push(0, 2, 1));
+      rig.give(rig.push(0, 3, Double.NaN));
+      rig.give(rig.push(0, 2, 1));
+      assertThat(rig.effects.lastTo(0).model().answers()).isEqualTo(3);
+      assertThat(rig.effects.lastTo(0).model().outcome())
+          .isInstanceOfSatisfying(
+              Outcome.Refused.class, r -> assertThat(r.reason()).isEqualTo(Refusal.NOT_FINITE));
+    }
+  }
 }
