@@ -67,7 +67,7 @@ final class Tuning {
   /** Why a key has the value that was chosen, in the order in which users are told. */
   private static final List<Map.Entry<String, String>> REASONS =
       List.of(
-          Map.entry("inner.optimizer", "needs about half of AdamW's steps"),
+          Map.entry("inner.optimizer", "needs at most half of AdamW's steps"),
           Map.entry("inner.rate", "higher with more workers, lower for wider models"),
           Map.entry(
               "local-steps.schedule", "as few steps as the exchange allows, which learns best"),
