@@ -46,6 +46,11 @@ public interface Device extends AutoCloseable {
   /** The operations of decoders like Llama: RMS norm, rotary positions, SwiGLU. */
   DecoderOps decoder();
 
+  /** The kernels of compression; by default the CPU's. */
+  default CodecOps codecs() {
+    return CodecOps.host();
+  }
+
   /**
    * Allocates memory.
    *

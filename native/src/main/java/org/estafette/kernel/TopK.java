@@ -93,7 +93,13 @@ public final class TopK {
     this.magnitudes = new int[chunk];
   }
 
-  private int most(int n) {
+  /** Elements of a whole chunk. */
+  public int chunk() {
+    return chunk;
+  }
+
+  /** How many are kept of a chunk of n elements. */
+  public int most(int n) {
     return Math.max(1, (int) Math.round((double) most * n / chunk));
   }
 
@@ -108,7 +114,8 @@ public final class TopK {
     return bytes;
   }
 
-  private int section() {
+  /** Elements of a whole section: a vector can be encoded in pieces of whole sections. */
+  public int section() {
     return SECTION / chunk * chunk;
   }
 
@@ -140,6 +147,40 @@ public final class TopK {
         set(x + 4 * from + place, sent);
         if (error != 0) {
           set(e + place, get(e + place) - sent);
+        }
+      }
+    }
+    return at - to;
+  }
+
+  /**
+   * Encodes elements that a GPU has chosen, and replaces their values by what {@link #decode} will
+   * return.
+   *
+   * @param chosen for each chunk {@code most(chunk())} pairs of a place in the vector, or −1 for
+   *     none, and the bits of a value; in the order of their places
+   * @return bytes written
+   */
+  public long encodeChosen(int[] chosen, int length, long to) {
+    long at = to;
+    for (int from = 0; from < length; from += section()) {
+      int n = Math.min(section(), length - from);
+      int first = from / chunk * most;
+      int end = first + Math.ceilDiv(n, chunk) * most;
+      reserve(end - first);
+      count = 0;
+      for (int i = first; i < end; i++) {
+        if (chosen[2 * i] >= 0) {
+          places[count] = chosen[2 * i] - from;
+          values[count++] = Float.intBitsToFloat(chosen[2 * i + 1]);
+        }
+      }
+      quantize();
+      at += write(at, n);
+      int next = 0;
+      for (int i = first; i < end; i++) {
+        if (chosen[2 * i] >= 0) {
+          chosen[2 * i + 1] = Float.floatToRawIntBits(means[bins[next++]]);
         }
       }
     }

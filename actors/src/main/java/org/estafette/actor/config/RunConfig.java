@@ -155,13 +155,15 @@ public record RunConfig(
    * @param feedback whether what a push leaves out is added to the next one
    * @param flushEvery rounds after which all that was left out is sent; 0 for never
    * @param stepAhead share of what was left out that a worker starts its rounds with
+   * @param onDevice whether the node's first device compresses, instead of the CPU
    */
   public record Exchange(
       Overlap overlap,
       MethodChoice codec,
       ErrorFeedback feedback,
       int flushEvery,
-      double stepAhead) {
+      double stepAhead,
+      boolean onDevice) {
     /** The settings that differ from the defaults, for the strategy's name. */
     String inWords() {
       return (overlap == Overlap.ON ? " overlapped" : "")

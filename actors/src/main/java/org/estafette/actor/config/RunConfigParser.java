@@ -140,7 +140,8 @@ final class RunConfigParser {
         RunConfig.ErrorFeedback.valueOf(
             v.oneOf("exchange.error-feedback", "auto", "on", "off").toUpperCase(Locale.ROOT)),
         v.count("exchange.flush-every", 0),
-        v.within("exchange.step-ahead", 0, 1));
+        v.within("exchange.step-ahead", 0, 1),
+        v.flag("exchange.on-device"));
   }
 
   /** The number of local steps per round. */

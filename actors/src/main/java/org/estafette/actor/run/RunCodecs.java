@@ -16,6 +16,8 @@ import org.estafette.algorithm.codec.FeedbackUse;
 import org.estafette.algorithm.codec.LastingMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.device.CodecOps;
+import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 
 /** Makes what encodes and decodes the tensors of a run with a server. */
@@ -23,11 +25,13 @@ final class RunCodecs {
   private final RunConfig config;
   private final Layout layout;
   private final MethodChoice own;
+  private final CodecOps kernels;
 
-  RunCodecs(RunConfig config, Layout layout) {
+  RunCodecs(RunConfig config, Layout layout, Device device) {
     this.config = config;
     this.layout = layout;
     this.own = config.exchange().codec();
+    this.kernels = config.exchange().onDevice() ? device.codecs() : CodecOps.host();
   }
 
   /** All that this node can decode: the registered codecs, and the configured one. */
@@ -74,7 +78,7 @@ final class RunCodecs {
         configured
             ? MethodKind.CODEC.values(own, provider)
             : OptionValues.of(provider.methodInfo().options(), Map.of());
-    return new CodecProvider.Request(layout, config.seed(), values);
+    return new CodecProvider.Request(layout, config.seed(), values).on(kernels);
   }
 
   private boolean feedback(CodecProvider provider) {

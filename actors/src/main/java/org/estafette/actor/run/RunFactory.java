@@ -95,7 +95,7 @@ public final class RunFactory implements AutoCloseable {
     // Too low an estimate would be corrected, too high a one could end the run before that.
     this.tokensPerStep =
         measuresTokens() ? 1 : dataset.newBatch(config.model().stepBatch()).tokens();
-    this.codecs = new RunCodecs(config, layout());
+    this.codecs = new RunCodecs(config, layout(), devices.of(0));
     newEncoder(); // Reports wrong codec options before anything is started.
     RunPrivacy.personal(config, layout());
   }

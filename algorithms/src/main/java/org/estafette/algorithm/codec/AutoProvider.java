@@ -74,7 +74,8 @@ public final class AutoProvider implements CodecProvider {
                               layout,
                               request.seed(),
                               OptionValues.of(p.methodInfo().options(), Map.of()))
-                          .with(true)))
+                          .with(true)
+                          .on(request.kernels())))
               .toList();
     }
 

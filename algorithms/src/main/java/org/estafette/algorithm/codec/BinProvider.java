@@ -3,16 +3,20 @@ package org.estafette.algorithm.codec;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.Optional;
+import org.estafette.device.CodecOps;
 import org.estafette.kernel.BinQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
 /** Sends one or two bits of each element: see {@link BinQuantizer}. */
 abstract class BinProvider implements CodecProvider {
+  private final int bits;
   private final BinQuantizer bins;
 
   BinProvider(int bits) {
+    this.bits = bits;
     this.bins = BinQuantizer.of(bits);
   }
 
@@ -23,12 +27,12 @@ abstract class BinProvider implements CodecProvider {
 
   @Override
   public PushCodec create(Request request) {
-    return new Codec(request.layout());
+    return new Codec(request);
   }
 
   @Override
   public Optional<PushCodec> createForAnswers(Request request) {
-    return Optional.of(new Codec(request.layout()));
+    return Optional.of(new Codec(request));
   }
 
   private long bytes(Layout layout) {
@@ -37,9 +41,11 @@ abstract class BinProvider implements CodecProvider {
 
   private final class Codec extends KernelCodec {
     private final Layout layout;
+    private final CodecOps kernels;
 
-    Codec(Layout layout) {
-      this.layout = layout;
+    Codec(Request request) {
+      this.layout = request.layout();
+      this.kernels = request.kernels();
     }
 
     @Override
@@ -48,12 +54,10 @@ abstract class BinProvider implements CodecProvider {
     }
 
     @Override
-    long encode(long error, long push, long to) {
+    long write(@Nullable Float32Vector error, Float32Vector push, long to) {
       long at = to;
       for (TensorSpec t : layout.tensors()) {
-        long o = Float.BYTES * t.offset();
-        bins.encode(error == 0 ? 0 : error + o, push + o, t.size(), at);
-        at += bins.bytes(t.size());
+        at += kernels.quantize(bits, 1, 0, error, push, t.offset(), t.size(), at);
       }
       return at - to;
     }

@@ -6,6 +6,7 @@ import java.util.function.Supplier;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.device.CodecOps;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
@@ -83,6 +84,7 @@ public interface CodecProvider extends MethodProvider {
    *     for never
    * @param errors makes the vector of zeros for what is left out of a worker's pushes, in memory
    *     that outlives the worker's process if there is some
+   * @param kernels of the device that compresses
    */
   record Request(
       Layout layout,
@@ -90,10 +92,18 @@ public interface CodecProvider extends MethodProvider {
       OptionValues values,
       boolean feedback,
       int flushEvery,
-      Supplier<Float32Vector> errors) {
+      Supplier<Float32Vector> errors,
+      CodecOps kernels) {
     /** For a codec whose errors last as long as the process. */
     public Request(Layout layout, long seed, OptionValues values, boolean feedback) {
-      this(layout, seed, values, feedback, 0, () -> Float32Vector.allocate(layout.length()));
+      this(
+          layout,
+          seed,
+          values,
+          feedback,
+          0,
+          () -> Float32Vector.allocate(layout.length()),
+          CodecOps.host());
     }
 
     /** For a codec whose errors nobody remembers. */
@@ -103,17 +113,22 @@ public interface CodecProvider extends MethodProvider {
 
     /** The same with or without error feedback. */
     public Request with(boolean errorFeedback) {
-      return new Request(layout, seed, values, errorFeedback, flushEvery, errors);
+      return new Request(layout, seed, values, errorFeedback, flushEvery, errors, kernels);
     }
 
     /** The same with errors that are sent every so many rounds. */
     public Request flushing(int every) {
-      return new Request(layout, seed, values, feedback, every, errors);
+      return new Request(layout, seed, values, feedback, every, errors, kernels);
+    }
+
+    /** The same with another device's kernels. */
+    public Request on(CodecOps device) {
+      return new Request(layout, seed, values, feedback, flushEvery, errors, device);
     }
 
     /** The same with other memory for the errors. */
     Request with(Supplier<Float32Vector> memory) {
-      return new Request(layout, seed, values, feedback, flushEvery, memory);
+      return new Request(layout, seed, values, feedback, flushEvery, memory, kernels);
     }
 
     /** The value of an option that the codec declares. */

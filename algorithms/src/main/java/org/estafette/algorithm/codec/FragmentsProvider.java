@@ -4,18 +4,20 @@ import com.google.auto.service.AutoService;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.device.CodecOps;
 import org.estafette.kernel.BinQuantizer;
 import org.estafette.kernel.BlockQuantizer;
-import org.estafette.kernel.OuterKernels;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streaming DiLoCo (arXiv 2501.18512) as a codec: each push has one fragment of the model, in turn,
@@ -52,7 +54,7 @@ public final class FragmentsProvider implements CodecProvider {
     if (Integer.bitCount(bits) != 1) {
       throw new IllegalArgumentException("fragment-bits=" + bits + " (expected 1, 2, 4 or 8)");
     }
-    return new Codec(request.layout(), request.get(COUNT), bits);
+    return new Codec(request.kernels(), request.layout(), request.get(COUNT), bits);
   }
 
   @Override
@@ -73,33 +75,30 @@ public final class FragmentsProvider implements CodecProvider {
   private static void eachBlock(Layout layout, BlockAction action) {
     long number = 0;
     for (TensorSpec t : layout.tensors()) {
-      for (long from = 0; from < t.size(); from += BinQuantizer.BLOCK) {
-        int n = (int) Math.min(BinQuantizer.BLOCK, t.size() - from);
+      for (long from = 0; from < t.size(); from += CodecOps.BLOCK) {
+        int n = (int) Math.min(CodecOps.BLOCK, t.size() - from);
         action.on(number++, Float.BYTES * (t.offset() + from), n);
       }
     }
   }
 
-  private static long bytes(int bits, int elements) {
-    return bits <= 2
-        ? BinQuantizer.of(bits).bytes(elements)
-        : BlockQuantizer.of(bits).packedBytes(elements);
-  }
-
   private static final class Codec extends KernelCodec {
+    private final CodecOps kernels;
     private final Layout layout;
     private final int count;
     private final int bits;
     private final long most;
     private int turn;
 
-    Codec(Layout layout, int count, int bits) {
+    Codec(CodecOps kernels, Layout layout, int count, int bits) {
+      this.kernels = kernels;
       this.layout = layout;
       this.count = count;
       this.bits = bits;
       long[] bytes = new long[count];
-      eachBlock(layout, (number, offset, n) -> bytes[(int) (number % count)] += bytes(bits, n));
-      this.most = HEAD + java.util.Arrays.stream(bytes).max().orElseThrow();
+      eachBlock(
+          layout, (number, offset, n) -> bytes[(int) (number % count)] += CodecOps.bytes(bits, n));
+      this.most = HEAD + Arrays.stream(bytes).max().orElseThrow();
     }
 
     @Override
@@ -113,32 +112,19 @@ public final class FragmentsProvider implements CodecProvider {
     }
 
     @Override
-    long encode(long error, long push, long to) {
+    long write(@Nullable Float32Vector error, Float32Vector push, long to) {
       MemorySegment head = MemorySegment.ofAddress(to).reinterpret(HEAD);
       head.set(ValueLayout.JAVA_INT_UNALIGNED, 0, count);
       head.set(ValueLayout.JAVA_INT_UNALIGNED, 4, turn);
       head.set(ValueLayout.JAVA_BYTE, 8, (byte) bits);
-      long[] at = {to + HEAD};
-      eachBlock(
-          layout,
-          (number, offset, n) -> {
-            long e = error == 0 ? 0 : error + offset;
-            long x = push + offset;
-            if (number % count != turn) {
-              if (error != 0) {
-                OuterKernels.best().axpy(e, x, n, 1);
-              }
-              OuterKernels.best().fill(x, n, 0);
-              return;
-            }
-            if (bits <= 2) {
-              BinQuantizer.of(bits).encode(e, x, n, at[0]);
-            } else {
-              BlockQuantizer.of(bits).encode(e, x, n, at[0]);
-            }
-            at[0] += bytes(bits, n);
-          });
-      return at[0] - to;
+      long at = to + HEAD;
+      long blocks = 0;
+      for (TensorSpec t : layout.tensors()) {
+        int first = Math.floorMod(turn - blocks, count);
+        at += kernels.quantize(bits, count, first, error, push, t.offset(), t.size(), at);
+        blocks += Math.ceilDiv(t.size(), CodecOps.BLOCK);
+      }
+      return at - to;
     }
   }
 
@@ -165,7 +151,7 @@ public final class FragmentsProvider implements CodecProvider {
         layout,
         (number, offset, n) -> {
           if (number % count == turn) {
-            MemorySegment block = from.asSlice(at[0], bytes(bits, n));
+            MemorySegment block = from.asSlice(at[0], CodecOps.bytes(bits, n));
             if (bits <= 2) {
               BinQuantizer.of(bits).decode(block, into.address() + offset, n);
             } else {

@@ -10,12 +10,12 @@ abstract class KernelCodec implements PushCodec {
   /**
    * error ← error + push; encodes that; push ← what the receiver decodes; error ← error − push.
    *
-   * @param error address of the errors; 0 to encode the push alone
-   * @param push address of the push, which is finite
+   * @param error null to encode the push alone
+   * @param push finite
    * @param to address of {@link #mostBytes} bytes
    * @return bytes written
    */
-  abstract long encode(long error, long push, long to);
+  abstract long write(@Nullable Float32Vector error, Float32Vector push, long to);
 
   @Override
   public final long encode(Float32Vector push, long key, MemorySegment to) {
@@ -25,10 +25,9 @@ abstract class KernelCodec implements PushCodec {
   /** The same with what was left out of earlier pushes; null if that is not kept. */
   final long encode(@Nullable Float32Vector error, Float32Vector push, MemorySegment to) {
     try {
-      return encode(error == null ? 0 : error.address(), push.address(), to.address());
+      return write(error, push, to.address());
     } finally {
-      Reference.reachabilityFence(error);
-      Reference.reachabilityFence(push);
+
       Reference.reachabilityFence(to);
     }
   }

@@ -4,11 +4,13 @@ import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.Optional;
 import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rounds pushes to a grid: see {@link BlockQuantizer}. Without error feedback, rounding is
@@ -33,38 +35,39 @@ abstract class QuantizedProvider implements CodecProvider {
   public PushCodec create(Request request) {
     long length = request.layout().length();
     return request.feedback()
-        ? new Nearest(grid, length)
+        ? new Nearest(request.kernels(), grid.bits(), length)
         : new Stochastic(length, CounterRandom.key(KEY, request.seed()));
   }
 
   @Override
   public Optional<PushCodec> createForAnswers(Request request) {
-    return Optional.of(nearest(grid.bits(), request.layout().length()));
+    return Optional.of(new Nearest(request.kernels(), grid.bits(), request.layout().length()));
   }
 
-  /** Rounds to the nearest level. */
+  /** Rounds to the nearest level, on the CPU. */
   static KernelCodec nearest(int bits, long length) {
-    return new Nearest(BlockQuantizer.of(bits), length);
+    return new Nearest(CodecOps.host(), bits, length);
   }
 
   private static final class Nearest extends KernelCodec {
-    private final BlockQuantizer grid;
+    private final CodecOps kernels;
+    private final int bits;
     private final long length;
 
-    Nearest(BlockQuantizer grid, long length) {
-      this.grid = grid;
+    Nearest(CodecOps kernels, int bits, long length) {
+      this.kernels = kernels;
+      this.bits = bits;
       this.length = length;
     }
 
     @Override
     public long mostBytes() {
-      return grid.packedBytes(length);
+      return CodecOps.bytes(bits, length);
     }
 
     @Override
-    long encode(long error, long push, long to) {
-      grid.encode(error, push, length, to);
-      return mostBytes();
+    long write(@Nullable Float32Vector error, Float32Vector push, long to) {
+      return kernels.quantize(bits, 1, 0, error, push, 0, length, to);
     }
   }
 

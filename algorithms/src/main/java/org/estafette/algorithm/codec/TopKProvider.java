@@ -9,10 +9,12 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.device.CodecOps;
 import org.estafette.kernel.TopK;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SparseLoCo (arXiv 2508.15706): the largest elements of each tensor, in two bits and their places.
@@ -54,10 +56,12 @@ public final class TopKProvider implements CodecProvider {
 
   private static final class Codec extends KernelCodec {
     private final Layout layout;
+    private final CodecOps kernels;
     private final TopK top;
 
     Codec(Request request) {
       this.layout = request.layout();
+      this.kernels = request.kernels();
       int most = (int) Math.round(request.get(SHARE) * TopK.CHUNK);
       this.top =
           new TopK(
@@ -72,11 +76,10 @@ public final class TopKProvider implements CodecProvider {
     }
 
     @Override
-    long encode(long error, long push, long to) {
+    long write(@Nullable Float32Vector error, Float32Vector push, long to) {
       long at = to;
       for (TensorSpec t : layout.tensors()) {
-        long o = Float.BYTES * t.offset();
-        at += top.encode(error == 0 ? 0 : error + o, push + o, t.size(), at);
+        at += kernels.sparsify(top, error, push, t.offset(), t.size(), at);
       }
       return at - to;
     }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
@@ -18,6 +20,7 @@ import org.estafette.memory.Layout;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What every codec promises. */
 class CodecContractTest {
@@ -184,5 +187,29 @@ class CodecContractTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("mostBytes=65")
         .hasMessageContaining("expected 0 … 64");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"1-bit", "2-bit", "4-bit", "8-bit", "top-k", "fragments", "auto"})
+  void pushesAndAnswersShouldBeEncodedByTheKernelsOfTheRequest(String name) {
+    CodecProvider provider = CODECS.find(name).orElseThrow();
+    Layout layout = layout(300);
+    List<String> calls = new ArrayList<>();
+    CodecOps kernels =
+        (CodecOps)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {CodecOps.class},
+                (proxy, method, arguments) -> {
+                  calls.add(method.getName());
+                  return method.invoke(CodecOps.host(), arguments);
+                });
+    CodecProvider.Request request = request(provider, layout).on(kernels).with(true);
+    for (PushCodec codec :
+        List.of(provider.create(request), provider.createForAnswers(request).orElseThrow())) {
+      calls.clear();
+      hold(provider, codec, layout);
+      assertThat(calls).hasSize(3);
+    }
   }
 }

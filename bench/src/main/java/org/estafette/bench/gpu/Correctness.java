@@ -33,6 +33,11 @@ public final class Correctness {
             .flatMap(List::stream));
   }
 
+  /** Compares the kernels of compression, to the bit. */
+  public List<Agreement> codecs(long seed) {
+    return CodecCases.compare(device.codecs(), seed);
+  }
+
   /** Compares the loss and gradient of all models. */
   public List<Agreement> models(long seed) {
     return compare(ModelCases.all(seed).stream());

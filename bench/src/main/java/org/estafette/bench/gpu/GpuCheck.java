@@ -111,6 +111,7 @@ public final class GpuCheck {
     Correctness c = new Correctness(device, precision);
     List<Agreement> all = new ArrayList<>();
     all.addAll(c.operations(options.seed()));
+    all.addAll(c.codecs(options.seed()));
     all.addAll(c.models(options.seed()));
     all.addAll(c.curves());
     List<Agreement> wrong = all.stream().filter(a -> !a.holds()).toList();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.estafette.device.CodecOps;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
@@ -67,6 +68,13 @@ abstract class GpuContract {
   @EnumSource
   void everyModelsGradientShouldAgreeWithTheCpu(ComputePrecision precision) {
     assertAgreement(new Correctness(opened(precision), precision).models(seed));
+  }
+
+  @Test
+  void compressionShouldGiveTheBitsOfTheCpu() {
+    Device gpu = opened(ComputePrecision.FLOAT32);
+    assertThat(gpu.codecs()).isNotSameAs(CodecOps.host());
+    assertAgreement(new Correctness(gpu, ComputePrecision.FLOAT32).codecs(seed));
   }
 
   /** To the bit: a run with quantized pushes does not depend on who trains where. */

@@ -3,6 +3,7 @@ package org.estafette.device.cuda;
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import org.estafette.device.AttentionShape;
+import org.estafette.device.CodecOps;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.DecoderOps;
 import org.estafette.device.Device;
@@ -29,6 +30,7 @@ final class CudaDevice implements Device {
   private final CudaAttention attention;
   private final CudaImageOps images;
   private final CudaDecoderOps decoder;
+  private final CudaCodecOps codecs;
 
   CudaDevice(CudaRuntime runtime, int ordinal, ComputePrecision precision) {
     this.gpu = new GpuContext(runtime, ordinal, precision);
@@ -38,6 +40,7 @@ final class CudaDevice implements Device {
     this.attention = new CudaAttention(gpu);
     this.images = new CudaImageOps(gpu, rows);
     this.decoder = new CudaDecoderOps(gpu, rows);
+    this.codecs = new CudaCodecOps(gpu);
   }
 
   @Override
@@ -69,6 +72,11 @@ final class CudaDevice implements Device {
   @Override
   public DecoderOps decoder() {
     return decoder;
+  }
+
+  @Override
+  public CodecOps codecs() {
+    return codecs;
   }
 
   @Override
@@ -466,6 +474,7 @@ final class CudaDevice implements Device {
 
   @Override
   public void close() {
+    codecs.close();
     gpu.close();
   }
 }

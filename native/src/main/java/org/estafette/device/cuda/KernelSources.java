@@ -22,6 +22,7 @@ final class KernelSources {
       List.of(
           "vectors.cu",
           "quantize.cu",
+          "codecs.cu",
           "rows.cu",
           "norms.cu",
           "loss.cu",

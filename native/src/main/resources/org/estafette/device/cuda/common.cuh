@@ -188,6 +188,29 @@ DEVICE S blockSum(S x, S* slots) {
   return warpSum(y);
 }
 
+// The levels of BlockQuantizer for GRID_BLOCK elements: multiples of scale = 2^exponent.
+constexpr int GRID_BLOCK = 256;
+
+struct Grid {
+  int exponent;
+  float scale, inverse;
+};
+
+// The smallest exponent >= -126 with max <= (2^(bits-1) - 1) * scale, where each lane gives the bits
+// of its largest magnitude. All zeros for NaN, infinity or values too large for finite levels.
+DEVICE Grid gridOfWarp(u32 largest, int bits) {
+#pragma unroll
+  for (int o = 16; o > 0; o >>= 1) {
+    u32 other = __shfl_xor_sync(ALL_LANES, largest, o);
+    largest = other > largest ? other : largest;
+  }
+  u32 widest = (1u << 23) - (1u << (25 - bits));  // The mantissa of the highest level.
+  if (largest > (254u << 23 | widest)) return {0, 0.0f, 0.0f};
+  int e = (int)(largest >> 23) - 127 - (bits - 2) + ((largest & 0x7fffffu) > widest ? 1 : 0);
+  e = e < -126 ? -126 : e;
+  return {e, __uint_as_float((u32)(e + 127) << 23), __uint_as_float((u32)(127 - e) << 23)};
+}
+
 // Dimensions of a causal attention. Rows of queries, keys and values have the queries of all heads,
 // the keys of keyHeads heads, and as many values; adjacent heads share keys and values. A row sees the
 // latest window rows, itself included.

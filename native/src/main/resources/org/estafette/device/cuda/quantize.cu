@@ -1,8 +1,6 @@
 // Block-wise stochastic quantization; see BlockQuantizer for the format.
 #include "common.cuh"
 
-constexpr int GRID_BLOCK = 256;
-
 // SplitMix64: 64 random bits for four elements.
 DEVICE u64 randomBits(u64 key, u64 group) {
   u64 z = key + 0x9E3779B97F4A7C15ull * (group + 1);
@@ -11,16 +9,8 @@ DEVICE u64 randomBits(u64 key, u64 group) {
   return z ^ (z >> 31);
 }
 
-// The smallest e >= -126 with max <= (2^(bits-1) - 1) * 2^e. largest contains the bits of max;
-// widest is the mantissa of (2^(bits-1) - 1) / 2^(bits-2).
-DEVICE int gridExponent(u32 largest, u32 widest, int bits) {
-  int e = (int)(largest >> 23) - 127 - (bits - 2) + ((largest & 0x7fffffu) > widest ? 1 : 0);
-  return e < -126 ? -126 : e;
-}
-
 // One warp per quantization block; each lane processes two groups of four adjacent elements.
 KERNEL void quantize(float* x, int bits, u64 key, u64 n, int wide) {
-  u32 widest = (1u << 23) - (1u << (25 - bits));
   int above = 1 << (bits - 1);
   int lane = threadIdx.x & 31;
   u64 warps = (u64)gridDim.x * (blockDim.x >> 5);
@@ -47,17 +37,8 @@ KERNEL void quantize(float* x, int bits, u64 key, u64 n, int wide) {
         largest = bitsOf > largest ? bitsOf : largest;
       }
     }
-#pragma unroll
-    for (int o = 16; o > 0; o >>= 1) {
-      u32 other = __shfl_xor_sync(ALL_LANES, largest, o);
-      largest = other > largest ? other : largest;
-    }
-    // Blocks with NaN, infinity or values too large for a finite scale stay unchanged. The
-    // condition is uniform across the warp.
-    if (largest > (254u << 23 | widest)) continue;
-    int e = gridExponent(largest, widest, bits);
-    float scale = __uint_as_float((u32)(e + 127) << 23);
-    float inverse = __uint_as_float((u32)(127 - e) << 23);
+    Grid grid = gridOfWarp(largest, bits);
+    if (grid.scale == 0.0f) continue;  // The block stays unchanged; all lanes agree on that.
 #pragma unroll
     for (int h = 0; h < 2; h++) {
       u64 i = at[h];
@@ -66,7 +47,7 @@ KERNEL void quantize(float* x, int bits, u64 key, u64 n, int wide) {
 #pragma unroll
       for (int j = 0; j < 4; j++) {
         float up = (float)above + (float)((u32)(random >> (16 * j)) & 0xffffu) * 0x1p-16f;
-        p.v[j] = (float)((int)fmaf(v[4 * h + j], inverse, up) - above) * scale;
+        p.v[j] = (float)((int)fmaf(v[4 * h + j], grid.inverse, up) - above) * grid.scale;
       }
       if (wide && i + 4 <= n) {
         store<4>(x + i, p);
