@@ -235,15 +235,4 @@ final class ProcessesTest {
     JsonNode summary = new ObjectMapper().readTree(run().resolve("summary.json").toFile());
     assertThat(summary.get("tokens").asLong()).isGreaterThanOrEqualTo(600_000);
   }
-
-  /** SIGINT, or SIGTERM where this process, and so its children, was started deaf to SIGINT. */
-  private static String interrupt() throws Exception {
-    for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
-      if (line.startsWith("SigIgn:")) {
-        long ignored = Long.parseUnsignedLong(line.substring(7).strip(), 16);
-        return (ignored & 1L << 1) == 0 ? "-INT" : "-TERM";
-      }
-    }
-    return "-INT";
-  }
 }

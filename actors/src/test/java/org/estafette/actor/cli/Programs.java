@@ -83,4 +83,15 @@ final class Programs implements AutoCloseable {
       p.destroyForcibly();
     }
   }
+
+  /** SIGINT, or SIGTERM if this process and its children ignore SIGINT, as background jobs do. */
+  static String interrupt() throws IOException {
+    for (String line : Files.readAllLines(Path.of("/proc/self/status"))) {
+      if (line.startsWith("SigIgn:")) {
+        long ignored = Long.parseUnsignedLong(line.substring(7).strip(), 16);
+        return (ignored & 1L << 1) == 0 ? "-INT" : "-TERM";
+      }
+    }
+    return "-INT";
+  }
 }

@@ -151,7 +151,7 @@ final class TrainingProgramTest {
         .contains("(pid " + killed.pid() + ") was killed (signal 9");
     List<ProcessHandle> children = train.children().toList();
     assertThat(children).hasSize(2).doesNotContain(killed);
-    new ProcessBuilder("kill", "-INT", Long.toString(train.pid())).start().waitFor();
+    new ProcessBuilder("kill", Programs.interrupt(), Long.toString(train.pid())).start().waitFor();
     assertThat(status("train", train)).isEqualTo(ExitStatus.INTERRUPTED.code());
     assertThat(children).noneMatch(ProcessHandle::isAlive);
     assertThat(Summary.read(run().resolve("summary.json")).workerRestarts()).isEqualTo(1);
