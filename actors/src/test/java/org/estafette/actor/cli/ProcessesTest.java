@@ -217,7 +217,7 @@ final class ProcessesTest {
   void shouldCheckpointWhenInterruptedAndFinishWhenResumed() throws Exception {
     Path text = TinyRuns.text(dir);
     String[] command = train(text, "600000");
-    for (String signal : new String[] {interrupt(), "-HUP"}) {
+    for (String signal : new String[] {Programs.interrupt(), "-HUP"}) {
       Process p = start(command);
       long before = pushes("worker-");
       await().atMost(Duration.ofSeconds(60)).until(() -> pushes("worker-") > before + 2);
