@@ -429,34 +429,8 @@
               <arg>-Xlint:all,-processing,-serial,-requires-automatic,-incubating,-restricted,-exports,-options,-classfile,-path,-try</arg>
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <!-- Off: what hot loops, idle strategies and numbers do on purpose (yield, ordinals as indices, arrays in
-                   records that are never compared, long to double, fences outside of finally). -->
-              <arg>-Xplugin:ErrorProne -XepIgnoreUnknownCheckNames -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:AnnotatedPackages=org.estafette -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:EnumOrdinal:OFF -Xep:FloatingPointLiteralPrecision:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:LongDoubleConversion:OFF -Xep:UnnecessaryLambda:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
             <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
               <!-- Registers each method under the interface that its @AutoService names. -->
               <path>
                 <groupId>com.google.auto.service</groupId>
@@ -465,26 +439,6 @@
               </path>
             </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- Without NullAway: tests pass nulls on purpose. -->
-                <annotationProcessorPaths combine.self="override">
-                  <path>
-                    <groupId>com.google.errorprone</groupId>
-                    <artifactId>error_prone_core</artifactId>
-                    <version>${errorprone.version}</version>
-                  </path>
-                  <path>
-                    <groupId>com.google.auto.service</groupId>
-                    <artifactId>auto-service</artifactId>
-                    <version>${auto-service.version}</version>
-                  </path>
-                </annotationProcessorPaths>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -636,11 +590,11 @@
   </build>
   <profiles>
     <profile>
-      <!-- Error Prone looks at the tests only where CI is set, as .ci/run does: it takes half a minute. -->
-      <id>tests-without-linter</id>
+      <!-- Error Prone and NullAway make compiling four times slower, so they are on only in CI and with -Plint. -->
+      <id>lint</id>
       <activation>
         <property>
-          <name>!env.CI</name>
+          <name>env.CI</name>
         </property>
       </activation>
       <build>
@@ -649,16 +603,49 @@
             <plugin>
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                  <!-- Off: what hot loops, idle strategies and numbers do on purpose (yield, ordinals as indices, arrays in
+                       records that are never compared, long to double, fences outside of finally). -->
+                  <arg>-Xplugin:ErrorProne -XepIgnoreUnknownCheckNames -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -XepOpt:NullAway:AnnotatedPackages=org.estafette -Xep:NullAway:ERROR -Xep:MissingSummary:OFF -Xep:EffectivelyPrivate:OFF -Xep:ThreadPriorityCheck:OFF -Xep:EnumOrdinal:OFF -Xep:FloatingPointLiteralPrecision:OFF -Xep:ArrayRecordComponent:OFF -Xep:OperatorPrecedence:OFF -Xep:LongDoubleConversion:OFF -Xep:UnnecessaryLambda:OFF -Xep:ReachabilityFenceUsage:OFF</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                </compilerArgs>
+                <annotationProcessorPaths combine.children="append">
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
               <executions>
                 <execution>
                   <id>default-testCompile</id>
                   <configuration>
-                    <compilerArgs combine.self="override">
-                      <arg>-Xlint:all,-processing,-serial,-incubating,-restricted,-exports,-options,-classfile,-path,-try</arg>
-                      <arg>-J-XX:TieredStopAtLevel=1</arg>
-                      <arg>-J-XX:+UseSerialGC</arg>
-                    </compilerArgs>
+                    <!-- Without NullAway: tests pass nulls on purpose. -->
                     <annotationProcessorPaths combine.self="override">
+                      <path>
+                        <groupId>com.google.errorprone</groupId>
+                        <artifactId>error_prone_core</artifactId>
+                        <version>${errorprone.version}</version>
+                      </path>
                       <path>
                         <groupId>com.google.auto.service</groupId>
                         <artifactId>auto-service</artifactId>
@@ -674,7 +661,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For ./estafette in a checkout: only what running needs. `mvn verify` compiles with the linter. -->
+      <!-- For ./estafette in a checkout: only what running needs. -->
       <id>quick</id>
       <build>
         <directory>${project.basedir}/target/quick</directory>
