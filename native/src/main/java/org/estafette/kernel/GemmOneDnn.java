@@ -13,6 +13,9 @@ import java.util.Locale;
 final class GemmOneDnn implements Gemm {
   static final String NAME = "onednn";
 
+  /** Products with at most this inner dimension stay on the stack and save two system calls. */
+  private static final int SIGNAL_SAFE = 64;
+
   private GemmOneDnn() {}
 
   static Gemm open() throws GemmUnavailableException {
@@ -117,6 +120,9 @@ final class GemmOneDnn implements Gemm {
       float beta,
       long c,
       int ldc) {
+    if (k > SIGNAL_SAFE) {
+      ProfilerSignals.block();
+    }
     int status;
     try {
       status =
@@ -137,6 +143,10 @@ final class GemmOneDnn implements Gemm {
                   (long) ldc);
     } catch (Throwable e) {
       throw new IllegalStateException("dnnl_sgemm could not be called", e);
+    } finally {
+      if (k > SIGNAL_SAFE) {
+        ProfilerSignals.unblock();
+      }
     }
     if (status != 0) {
       throw new IllegalArgumentException(
