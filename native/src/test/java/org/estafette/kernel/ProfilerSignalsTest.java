@@ -8,26 +8,30 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 final class ProfilerSignalsTest {
   /** With which Flight Recorder stops a thread; the JVM's handler ignores other senders. */
   private static final int SIGUSR2 = 12;
 
-  /** Without {@link ProfilerSignals}, the C library finds its heap damaged and aborts the JVM. */
-  @ParameterizedTest
-  @ValueSource(ints = {64, 300})
-  void aProductShouldSurviveTheSignalsOfAProfiler(int k) throws Throwable {
+  /**
+   * Without {@link ProfilerSignals}, other memory is overwritten, or the C library aborts the JVM.
+   */
+  @Test
+  void productsShouldSurviveTheSignalsOfAProfiler() throws Throwable {
     Gemm gemm = GemmProviders.get();
     assumeTrue(gemm.name().equals(GemmOneDnn.NAME), "needs oneDNN");
     long self = (long) libc("pthread_self", FunctionDescriptor.of(JAVA_LONG)).invokeExact();
@@ -37,10 +41,10 @@ final class ProfilerSignalsTest {
             IntSupplier.class, MethodHandles.insertArguments(kill, 0, self, SIGUSR2));
     try (Arena arena = Arena.ofConfined();
         ExecutorService profiler = Executors.newSingleThreadExecutor()) {
-      long a = Numbers.random(arena, new Random(1), 64 * k);
-      long c = arena.allocate(4L * 64 * 64, 64).address();
-      gemm.sgemm(false, false, 64, 64, k, 1f, a, k, a, 64, 0f, c, 64);
-      float[] undisturbed = Numbers.read(c, 64 * 64);
+      long a = Numbers.random(arena, new Random(1), 64 * 600);
+      long c = arena.allocate(4L * 64 * 16, 64).address();
+      IntConsumer multiply = k -> gemm.sgemm(false, false, 64, 16, k, 1f, a, k, a, 16, 0f, c, 16);
+      multiply.accept(600); // The first call generates the kernels.
       Future<?> signals =
           profiler.submit(() -> {
             for (int i = 0; i < 1000; i++) {
@@ -48,11 +52,14 @@ final class ProfilerSignalsTest {
               LockSupport.parkNanos(50_000);
             }
           });
-      while (!signals.isDone()) {
-        gemm.sgemm(false, false, 64, 64, k, 1f, a, k, a, 64, 0f, c, 64);
+      List<MemorySegment> neighbours = new ArrayList<>();
+      for (int i = 0; !signals.isDone(); i++) {
+        multiply.accept(1 + i % 600);
+        neighbours.add(arena.allocate(256));
       }
       signals.get();
-      assertThat(Numbers.read(c, 64 * 64)).isEqualTo(undisturbed);
+      MemorySegment zeros = arena.allocate(256);
+      assertThat(neighbours.stream().filter(m -> m.mismatch(zeros) >= 0).count()).isZero();
     }
   }
 
