@@ -65,6 +65,8 @@ final class EmbeddedDriver implements AutoCloseable {
         .dirDeleteOnStart(true)
         .dirDeleteOnShutdown(true)
         .warnIfDirectoryExists(false)
+        // 16,384 counters, about ten a stream. The default takes 40 MB of shared memory to fill.
+        .counterValuesBufferLength(2 << 20)
         // Resolves names and opens sockets, which is rare; the default strategy wakes 1,000 times a
         // second.
         .asyncExecutorIdleStrategy(new BackoffIdleStrategy(10, 20, 1_000_000, 50_000_000))

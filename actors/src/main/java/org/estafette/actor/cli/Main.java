@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import java.util.List;
 import org.estafette.actor.config.WholeNumber;
 import org.estafette.kernel.VectorModule;
 import picocli.CommandLine;
@@ -12,35 +13,6 @@ import picocli.CommandLine.Command;
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
-    subcommands = {
-      TrainCommand.class,
-      NodeCommand.class,
-      HostCommand.class,
-      SimulateCommand.class,
-      GenerateCommand.class,
-      EvaluateCommand.class,
-      CheckpointCommand.class,
-      KeysCommand.class,
-      ReportCommand.class,
-      RunsCommand.class,
-      ReproduceCommand.class,
-      TopologyCommand.class,
-      TokenizerCommand.class,
-      SoakCommand.class,
-      HistoryCommand.class,
-      DoctorCommand.class,
-      CompileCommand.class,
-      ClasspathCommand.class,
-      StatusCommand.class,
-      WorkersCommand.class,
-      EventsCommand.class,
-      ControlCommands.Pause.class,
-      ControlCommands.Resume.class,
-      ControlCommands.Stop.class,
-      ControlCommands.Change.class,
-      ControlCommands.Release.class,
-      FaultCommand.class,
-    },
     footer = {
       "",
       "Examples:",
@@ -53,23 +25,70 @@ import picocli.CommandLine.Command;
       "  estafette COMMAND --help                 more of each command",
     })
 public final class Main {
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          TrainCommand.class,
+          NodeCommand.class,
+          HostCommand.class,
+          SimulateCommand.class,
+          GenerateCommand.class,
+          EvaluateCommand.class,
+          CheckpointCommand.class,
+          KeysCommand.class,
+          ReportCommand.class,
+          RunsCommand.class,
+          ReproduceCommand.class,
+          TopologyCommand.class,
+          TokenizerCommand.class,
+          SoakCommand.class,
+          HistoryCommand.class,
+          DoctorCommand.class,
+          CompileCommand.class,
+          ClasspathCommand.class,
+          StatusCommand.class,
+          WorkersCommand.class,
+          EventsCommand.class,
+          ControlCommands.Pause.class,
+          ControlCommands.Resume.class,
+          ControlCommands.Stop.class,
+          ControlCommands.Change.class,
+          ControlCommands.Release.class,
+          FaultCommand.class);
+
   private Main() {}
 
   /** Runs a command and exits with its status. */
   public static void main(String[] args) {
     OutOfMemoryExit.install();
     VectorModule.load();
-    int status = commandLine().execute(args);
+    int status = execute(args);
     System.out.flush();
     System.err.flush();
     // Exits even if threads of libraries are still running.
     System.exit(status);
   }
 
+  /**
+   * Runs a command and returns its status. Only that command's options are loaded, which starts it
+   * sooner.
+   */
+  static int execute(String... args) {
+    List<Class<?>> named =
+        COMMANDS.stream()
+            .filter(c -> args.length > 0 && c.getAnnotation(Command.class).name().equals(args[0]))
+            .toList();
+    return commandLine(named.isEmpty() ? COMMANDS : named).execute(args);
+  }
+
   /** The command line, with exceptions mapped to exit statuses. */
   public static CommandLine commandLine() {
-    return new CommandLine(new Main())
-        .registerConverter(Long.class, Main::number)
+    return commandLine(COMMANDS);
+  }
+
+  private static CommandLine commandLine(List<Class<?>> commands) {
+    CommandLine main = new CommandLine(new Main());
+    commands.forEach(c -> main.addSubcommand(c));
+    return main.registerConverter(Long.class, Main::number)
         .registerConverter(long.class, Main::number)
         .registerConverter(Integer.class, text -> Math.toIntExact(number(text)))
         .registerConverter(int.class, text -> Math.toIntExact(number(text)))

@@ -45,7 +45,7 @@ final class CommandsTest {
     try {
       System.setOut(new PrintStream(o, true, StandardCharsets.UTF_8));
       System.setErr(new PrintStream(e, true, StandardCharsets.UTF_8));
-      int status = Main.commandLine().execute(args);
+      int status = Main.execute(args);
       return new Result(
           status, o.toString(StandardCharsets.UTF_8), e.toString(StandardCharsets.UTF_8));
     } finally {

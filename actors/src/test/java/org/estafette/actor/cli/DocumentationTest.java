@@ -357,7 +357,7 @@ final class DocumentationTest {
     for (String piece : message.split("…|%[sd]")) {
       String text = piece.strip().replaceAll("^[:;(),]+|[:;(),]+$", "").strip();
       if (text.matches(".*[a-z]{2}.*")) {
-        assertThat(sources.replaceAll("%[,.0-9]*[sdf]", "%s").contains(text) || anyOrder(text))
+        assertThat(anyOrder(text) || sources.replaceAll("%[,.0-9]*[sdf]", "%s").contains(text))
             .as("%s quotes \"%s\"", where, text)
             .isTrue();
       }

@@ -75,9 +75,7 @@ final class DocumentedCommandsTest {
         args.addAll(List.of("--set", "faults.enabled=true"));
         // It only has to be there, and leaves the processors to the other tests.
         args.addAll(List.of("--set", "workers.speeds=[0.05,0.05]"));
-        ended =
-            CompletableFuture.supplyAsync(
-                () -> Main.commandLine().execute(args.toArray(String[]::new)));
+        ended = CompletableFuture.supplyAsync(() -> Main.execute(args.toArray(String[]::new)));
         url = "http://127.0.0.1:" + port;
         for (int i = 0; i < 600 && !ended.isDone() && !answers(port); i++) {
           Thread.sleep(100);

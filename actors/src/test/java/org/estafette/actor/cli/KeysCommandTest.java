@@ -41,7 +41,7 @@ final class KeysCommandTest {
     try (PrintStream both = new PrintStream(o, true, StandardCharsets.UTF_8)) {
       System.setOut(both);
       System.setErr(both);
-      return new Result(Main.commandLine().execute(args), o.toString(StandardCharsets.UTF_8));
+      return new Result(Main.execute(args), o.toString(StandardCharsets.UTF_8));
     } finally {
       System.setOut(out);
       System.setErr(err);

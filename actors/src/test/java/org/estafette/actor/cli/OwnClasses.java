@@ -25,7 +25,7 @@ final class OwnClasses {
     try {
       System.setOut(new PrintStream(o, true, StandardCharsets.UTF_8));
       System.setErr(new PrintStream(e, true, StandardCharsets.UTF_8));
-      int status = with(folder, () -> Main.commandLine().execute(command));
+      int status = with(folder, () -> Main.execute(command));
       return new Result(
           status, o.toString(StandardCharsets.UTF_8), e.toString(StandardCharsets.UTF_8));
     } finally {

@@ -228,7 +228,7 @@ final class ProcessesTest {
       command = new String[] {"train", "--resume", "--plain", "--out", run().toString()};
     }
     assertThat(run().resolve("logs").resolve("estafette.log")).isNotEmptyFile();
-    assertThat(Main.commandLine().execute("checkpoint", "verify", run().toString())).isZero();
+    assertThat(Main.execute("checkpoint", "verify", run().toString())).isZero();
     assertThat(status(start("train", "--resume", "--plain", "--out", run().toString())))
         .as(output())
         .isZero();

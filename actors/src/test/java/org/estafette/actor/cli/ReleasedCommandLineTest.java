@@ -24,6 +24,7 @@ final class ReleasedCommandLineTest {
   @Test
   void commandsShouldBeUnderstood() throws IOException {
     List<String> refused = new ArrayList<>();
+    CommandLine main = Main.commandLine();
     for (String line : released("commands.list")) {
       List<String> words = new ArrayList<>();
       Matcher m = Pattern.compile("\"([^\"]*)\"|(\\S+)").matcher(line);
@@ -31,7 +32,7 @@ final class ReleasedCommandLineTest {
         words.add(m.group(1) != null ? m.group(1) : m.group(2));
       }
       try {
-        Main.commandLine().parseArgs(words.toArray(String[]::new));
+        main.parseArgs(words.toArray(String[]::new));
       } catch (CommandLine.ParameterException e) {
         refused.add("estafette " + line + ": " + e.getMessage());
       }

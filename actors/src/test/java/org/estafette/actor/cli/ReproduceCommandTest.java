@@ -32,7 +32,7 @@ class ReproduceCommandTest {
 
   @Test
   void everyExperimentShouldSayWhatItIsAbout() {
-    assertThat(Main.commandLine().execute("reproduce", "--list")).isZero();
+    assertThat(Main.execute("reproduce", "--list")).isZero();
     assertThat(Experiments.all())
         .allSatisfy(e -> assertThat(e.about()).endsWith("."))
         .extracting(e -> e.name())
@@ -43,11 +43,10 @@ class ReproduceCommandTest {
   @Test
   void anUnknownExperimentAndDataForTheWrongOneShouldBeUsageErrors() {
     int usage = ExitStatus.USAGE.code();
-    assertThat(Main.commandLine().execute("reproduce", "relay-quadratic")).isEqualTo(usage);
-    assertThat(Main.commandLine().execute("reproduce")).isEqualTo(usage);
-    assertThat(Main.commandLine().execute("reproduce", "relay-loss", "--data", "x"))
-        .isEqualTo(usage);
-    assertThat(Main.commandLine().execute("reproduce", "relay-cifar", "--data", "/nowhere"))
+    assertThat(Main.execute("reproduce", "relay-quadratic")).isEqualTo(usage);
+    assertThat(Main.execute("reproduce")).isEqualTo(usage);
+    assertThat(Main.execute("reproduce", "relay-loss", "--data", "x")).isEqualTo(usage);
+    assertThat(Main.execute("reproduce", "relay-cifar", "--data", "/nowhere"))
         .isEqualTo(ExitStatus.DATA.code());
   }
 }

@@ -49,7 +49,7 @@ final class RunsCommandTest {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     try {
       System.setOut(new PrintStream(said, true, StandardCharsets.UTF_8));
-      assertThat(Main.commandLine().execute(args)).isZero();
+      assertThat(Main.execute(args)).isZero();
       return said.toString(StandardCharsets.UTF_8);
     } finally {
       System.setOut(out);
@@ -124,7 +124,7 @@ final class RunsCommandTest {
     Path none = Files.createDirectory(runs.resolve("none"));
     assertThat(call("runs", none.toString())).startsWith("no runs in " + none);
     assertThat(call("runs", "--json", none.toString()).strip()).isEqualTo("[ ]");
-    assertThat(Main.commandLine().execute("runs", runs.resolve("nowhere").toString()))
+    assertThat(Main.execute("runs", runs.resolve("nowhere").toString()))
         .isEqualTo(ExitStatus.USAGE.code());
   }
 }

@@ -172,7 +172,7 @@ final class StandbyNodeTest {
 
     assertThat(output("standby")).contains("epoch 2 goes on from " + run());
     assertEachPushMadeAVersion();
-    assertThat(Main.commandLine().execute("checkpoint", "verify", run().toString())).isZero();
+    assertThat(Main.execute("checkpoint", "verify", run().toString())).isZero();
     assertThat(
             Main.commandLine()
                 .execute("history", "check", run().toString(), dir.resolve("history").toString()))

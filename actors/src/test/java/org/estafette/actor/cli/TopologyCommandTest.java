@@ -28,7 +28,7 @@ final class TopologyCommandTest {
       String[] all = new String[args.length + 1];
       all[0] = "topology";
       System.arraycopy(args, 0, all, 1, args.length);
-      int status = Main.commandLine().execute(all);
+      int status = Main.execute(all);
       return new Result(
           status, o.toString(StandardCharsets.UTF_8), e.toString(StandardCharsets.UTF_8));
     } finally {
