@@ -79,11 +79,12 @@
     <test.argLine/>
     <!-- For the JVMs that tests start: most end before the work of the optimising compiler pays. -->
     <test.children>-XX:TieredStopAtLevel=1 ${test.unverified}</test.children>
-    <test.jit>${test.unverified} -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
+    <!-- For the JVMs of tests: most code stays with the quick compiler, where profiles of calls only cost time. -->
+    <test.jit>${test.unverified} -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
     <test.unverified>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.unverified>
     <!-- Each further JVM loads and compiles everything again. -->
     <test.forks>2</test.forks>
-    <format.skip>false</format.skip>
+    <format.skip>true</format.skip>
   </properties>
 
   <dependencyManagement>
@@ -590,13 +591,16 @@
   </build>
   <profiles>
     <profile>
-      <!-- Error Prone and NullAway make compiling four times slower, so they are on only in CI and with -Plint. -->
+      <!-- Formatting, Error Prone and NullAway take minutes, so they are checked only in CI and with -Plint. -->
       <id>lint</id>
       <activation>
         <property>
           <name>env.CI</name>
         </property>
       </activation>
+      <properties>
+        <format.skip>false</format.skip>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>

@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /**
  * Runs google-java-format's command line over every Java source of the project, in one JVM. Called
- * by {@code mvn verify} with {@code --check} and by {@code dev/format} with {@code --replace}.
+ * by {@code mvn -Plint verify} with {@code --check} and by {@code dev/format} with {@code
+ * --replace}.
  */
 public final class Format {
   private Format() {}

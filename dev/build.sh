@@ -76,7 +76,7 @@ build() {
   local module=$1 state=$2 began print id folder entry name own libraries
   began=$(date +%s.%N)
   print=$(fingerprint)
-  # Another folder than that of `mvn verify`, which would otherwise take these classes for its own and not
+  # Not the folder of `mvn -Plint verify`, which would otherwise take these classes for its own and not
   # look at them with the linter.
   (cd "$here" && mvn -B -Dstyle.color=never -Pquick -Dmaven.test.skip=true -pl "$module" -am package \
     dependency:build-classpath -Dmdep.outputFile=target/quick/runtime.classpath -DincludeScope=runtime 2>&1 |

@@ -31,6 +31,7 @@ import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Workers without a server in virtual time. */
@@ -282,6 +283,7 @@ class PeerSimulatorTest {
   }
 
   @Test
+  @Tag("nightly")
   void thousandsOfWorkersShouldFit() {
     int n = 3000;
     RandomQuadratics task = QuadraticsSpec.paper(n, 1, 2).generate();

@@ -184,6 +184,7 @@ final class ServerDeathTest {
   }
 
   @Test
+  @Tag("nightly")
   void shouldGoOnWithTheServerOfAnotherProcessWhenOneIsKilledWithinAnApply() throws Exception {
     Process p = train("applied:20", "40000", "--standby");
     finishes(p);

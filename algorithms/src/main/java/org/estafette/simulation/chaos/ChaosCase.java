@@ -58,6 +58,8 @@ record ChaosCase(
     FaultPlan faults,
     boolean overlap,
     String codec) {
+  private static final Methods<CodecProvider> CODECS = Methods.of(CodecProvider.class);
+
   static final int DIMENSION = 4;
   private static final int ENCODED_DIMENSION = 64;
   static final int PERIOD = 3;
@@ -110,7 +112,7 @@ record ChaosCase(
   ChaosCase encoded() {
     long key = CounterRandom.key(seed, 0xC0DEC);
     List<CodecProvider> codecs =
-        Methods.of(CodecProvider.class).all().stream()
+        CODECS.all().stream()
             .filter(c -> c.feedback() != FeedbackUse.OWN || c.methodInfo().name().equals("auto"))
             .toList();
     String drawn =
@@ -141,7 +143,7 @@ record ChaosCase(
 
   /** The run's codec, whose errors are kept in {@code memory}. */
   PushEncoder encoder(LastingMemory memory) {
-    CodecProvider provider = Methods.of(CodecProvider.class).get(codec);
+    CodecProvider provider = CODECS.get(codec);
     PushEncoder encoder = PushEncoder.of(provider, request(provider), memory).orElseThrow();
     encoder.link(100); // Bytes a second: little enough for "auto" to compress.
     return encoder;
@@ -155,7 +157,7 @@ record ChaosCase(
   }
 
   private Optional<PushEncoder> answers(Encoding encoding) {
-    CodecProvider provider = Methods.of(CodecProvider.class).get(encoding.codec());
+    CodecProvider provider = CODECS.get(encoding.codec());
     return PushEncoder.ofAnswers(provider, request(provider));
   }
 

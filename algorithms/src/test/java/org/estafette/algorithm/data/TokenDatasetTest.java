@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ class TokenDatasetTest {
         assertSuccessors(batch);
       }
       assertThat(own).hasSizeGreaterThan((int) dataset.shardTokens(shard) - T);
-      assertThat(seen).allSatisfy(other -> assertThat(other).doesNotContainAnyElementsOf(own));
+      assertThat(seen).allMatch(other -> Collections.disjoint(other, own));
       seen.add(own);
     }
     assertThat(dataset.shardTokens(0) + dataset.shardTokens(1) + dataset.shardTokens(2))

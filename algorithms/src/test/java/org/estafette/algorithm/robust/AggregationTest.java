@@ -56,7 +56,7 @@ class AggregationTest {
     into.fill(7);
     rule.aggregate(into, vectors, weights, xs.length);
     for (int j = 0; j < xs.length; j++) {
-      assertThat(values(vectors[j])).as("left as they are").containsExactly(xs[j]);
+      assertThat(values(vectors[j])).as("left as they are").isEqualTo(xs[j]);
     }
     return values(into);
   }

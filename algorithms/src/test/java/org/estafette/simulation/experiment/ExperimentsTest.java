@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The quick forms of the experiments: their claims hold, and what they found is whole. */
 class ExperimentsTest {
   static Stream<Experiment> quickOnes() {
-    return Stream.of(new RelayLoss(), new RelayFailure(), new RelaySpeeds(), new RelayNeighbours());
+    return Stream.of(new RelayLoss(), new RelayFailure(), new RelaySpeeds());
   }
 
   private static void check(Experiment experiment) {
@@ -39,7 +39,8 @@ class ExperimentsTest {
 
   @Test
   @Tag("nightly")
-  void theClaimsOnQuadraticsShouldHold() {
+  void theClaimsOfLongExperimentsShouldHold() {
+    check(new RelayNeighbours());
     check(new RelayQuadratics());
   }
 

@@ -19,7 +19,7 @@ final class CodecCases {
   private static final int MARGIN = 3;
 
   /** Longer than the pieces in which a GPU takes a vector, and long enough to be pinned. */
-  private static final int LONG = (1 << 20) + 7001;
+  static final int LONG = (1 << 20) + 7001;
 
   @FunctionalInterface
   private interface Kernel {
@@ -29,7 +29,7 @@ final class CodecCases {
   private CodecCases() {}
 
   /** The difference of a case is 0 if all bits agree, else 1. */
-  static List<Agreement> compare(CodecOps ops, long seed) {
+  static List<Agreement> compare(CodecOps ops, long seed, int... lengths) {
     Map<String, Kernel> kernels = new LinkedHashMap<>();
     for (int bits : new int[] {1, 2, 4, 8}) {
       kernels.put(bits + "-bit", quantize(bits, 1, 0));
@@ -39,12 +39,9 @@ final class CodecCases {
     kernels.put("top-k of all", sparsify(new TopK(1000, 1000, TopK.Levels.SIGMA)));
     List<Agreement> all = new ArrayList<>();
     kernels.forEach((name, kernel) -> {
-      for (int n : new int[] {1, 257, 29_999}) {
+      for (int n : lengths) {
         all.add(compare(name, kernel, ops, n, true, seed));
         all.add(compare(name, kernel, ops, n, false, seed));
-      }
-      if (name.equals("top-k") || name.equals("1-bit fragments")) {
-        all.add(compare(name, kernel, ops, LONG, true, seed));
       }
     });
     return all;

@@ -112,6 +112,7 @@ public final class GpuCheck {
     List<Agreement> all = new ArrayList<>();
     all.addAll(c.operations(options.seed()));
     all.addAll(c.codecs(options.seed()));
+    all.addAll(c.codecsInPieces(options.seed()));
     all.addAll(c.models(options.seed()));
     all.addAll(c.curves());
     List<Agreement> wrong = all.stream().filter(a -> !a.holds()).toList();

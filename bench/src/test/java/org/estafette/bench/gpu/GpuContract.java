@@ -77,6 +77,14 @@ abstract class GpuContract {
     assertAgreement(new Correctness(gpu, ComputePrecision.FLOAT32).codecs(seed));
   }
 
+  @Test
+  @Tag("nightly")
+  void compressionOfALongVectorShouldGiveTheBitsOfTheCpu() {
+    assertAgreement(
+        new Correctness(opened(ComputePrecision.FLOAT32), ComputePrecision.FLOAT32)
+            .codecsInPieces(seed));
+  }
+
   /** To the bit: a run with quantized pushes does not depend on who trains where. */
   @Test
   void aQuantizedVectorShouldBeThatOfTheCpu() {
@@ -121,6 +129,7 @@ abstract class GpuContract {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("nightly")
   void shortTrainingRunsShouldFollowTheCpu(ComputePrecision precision) {
     assertAgreement(new Correctness(opened(precision), precision).curves());
   }

@@ -38,9 +38,9 @@ class ThreadStreamTest {
   @Test
   void whoComesAfterAThreadThatHasEndedShouldFitWhereThatOneDid() throws Exception {
     assumeTrue(Emulation.possible(), "skipped: GPU kernels are emulated with g++");
-    Emulation emulation = new Emulation(1 << 30, 0);
+    Emulation emulation = new Emulation(384 << 20, 0);
     GpuContext gpu = new GpuContext(emulation.runtime, 0, ComputePrecision.FLOAT32);
-    long most = (1024 - 256 - 64) * MIB / 4;
+    long most = (384 - 256 - 64) * MIB / 4;
     for (int incarnation = 0; incarnation < 3; incarnation++) {
       FutureTask<Long> held =
           new FutureTask<>(() -> {
