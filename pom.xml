@@ -80,7 +80,7 @@
     <!-- For the JVMs that tests start: most end before the work of the optimising compiler pays. -->
     <test.children>-XX:TieredStopAtLevel=1 ${test.unverified}</test.children>
     <!-- For the JVMs of tests: most code stays with the quick compiler, where profiles of calls only cost time. -->
-    <test.jit>${test.unverified} -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
+    <test.jit>${test.unverified} -XX:-C1ProfileCalls -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
     <test.unverified>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.unverified>
     <!-- Each further JVM loads and compiles everything again. -->
     <test.forks>2</test.forks>
