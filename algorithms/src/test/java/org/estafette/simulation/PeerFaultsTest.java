@@ -107,7 +107,7 @@ class PeerFaultsTest {
     run(40, new Fault.Freeze(PeerId.worker(2), 8));
     assertThat(rounds(2, 10.5, 18.5)).isZero();
     assertThat(rounds(2, 18.4, 18.6)).isPositive();
-    assertThat(rounds(0, 10.5, 18.5)).as("the others wait as long as their patience").isPositive();
+    assertThat(rounds(0, 10.5, 18.5)).as("the others wait as long as their timeout").isPositive();
   }
 
   @Test

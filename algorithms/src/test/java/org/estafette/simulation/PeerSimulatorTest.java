@@ -161,7 +161,7 @@ class PeerSimulatorTest {
   }
 
   @Test
-  void aLostMessageShouldBeWaitedForNoLongerThanThePatience() {
+  void aLostMessageShouldBeWaitedForNoLongerThanTheTimeout() {
     PeerPlan plan = PeerPlan.of(1, 1, 50).withTimeout(0.5);
     try (Run run = new Run(plan, network().losing(MessageLoss.of(0.1, 9)), TASK).finished()) {
       double share = run.messages.lost / (double) run.messages.sent;
@@ -265,7 +265,7 @@ class PeerSimulatorTest {
   void aWorkerThatJoinsPowerGossipShouldTakeAllExchangesOfItsFirstRound() {
     Layout layout = Layout.builder().add("matrix", 3, 3).add("b", 1).build();
     VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT64, layout.length());
-    PeerPlan plan = PeerPlan.of(1, 1, 60); // Unordered links, patience without end.
+    PeerPlan plan = PeerPlan.of(1, 1, 60); // Unordered links, no timeout.
     try (PeerSimulator simulator =
         simulator(
             plan,

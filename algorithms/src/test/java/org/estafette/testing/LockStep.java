@@ -202,7 +202,7 @@ public final class LockStep implements AutoCloseable {
         node);
   }
 
-  /** Delivers all that is under way; then those that still wait lose their patience. */
+  /** Delivers all that is under way; then those that still wait time out. */
   private void deliver(Set<List<Integer>> lost) {
     boolean impatient;
     do {

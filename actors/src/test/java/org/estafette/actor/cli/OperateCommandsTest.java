@@ -71,7 +71,7 @@ final class OperateCommandsTest {
   }
 
   @Test
-  void shouldShowALedgerPerWorkerInColumns() {
+  void shouldShowStatisticsPerWorkerInColumns() {
     List<String> lines =
         call("workers", "--url", node.management.dashboard()).out().lines().toList();
     assertThat(lines.get(0)).startsWith("worker    node             state");

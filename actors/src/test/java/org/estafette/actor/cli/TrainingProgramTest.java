@@ -142,11 +142,11 @@ final class TrainingProgramTest {
             "100000000",
             "--set",
             "evaluation.every=0.00001");
-    Duration patience = Duration.ofSeconds(60);
-    await().atMost(patience).until(() -> programs.output("train").contains("validation 0"));
+    Duration timeout = Duration.ofSeconds(60);
+    await().atMost(timeout).until(() -> programs.output("train").contains("validation 0"));
     ProcessHandle killed = train.children().findFirst().orElseThrow();
     assertThat(killed.destroyForcibly()).isTrue();
-    await().atMost(patience).until(() -> programs.output("train").contains("restarted"));
+    await().atMost(timeout).until(() -> programs.output("train").contains("restarted"));
     assertThat(programs.output("train"))
         .contains("(pid " + killed.pid() + ") was killed (signal 9");
     List<ProcessHandle> children = train.children().toList();

@@ -113,7 +113,7 @@ final class ClusterTest {
         first = Double.isNaN(first) ? p.loss() : first;
       }
     }
-    assertThat(steps).as("steps of the ledger").isEqualTo(400).isEqualTo(s.localSteps());
+    assertThat(steps).as("steps in the statistics").isEqualTo(400).isEqualTo(s.localSteps());
     assertThat(s.tokens()).isEqualTo(12_800);
     assertThat(s.trainLoss()).isLessThan(first - 0.2);
     assertThat(s.validationLoss()).isNotNull().isLessThan(first - 0.2);

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What people ask of a cluster while it trains. */
 @Timeout(90)
 final class ControlTest {
-  // Long enough for a patience of a second to run out, if it did not stand still.
+  // Long enough for a timeout of a second to run out, if it did not stand still.
   private static final Duration LONG = Duration.ofMillis(1300);
 
   @TempDir Path dir;
@@ -146,7 +146,7 @@ final class ControlTest {
         .until(() -> accepted().size() == pushes[0] && CountingModel.steps(counter) == steps);
   }
 
-  private void assertLedgersAreThePushes(Coordinator coordinator) {
+  private void assertStatisticsAreThePushes(Coordinator coordinator) {
     List<WorkerStatus> statistics = coordinator.view().workers();
     RunMonitor.Snapshot s = coordinator.now();
     assertThat(statistics.stream().mapToLong(WorkerStatus::localSteps).sum())
@@ -214,7 +214,7 @@ final class ControlTest {
       }
       assertThat(ended.finished()).isTrue();
       assertThat(ended.failure()).isEmpty();
-      assertLedgersAreThePushes(coordinator);
+      assertStatisticsAreThePushes(coordinator);
       RunMonitor.Snapshot s = coordinator.now();
       assertThat(s.pushes().refused()).as("nobody asked twice").isEmpty();
       if (strategy.equals("async") || strategy.equals("sync")) {
@@ -222,7 +222,7 @@ final class ControlTest {
         assertThat(CountingModel.steps(counter)).as("no step was in vain").isEqualTo(400);
       } else if (value.equals("1s")) {
         assertThat(accepted())
-            .as("nobody lost patience with a neighbour")
+            .as("nobody timed out waiting for a neighbour")
             .allMatch(p -> p.mix() != null && p.mix().held() == 0);
       }
       assertThat(events(Metric.RunKind.PAUSED)).hasSize(1);
@@ -466,7 +466,7 @@ final class ControlTest {
         assertThat(coordinator.now().seconds()).isGreaterThan(before);
         assertThat(coordinator.now().wholeSeconds())
             .isGreaterThan(coordinator.now().trainingSeconds());
-        assertLedgersAreThePushes(coordinator);
+        assertStatisticsAreThePushes(coordinator);
       }
       try (Stream<Path> shm = Files.list(Path.of("/dev/shm"))) {
         assertThat(shm).noneMatch(p -> p.getFileName().toString().contains(Long.toHexString(run)));

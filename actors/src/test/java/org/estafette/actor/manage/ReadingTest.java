@@ -34,7 +34,7 @@ final class ReadingTest {
   }
 
   @Test
-  void shouldTellEachWorkersLedger() throws Exception {
+  void shouldTellEachWorkersStatistics() throws Exception {
     JsonNode workers = json("/estafette/workers");
     assertThat(workers).hasSize(2);
     JsonNode second = workers.get(1);

@@ -57,7 +57,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldAddUpLedgersThatAreTheSumOfAllPushes() {
+  void shouldAddUpStatisticsThatAreTheSumOfAllPushes() {
     long seed = System.nanoTime();
     SplittableRandom random = new SplittableRandom(seed);
     long steps = 0;

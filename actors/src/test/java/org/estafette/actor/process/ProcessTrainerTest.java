@@ -28,7 +28,7 @@ final class ProcessTrainerTest {
 
   @TempDir Path dir;
 
-  private static TrainerPlan plan(Layout layout, double patience) {
+  private static TrainerPlan plan(Layout layout, double timeout) {
     return new TrainerPlan(
         layout,
         UnaryOperator.identity(),
@@ -36,7 +36,7 @@ final class ProcessTrainerTest {
         0.5,
         2,
         null,
-        patience,
+        timeout,
         (steps, tokens) -> {});
   }
 

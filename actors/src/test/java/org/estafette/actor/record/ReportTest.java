@@ -261,7 +261,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldKeepALedgerOfWhatEachWorkerDid() {
+  void shouldKeepStatisticsOfWhatEachWorkerDid() {
     Map<String, ReportWorkers> tallies = ReportWorkers.of(RUN);
     List<List<String>> rows = ReportWorkers.rows(tallies);
     assertThat(rows).hasSize(4);

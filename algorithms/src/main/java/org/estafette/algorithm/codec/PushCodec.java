@@ -73,7 +73,7 @@ public interface PushCodec extends PushPreparation {
   }
 
   /**
-   * Takes over what {@link #memory} returned in an earlier life of the worker. By default vectors
+   * Takes over what {@link #memory} returned in an earlier incarnation of the worker. By default vectors
    * of the same names are overwritten.
    */
   default void restore(SequencedMap<String, FlatVector> saved) {

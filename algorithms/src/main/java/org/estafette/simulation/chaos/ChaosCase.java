@@ -32,7 +32,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 
 /**
- * A small run, all of it decided by a seed: how many workers, rounds or not, patience, grace
+ * A small run, all of it decided by a seed: how many workers, rounds or not, timeout, grace
  * window, how busy the server is, how often it is saved, whether workers wait for answers, and what
  * goes wrong.
  *

@@ -118,7 +118,7 @@ class OutliersTest {
     outliers.gone(3);
     assertThat(outliers.state()).containsExactly(new GuardState.Outlier(3, true, false));
     assertThat(rounds(10, 0.5, 0.5, 0.5)).isEmpty();
-    // A new life begins anew: it need not outweigh what the former one did.
+    // A new incarnation starts afresh: it need not outweigh what the former one did.
     assertThat(rounds(12, 0.5, 0.5, 0.5, 0.5)).containsExactly("3 false");
   }
 

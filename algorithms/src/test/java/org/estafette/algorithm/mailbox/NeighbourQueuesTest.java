@@ -76,7 +76,7 @@ class NeighbourQueuesTest {
     gossip.offer(model(ONE, 1, 5));
     assertThat(gossip.offer(model(ONE, 1, 4))).isEqualTo(new Admission.Refused(Refusal.ROUND_OVER));
     assertThat(gossip.offer(model(ONE, 1, 5))).isEqualTo(new Admission.Refused(Refusal.DUPLICATE));
-    // A later life counts its messages from 1 again.
+    // A later incarnation counts its messages from 1 again.
     assertThat(gossip.offer(model(ONE, 2, 1, 1, 1))).isInstanceOf(Admission.Superseded.class);
     assertThat(drain(gossip)).containsExactly("1:1.1");
   }
@@ -116,7 +116,7 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldHandOutAnIncompleteRoundWhenPatienceIsOverAndWhatComesLateAtOnce() {
+  void shouldHandOutAnIncompleteRoundWhenTimeoutIsOverAndWhatComesLateAtOnce() {
     relay.follow(1, Set.of(ONE, TWO));
     relay.offer(share(ONE, 1));
     assertThat(drain(relay)).isEmpty();

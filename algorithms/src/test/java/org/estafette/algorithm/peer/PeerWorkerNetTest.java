@@ -286,7 +286,7 @@ class PeerWorkerNetTest {
   @MethodSource("seeds")
   void shouldFollowTheOthersAgainAfterFallingBehind(long seed) {
     try (PeerNet net = net(seed, new Weather(0.05, 0, 0), 3)) {
-      // The last worker's rounds take longer than the others' patience.
+      // The last worker's rounds take longer than the others' timeout.
       PeerPlan plan = PeerPlan.of(1, 1, 200).withTimeout(2);
       GraphView graph = tree("chain", 3);
       for (int slot = 0; slot < 3; slot++) {

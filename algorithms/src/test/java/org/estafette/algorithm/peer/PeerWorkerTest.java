@@ -190,7 +190,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldGoOnWithWhatItHoldsWhenItsPatienceEndsAndTakeALateMessage() {
+  void shouldGoOnWithWhatItHoldsWhenItsTimeoutEndsAndTakeALateMessage() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10).withTimeout(5));
     train(w, 0);
     hear(w, model(0, 1, 1, 1, 3));

@@ -64,7 +64,7 @@ class LocalSgdWorkerTest {
         effects);
   }
 
-  private void patienceEnds() {
+  private void timeoutEnds() {
     worker.on(new Event.TimerFired("answer", 9), effects);
   }
 
@@ -85,12 +85,12 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void shouldAskAgainAfterItsPatienceWithTheSameSequence() {
+  void shouldAskAgainAfterItsTimeoutWithTheSameSequence() {
     answer(7, 1, 1, 1, true);
     trained(1, 4);
     Header first = last();
-    patienceEnds();
-    patienceEnds();
+    timeoutEnds();
+    timeoutEnds();
     assertThat(effects.sent).hasSize(4);
     assertThat(last()).isEqualTo(first);
     assertThat(worker.atRest()).isFalse();
@@ -102,7 +102,7 @@ class LocalSgdWorkerTest {
   void shouldAskForWorkAgainWhereItWasGivenNone() {
     answer(7, 1, 1, 0, false);
     assertThat(effects.timers).containsEntry("answer", 3.0);
-    patienceEnds();
+    timeoutEnds();
     assertThat(effects.sent.getLast().message()).isInstanceOf(Pull.class);
     answer(7, 1, last().sequence(), 1, true);
     assertThat(effects.trained).containsExactly(1L);
@@ -111,7 +111,7 @@ class LocalSgdWorkerTest {
 
   @Test
   void shouldIgnoreASecondAnswerAndAnAnswerToAnEarlierQuestion() {
-    patienceEnds();
+    timeoutEnds();
     assertThat(effects.sent).hasSize(2);
     assertThat(last().sequence()).isEqualTo(1);
     answer(7, 1, 1, 1, true);
@@ -176,12 +176,12 @@ class LocalSgdWorkerTest {
     trained(1, 4);
     long push = last().sequence();
     answer(7, 1, push, 1, false);
-    patienceEnds();
+    timeoutEnds();
     assertThat(effects.sent.getLast().message()).isInstanceOf(Pull.class);
     assertThat(last().sequence())
         .as("a push's name is never another message's")
         .isEqualTo(push + 1);
-    patienceEnds();
+    timeoutEnds();
     assertThat(last().sequence()).as("the same question again").isEqualTo(push + 1);
   }
 
@@ -206,7 +206,7 @@ class LocalSgdWorkerTest {
           .hasSize(i + 1)
           .last()
           .satisfies(r -> assertThat(r.reason()).isEqualTo(Refusal.DIVERGED));
-      patienceEnds();
+      timeoutEnds();
       assertThat(effects.sent.getLast().message()).as("asked again").isEqualTo(pull);
       assertThat(worker.atRest()).isFalse();
     }
@@ -261,7 +261,7 @@ class LocalSgdWorkerTest {
   void theSameRoundAgainShouldBeAsGoodAsTheLostAnswer() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
     wentOn(1, 0);
-    patienceEnds();
+    timeoutEnds();
     answerAhead(
         last().sequence(), 2, 4, new Outcome.Refused(Refusal.DUPLICATE, "it was there before"));
     assertThat(effects.rebased).containsExactly(2L);

@@ -94,7 +94,7 @@ class PrefetchedOrdersTest {
   void aRefusedRoundShouldTakeTheOneSaidAheadWithItAndLeaveItsNumberUnused() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, Double.NaN));
-      assertThat(of(rig, 0).round()).as("1 is lost, 2 was said ahead").isEqualTo(3);
+      assertThat(of(rig, 0).round()).as("1 is lost, 2 was prefetched").isEqualTo(3);
       assertThat(of(rig, 0).order()).isEqualTo(order(10, 0, 0));
       assertThat(of(rig, 0).ahead()).isEqualTo(order(10, 0, 10));
     }

@@ -93,7 +93,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void shouldBeginWithThoseThatHaveComeWhenTheQuorumsPatienceEnds() {
+  void shouldBeginWithThoseThatHaveComeWhenTheQuorumsTimeoutEnds() {
     ServerRig rig = new ServerRig(server(1000, 3, RoundCoordinator.Averaging.UNIFORM));
     try (rig) {
       rig.start(2);
