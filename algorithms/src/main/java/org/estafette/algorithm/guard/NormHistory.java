@@ -47,9 +47,9 @@ public final class NormHistory {
 
   /** A push was accepted. */
   public void accepted(double norm, int steps) {
-    inARow = 0;
     // Fragments of a small model can be empty, which says nothing about the size of the others.
     if (norm > 0) {
+      inARow = 0;
       remember(new GuardState.Norm(norm, steps));
     }
   }
