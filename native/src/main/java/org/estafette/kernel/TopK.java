@@ -194,14 +194,13 @@ public final class TopK {
       int n = Math.min(chunk, length - from);
       reserve(count + most(n));
       long e = error == 0 ? x + 4L * from : error + 4L * from;
-      if (error != 0) {
-        OuterKernels.best().axpy(e, x + 4L * from, n, 1);
-      }
-      int largest = measure(e, n);
+      int largest = measure(e, error == 0 ? 0 : x + 4L * from, n);
       if (largest > 0) {
         choose(e, n, from, largest);
       }
-      OuterKernels.best().fill(x + 4L * from, n, 0);
+      if (error == 0) {
+        OuterKernels.best().fill(e, n, 0);
+      }
     }
   }
 
@@ -214,15 +213,24 @@ public final class TopK {
     }
   }
 
-  /** Fills {@link #magnitudes} with the bits of |x|, which are in the same order; the largest. */
-  private int measure(long x, int n) {
+  /**
+   * Fills {@link #magnitudes} with the bits of |x|, which are in the same order; returns the
+   * largest.
+   *
+   * @param push is first added to x and cleared, unless the address is 0
+   */
+  private int measure(long x, long push, int n) {
     int largest = 0;
     int done = 0;
     if (fast) {
       done = n & -16;
-      largest = TopKVector.measure(x, done, magnitudes);
+      largest = TopKVector.measure(x, push, done, magnitudes);
     }
     for (int i = done; i < n; i++) {
+      if (push != 0) {
+        set(x + 4L * i, get(x + 4L * i) + get(push + 4L * i));
+        set(push + 4L * i, 0);
+      }
       int m = ALL.get(ValueLayout.JAVA_INT, x + 4L * i) & 0x7fffffff;
       magnitudes[i] = m;
       largest = Math.max(largest, m);

@@ -3,7 +3,9 @@ package org.estafette.kernel;
 import static org.estafette.kernel.OuterKernelsVectorLoops.FLOATS;
 import static org.estafette.kernel.OuterKernelsVectorLoops.WIDTH;
 import static org.estafette.kernel.OuterKernelsVectorLoops.load;
+import static org.estafette.kernel.OuterKernelsVectorLoops.store;
 
+import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
@@ -14,10 +16,16 @@ final class TopKVector {
 
   private TopKVector() {}
 
-  /** magnitudes ← the bits of |x|; returns the largest. */
-  static int measure(long x, int n, int[] magnitudes) {
+  /**
+   * x ← x + push and push ← 0, if there is one; magnitudes ← the bits of |x|; returns the largest.
+   */
+  static int measure(long x, long push, int n, int[] magnitudes) {
     IntVector largest = IntVector.zero(INTS);
     for (int i = 0; i < n; i += WIDTH) {
+      if (push != 0) {
+        store(load(x + 4L * i).add(load(push + 4L * i)), x + 4L * i);
+        store(FloatVector.zero(FLOATS), push + 4L * i);
+      }
       IntVector bits = load(x + 4L * i).reinterpretAsInts().and(0x7fffffff);
       bits.intoArray(magnitudes, i);
       largest = largest.max(bits);
