@@ -76,8 +76,7 @@ build() {
   local module=$1 state=$2 began print id folder entry name own libraries
   began=$(date +%s.%N)
   print=$(fingerprint)
-  # Not the folder of `mvn -Plint verify`, which would otherwise take these classes for its own and not
-  # look at them with the linter.
+  # In a folder of its own, so that it does not disturb `mvn verify`.
   (cd "$here" && mvn -B -Dstyle.color=never -Pquick -Dmaven.test.skip=true -pl "$module" -am package \
     dependency:build-classpath -Dmdep.outputFile=target/quick/runtime.classpath -DincludeScope=runtime 2>&1 |
     build_progress "$here/target/build.log"
