@@ -18,7 +18,7 @@ final class CodecCases {
   /** Elements on either side of the part, which must stay as they are. */
   private static final int MARGIN = 3;
 
-  /** Longer than the pieces in which a GPU takes a vector, and long enough to be pinned. */
+  /** Longer than the pieces in which a GPU takes a vector. */
   static final int LONG = (1 << 20) + 7001;
 
   @FunctionalInterface

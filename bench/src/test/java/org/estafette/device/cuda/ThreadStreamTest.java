@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.util.concurrent.FutureTask;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.DeviceMemoryException;
+import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
 
 class ThreadStreamTest {
@@ -77,5 +78,22 @@ class ThreadStreamTest {
     assertThatThrownBy(gpu::threadStream).isInstanceOf(CudaException.class);
     assertThat(emulation.used()).isZero();
     gpu.close();
+  }
+
+  @Test
+  void compressionShouldFallBackToTheCpuIfTheGpuIsFull() {
+    assumeTrue(Emulation.possible(), "skipped: GPU kernels are emulated with g++");
+    Emulation emulation = new Emulation(260 << 20, 0);
+    Float32Vector x = Float32Vector.allocate(3);
+    Float32Vector bytes = Float32Vector.allocate(3);
+    x.set(1, 2);
+    x.set(2, 10);
+    try (CudaDevice gpu = new CudaDevice(emulation.runtime, 0, ComputePrecision.FLOAT32)) {
+      assertThat(gpu.codecs().quantize(1, 1, 0, null, x, 0, 3, bytes.address())).isEqualTo(9);
+      assertThat(emulation.used()).isZero();
+    }
+    assertThat(new double[] {bytes.get(0), bytes.get(1)})
+        .as("the two means")
+        .containsExactly(1, 10);
   }
 }
