@@ -73,8 +73,8 @@ public interface PushCodec extends PushPreparation {
   }
 
   /**
-   * Takes over what {@link #memory} returned in an earlier incarnation of the worker. By default vectors
-   * of the same names are overwritten.
+   * Takes over what {@link #memory} returned in an earlier incarnation of the worker. By default
+   * vectors of the same names are overwritten.
    */
   default void restore(SequencedMap<String, FlatVector> saved) {
     memory()
