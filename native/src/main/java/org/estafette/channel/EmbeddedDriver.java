@@ -1,5 +1,6 @@
 package org.estafette.channel;
 
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.concurrent.TimeUnit;
 import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
+import org.agrona.SystemUtil;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.jspecify.annotations.Nullable;
@@ -65,8 +67,9 @@ final class EmbeddedDriver implements AutoCloseable {
         .dirDeleteOnStart(true)
         .dirDeleteOnShutdown(true)
         .warnIfDirectoryExists(false)
-        // 16,384 counters, about ten a stream. The default takes 40 MB of shared memory to fill.
-        .counterValuesBufferLength(2 << 20)
+        // 16,384 counters, about ten per stream. Aeron's default clears 40 MB at every start.
+        .counterValuesBufferLength(
+            SystemUtil.getSizeAsInt(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME, 2 << 20))
         // Resolves names and opens sockets, which is rare; the default strategy wakes 1,000 times a
         // second.
         .asyncExecutorIdleStrategy(new BackoffIdleStrategy(10, 20, 1_000_000, 50_000_000))

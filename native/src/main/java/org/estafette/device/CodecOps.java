@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * an error vector, x ← C(x). All devices give the same bits.
  *
  * <p>Vectors and bytes are in host memory, because errors must outlive a worker's process. x must
- * be finite. Thread-safe for different vectors.
+ * be finite. Threads may call at the same time if they share no vector and no {@link TopK}.
  */
 public interface CodecOps {
   /** Elements that {@link #quantize} sends or holds back together. */

@@ -25,10 +25,11 @@ final class ProfilerSignals {
   /** A {@code sigset_t}: bit n − 1 stands for signal n. */
   private static final MemorySegment SIGNALS = Arena.global().allocate(JAVA_LONG, 16);
 
+  /** Acts on the calling thread, like pthread_sigmask, which libc has only since glibc 2.32. */
   private static final MethodHandle MASK =
       Linker.nativeLinker()
           .downcallHandle(
-              Linker.nativeLinker().defaultLookup().findOrThrow("pthread_sigmask"),
+              Linker.nativeLinker().defaultLookup().findOrThrow("sigprocmask"),
               FunctionDescriptor.ofVoid(JAVA_INT, JAVA_LONG, JAVA_LONG));
 
   static {
@@ -50,7 +51,7 @@ final class ProfilerSignals {
     try {
       MASK.invokeExact(how, SIGNALS.address(), 0L);
     } catch (Throwable e) {
-      throw new IllegalStateException("pthread_sigmask could not be called", e);
+      throw new IllegalStateException("sigprocmask could not be called", e);
     }
   }
 }

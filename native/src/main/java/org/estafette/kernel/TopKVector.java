@@ -17,7 +17,8 @@ final class TopKVector {
   private TopKVector() {}
 
   /**
-   * x ← x + push and push ← 0, if there is one; magnitudes ← the bits of |x|; returns the largest.
+   * x ← x + push and push ← 0, unless its address is 0; magnitudes ← the bits of |x|; returns the
+   * largest.
    */
   static int measure(long x, long push, int n, int[] magnitudes) {
     IntVector largest = IntVector.zero(INTS);

@@ -73,7 +73,7 @@ class GemmTest {
   @ParameterizedTest
   @MethodSource("available")
   void shouldMatchTheReferenceWhenTheInnerDimensionIsSplit(Gemm gemm) {
-    int[][] sizes = {{2, 1024, 193}, {3, 7, 513}, {6, 33, 257}, {2, 40, 1025}};
+    int[][] sizes = {{5, 1024, 385}, {3, 7, 513}, {6, 33, 257}, {2, 512, 1025}, {4, 1536, 384}};
     long seed = 20261121;
     Random random = new Random(seed);
     try (Arena arena = Arena.ofConfined()) {

@@ -13,11 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Sends one or two bits of each element: see {@link BinQuantizer}. */
 abstract class BinProvider implements CodecProvider {
   private final int bits;
-  private final BinQuantizer bins;
 
   BinProvider(int bits) {
     this.bits = bits;
-    this.bins = BinQuantizer.of(bits);
   }
 
   @Override
@@ -36,7 +34,7 @@ abstract class BinProvider implements CodecProvider {
   }
 
   private long bytes(Layout layout) {
-    return layout.tensors().stream().mapToLong(t -> bins.bytes(t.size())).sum();
+    return layout.tensors().stream().mapToLong(t -> CodecOps.bytes(bits, t.size())).sum();
   }
 
   private final class Codec extends KernelCodec {
@@ -73,8 +71,9 @@ abstract class BinProvider implements CodecProvider {
     into.fill(0);
     long at = 0;
     for (TensorSpec t : layout.tensors()) {
-      long bytes = bins.bytes(t.size());
-      bins.decode(from.asSlice(at, bytes), into.address() + Float.BYTES * t.offset(), t.size());
+      long bytes = CodecOps.bytes(bits, t.size());
+      BinQuantizer.of(bits)
+          .decode(from.asSlice(at, bytes), into.address() + Float.BYTES * t.offset(), t.size());
       at += bytes;
     }
     Reference.reachabilityFence(into);

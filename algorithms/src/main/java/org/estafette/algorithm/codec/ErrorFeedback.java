@@ -3,6 +3,7 @@ package org.estafette.algorithm.codec;
 import java.lang.foreign.MemorySegment;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
+import org.estafette.device.CodecOps;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class ErrorFeedback implements PushCodec {
 
   /** Upper limit of the bytes of a push of so many elements. */
   static long mostBytes(PushCodec codec, long length, int flushEvery) {
-    long whole = flushEvery == 0 ? 0 : QuantizedProvider.nearest(8, length).mostBytes();
+    long whole = flushEvery == 0 ? 0 : CodecOps.bytes(8, length);
     return Math.max(codec.mostBytes(), whole);
   }
 

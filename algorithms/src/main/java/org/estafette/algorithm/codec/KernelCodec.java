@@ -27,7 +27,6 @@ abstract class KernelCodec implements PushCodec {
     try {
       return write(error, push, to.address());
     } finally {
-
       Reference.reachabilityFence(to);
     }
   }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.estafette.device.CodecOps;
+import org.estafette.device.Device;
 import org.estafette.kernel.TopK;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,10 @@ final class CodecCases {
   private CodecCases() {}
 
   /** The difference of a case is 0 if all bits agree, else 1. */
-  static List<Agreement> compare(CodecOps ops, long seed, int... lengths) {
+  static List<Agreement> compare(Device device, long seed, int... lengths) {
+    // Throws if the device is full. Its codecs would use the CPU then, and agree with it.
+    device.synchronize();
+    CodecOps ops = device.codecs();
     Map<String, Kernel> kernels = new LinkedHashMap<>();
     for (int bits : new int[] {1, 2, 4, 8}) {
       kernels.put(bits + "-bit", quantize(bits, 1, 0));

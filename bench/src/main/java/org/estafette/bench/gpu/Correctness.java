@@ -35,12 +35,12 @@ public final class Correctness {
 
   /** Compares the kernels of compression, to the bit. */
   public List<Agreement> codecs(long seed) {
-    return CodecCases.compare(device.codecs(), seed, 1, 257, 29_999);
+    return CodecCases.compare(device, seed, 1, 257, 29_999);
   }
 
   /** The same on a vector that the device takes in several pieces. */
   public List<Agreement> codecsInPieces(long seed) {
-    return CodecCases.compare(device.codecs(), seed, CodecCases.LONG);
+    return CodecCases.compare(device, seed, CodecCases.LONG);
   }
 
   /** Compares the loss and gradient of all models. */

@@ -25,7 +25,7 @@ final class CudaCodecOps implements CodecOps {
 
   private final GpuContext gpu;
   private int[] chosen = {};
-  private boolean closed;
+  private boolean useCpu;
 
   CudaCodecOps(GpuContext gpu) {
     this.gpu = gpu;
@@ -111,20 +111,20 @@ final class CudaCodecOps implements CodecOps {
    * training.
    */
   synchronized void close() {
-    closed = true;
+    useCpu = true;
   }
 
   /** Whether the calling thread has its working space. The model may have left no room for it. */
   private boolean usable() {
-    if (!closed) {
+    if (!useCpu) {
       try {
         gpu.threadStream();
       } catch (DeviceMemoryException e) {
-        closed = true;
+        useCpu = true;
         LOG.warn("compressing on the CPU from now on: {}", e.getMessage());
       }
     }
-    return !closed;
+    return !useCpu;
   }
 
   /**
