@@ -19,7 +19,7 @@
     host.textContent = '';
     const series = [{ label: f.x, value: (u, v) => short(v) }];
     f.names.forEach((label, i) => series.push({
-      label, stroke: css('--s' + (i % 8 + 1)), width: 2, dash: dashes[Math.floor(i / 8) % 3], spanGaps: false,
+      label, stroke: css('--s' + (i % 8 + 1)), width: 2, dash: dashes[Math.floor(i / 8) % 3], spanGaps: true,
       points: { show: f.columns[0].length <= 60, size: 6 }, value: (u, v) => short(v),
     }));
     new uPlot({
