@@ -1,5 +1,6 @@
 package org.estafette.algorithm.method;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -9,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Sizes in bytes as HOCON writes them: k, M, G with or without "i" are powers of 1024; kB is 1000.
  */
 final class ByteSize {
-  private static final Pattern FORM = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)\\s*([A-Za-z]*)");
-  private static final String PREFIXES = "kmgt";
+  private static final Pattern FORM =
+      Pattern.compile("(\\+?(?:[0-9]+\\.?[0-9]*|\\.[0-9]+)(?:[eE][-+]?[0-9]+)?)\\s*([A-Za-z]*)");
+  private static final List<String> DECIMAL =
+      List.of("kilo", "mega", "giga", "tera", "peta", "exa");
 
   private ByteSize() {}
 
@@ -30,11 +33,15 @@ final class ByteSize {
     if (unit.isEmpty() || unit.matches("b|bytes?")) {
       return 1;
     }
-    int power = PREFIXES.indexOf(unit.charAt(0)) + 1;
-    return switch (power == 0 ? "?" : unit.substring(1)) {
-      case "", "i", "ib" -> Math.pow(1024, power);
-      case "b" -> Math.pow(1000, power);
-      default -> 0;
-    };
+    for (int power = 1; power <= DECIMAL.size(); power++) {
+      String prefix = DECIMAL.get(power - 1);
+      if (unit.matches(prefix.charAt(0) + "b|" + prefix + "bytes?")) {
+        return Math.pow(1000, power);
+      }
+      if (unit.matches(prefix.charAt(0) + "(ib?)?|" + prefix.substring(0, 2) + "bibytes?")) {
+        return Math.pow(1024, power);
+      }
+    }
+    return 0;
   }
 }
