@@ -1,35 +1,26 @@
 package org.estafette.actor.config;
 
-import java.util.Collections;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** The keys that can be changed during a run, and what a change does. */
+/** The keys that can be changed during a run; docs/management.md says when each takes effect. */
 public final class ChangeableKeys {
-  private static final SortedMap<String, String> KEYS = new TreeMap<>();
-
-  static {
-    KEYS.put("checkpoint.every", "time between two checkpoints, counted from now on");
-    KEYS.put("checkpoint.keep", "checkpoints kept, from the next one on");
-    KEYS.put("evaluation.every", "share of the run between two validations, counted from now on");
-    KEYS.put("evaluation.batches", "validation batches, from the next validation on");
-    KEYS.put("evaluation.sample", "length of the model's text, from the next validation on");
-    KEYS.put(
-        "tokens",
-        "length of the run, above what is done; learning rates go on as they were planned, until"
-            + " the run is resumed");
-  }
+  private static final Set<String> KEYS =
+      new TreeSet<>(
+          List.of(
+              "checkpoint.every",
+              "checkpoint.keep",
+              "evaluation.batches",
+              "evaluation.every",
+              "evaluation.sample",
+              "tokens"));
 
   private ChangeableKeys() {}
 
-  /** Each key, relative to {@code estafette}, with the effect of a change. */
-  public static SortedMap<String, String> all() {
-    return Collections.unmodifiableSortedMap(KEYS);
-  }
-
   /** The keys as text, for messages. */
   public static String list() {
-    return String.join(", ", KEYS.keySet());
+    return String.join(", ", KEYS);
   }
 
   /**
@@ -39,7 +30,7 @@ public final class ChangeableKeys {
    */
   public static String check(String key) {
     String path = RenamedKeys.ALL.current(key.replaceFirst("^estafette\\.", ""));
-    if (KEYS.containsKey(path)) {
+    if (KEYS.contains(path)) {
       return path;
     }
     boolean known = ConfigReader.reference().hasPathOrNull("estafette." + safe(path));
@@ -48,7 +39,7 @@ public final class ChangeableKeys {
             + path
             + (known ? " cannot be changed while the run goes on" : "")
             + "; the nearest that can is "
-            + UnknownKeyCheck.nearest(path, KEYS.keySet())
+            + UnknownKeyCheck.nearest(path, KEYS)
             + " (expected one of "
             + list()
             + ")");

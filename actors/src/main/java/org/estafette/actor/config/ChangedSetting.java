@@ -1,7 +1,6 @@
 package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
@@ -27,22 +26,17 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
    * @throws ConfigException if it is not HOCON
    */
   public static List<ChangedSetting> of(String hocon) {
-    Config own;
-    try {
-      own = ShortForms.spellOut(ConfigFactory.parseString(hocon).resolve(), "ms");
-    } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException("the configuration is not HOCON: " + e.getMessage());
-    }
+    Config own = ShortForms.expand(HoconFile.parse(hocon, "the configuration"), "ms");
     Config reference = Reference.CONFIG;
     Config now = RenamedKeys.ALL.current(own);
-    Config usual = Reference.defaults(now.withFallback(reference)).withFallback(reference);
+    Config defaults = Reference.defaults(now.withFallback(reference)).withFallback(reference);
     List<ChangedSetting> changed = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> e : now.withOnlyPath(ROOT).entrySet()) {
       String path = e.getKey();
-      ConfigValue before = usual.hasPathOrNull(path) ? usual.getValue(path) : null;
+      ConfigValue before = defaults.hasPathOrNull(path) ? defaults.getValue(path) : null;
       if (!e.getValue().equals(before)
           && !path.equals(ROOT + ".tuning")
-          && !FormerDefaults.unnamed(path, e.getValue())) {
+          && !FormerDefaults.wasDefault(path, e.getValue())) {
         changed.add(
             new ChangedSetting(
                 path.substring(ROOT.length() + 1),

@@ -20,7 +20,7 @@ public final class ConfigReader {
   private static final String ROOT = "estafette";
 
   /** Keys that concern one node only, such as its addresses; other nodes have their own values. */
-  private static final List<String> OF_ONE_NODE =
+  private static final List<String> NODE_LOCAL =
       List.of(
           "cluster",
           "management",
@@ -82,15 +82,22 @@ public final class ConfigReader {
       }
     }
     Config set = settings(settings, renamed);
-    return file == null ? of(Tuning.suggest(set)) : of(set.withFallback(renamed.written(own)));
+    return file == null
+        ? of(Tuning.suggest(set))
+        : of(set.withFallback(renamed.written(own, file)));
   }
 
-  /** What to tell a user who wrote former names of keys, one sentence for each. */
+  /** A hint for each former key name that the user wrote. */
   public static List<String> formerNames(RunConfig config) {
     return RenamedKeys.ALL.hints(config.source());
   }
 
-  /** What tuning chose for a run and why, a line for each key. */
+  /** Adds the former names of keys, for HTTP clients written against an earlier release. */
+  public static ConfigObject withFormerNames(ConfigObject config) {
+    return RenamedKeys.ALL.withFormerNames(config.toConfig()).root();
+  }
+
+  /** The settings that tuning chose, each with its reason. */
   public static List<String> choices(RunConfig config) {
     return config.tuned() ? Tuning.reasons(config) : List.of();
   }
@@ -102,7 +109,7 @@ public final class ConfigReader {
         .hasPath(ROOT + "." + key);
   }
 
-  /** With today's names. Of two settings of the same key the later one holds. */
+  /** Converts settings to today's names. If a key is set twice, the later value wins. */
   private static Config settings(Map<String, String> settings, RenamedKeys renamed) {
     Config set = ConfigFactory.empty();
     for (Map.Entry<String, String> e : settings.entrySet()) {
@@ -126,12 +133,9 @@ public final class ConfigReader {
       String text, Map<String, String> settings, Consumer<String> unknown) {
     Config own =
         FormerDefaults.complete(
-            Tuning.together(
-                RenamedKeys.ALL.current(
-                    parse(
-                        () -> ConfigFactory.parseString(text),
-                        "the coordinator's configuration"))));
-    for (String key : OF_ONE_NODE) {
+            Tuning.mergeChoices(
+                RenamedKeys.ALL.current(HoconFile.parse(text, "the coordinator's configuration"))));
+    for (String key : NODE_LOCAL) {
       own = own.withoutPath(ROOT + "." + key);
     }
     ConfigObject given = section(own);
@@ -150,9 +154,7 @@ public final class ConfigReader {
    * @throws ConfigException if a value is out of range
    */
   public static RunConfig with(RunConfig config, Map<String, String> settings) {
-    return of(
-        settings(settings, RenamedKeys.ALL)
-            .withFallback(parse(() -> config.source(), "the configuration")));
+    return of(settings(settings, RenamedKeys.ALL).withFallback(config.source()));
   }
 
   /** The effective configuration as HOCON with comments. */
@@ -166,25 +168,25 @@ public final class ConfigReader {
    */
   public static String renderForNodes(RunConfig config) {
     Config all = config.source();
-    Config usual = Reference.defaults(all).withFallback(reference());
-    Config told = all.hasPath("akka") ? all.withOnlyPath("akka") : ConfigFactory.empty();
+    Config defaults = Reference.defaults(all).withFallback(reference());
+    Config sent = all.hasPath("akka") ? all.withOnlyPath("akka") : ConfigFactory.empty();
     for (Map.Entry<String, ConfigValue> e : all.withOnlyPath(ROOT).entrySet()) {
       // An older release may not have the default of the chosen method, but the common one.
-      if (!isValue(usual, e)
+      if (!isValue(defaults, e)
           || !isValue(reference(), e)
-          || FormerDefaults.matters(e.getKey(), all)) {
-        told = told.withValue(e.getKey(), e.getValue());
+          || FormerDefaults.mustBeSent(e.getKey(), all)) {
+        sent = sent.withValue(e.getKey(), e.getValue());
       }
     }
-    return render(RenamedKeys.ALL.forOlderReleases(Tuning.apart(told)));
+    return render(RenamedKeys.ALL.forOlderReleases(Tuning.isolateChoices(sent)));
   }
 
   /** Whether a key, without {@code estafette.}, has the default of the methods chosen. */
   public static boolean isDefault(RunConfig config, String key) {
     Config all = config.source();
-    Config usual = Reference.defaults(all).withFallback(reference());
+    Config defaults = Reference.defaults(all).withFallback(reference());
     String path = ROOT + "." + key;
-    return all.getValue(path).unwrapped().equals(usual.getValue(path).unwrapped());
+    return all.getValue(path).unwrapped().equals(defaults.getValue(path).unwrapped());
   }
 
   private static boolean isValue(Config in, Map.Entry<String, ConfigValue> e) {
@@ -199,11 +201,11 @@ public final class ConfigReader {
         .render(ConfigRenderOptions.defaults().setOriginComments(false).setJson(false));
   }
 
-  private static Config parse(java.util.function.Supplier<Config> source, String what) {
+  private static Config resolve(Config config) {
     try {
-      return source.get().resolve();
+      return config.resolve();
     } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException(what + " is not HOCON: " + e.getMessage());
+      throw new ConfigException("the configuration is not HOCON: " + e.getMessage());
     }
   }
 
@@ -259,14 +261,11 @@ public final class ConfigReader {
     if (given != null) {
       UnknownKeyCheck.check(given, reference.getConfig(ROOT));
     }
-    Config released = parse(() -> own.withFallback(reference), "the configuration");
+    Config released = resolve(own.withFallback(reference));
     Config tuned = Tuning.choose(given, released, own);
-    Config chosen = parse(() -> tuned.withFallback(reference), "the configuration");
-    Config all =
-        parse(
-            () -> tuned.withFallback(Reference.defaults(chosen)).withFallback(reference),
-            "the configuration");
-    Config plain = ShortForms.spellOut(all, "s");
+    Config chosen = resolve(tuned.withFallback(reference));
+    Config all = resolve(tuned.withFallback(Reference.defaults(chosen)).withFallback(reference));
+    Config plain = ShortForms.expand(all, "s");
     return new RunConfigParser(new SectionReader(plain.getConfig(ROOT))).parse(plain);
   }
 }

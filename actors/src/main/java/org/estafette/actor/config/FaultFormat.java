@@ -70,41 +70,43 @@ public final class FaultFormat {
                   s.has("downtime") && s.text("downtime", "").equals(NEVER)
                       ? Double.POSITIVE_INFINITY
                       : s.seconds("downtime", LONGEST, 0)));
-      case FREEZE -> List.of(new Fault.Freeze(s.who("who"), lasts(s)));
-      case SLOW -> List.of(new Fault.Slow(s.who("who"), s.within("factor", 1, 1e6), lasts(s)));
+      case FREEZE -> List.of(new Fault.Freeze(s.who("who"), duration(s)));
+      case SLOW -> List.of(new Fault.Slow(s.who("who"), s.within("factor", 1, 1e6), duration(s)));
       case CUT -> {
         PeerId from = s.who("from");
         PeerId to = s.who("to");
         if (from.equals(to)) {
-          throw s.wrong("to", "another than from");
+          throw s.invalid("to", "another than from");
         }
-        Fault one = new Fault.Cut(from, to, lasts(s));
+        Fault one = new Fault.Cut(from, to, duration(s));
         yield s.flag("both", false)
-            ? List.of(one, new Fault.Cut(to, from, lasts(s)))
+            ? List.of(one, new Fault.Cut(to, from, duration(s)))
             : List.of(one);
       }
-      case PARTITION -> List.of(new Fault.Partition(Set.copyOf(s.all("side")), lasts(s)));
-      case LOSE -> List.of(new Fault.Lose(chance(s), lasts(s)));
-      case DELAY -> List.of(new Fault.Delay(s.seconds("most", LONGEST), lasts(s)));
-      case DUPLICATE -> List.of(new Fault.Duplicate(chance(s), lasts(s)));
-      case REORDER -> List.of(new Fault.Reorder(chance(s), s.seconds("most", LONGEST), lasts(s)));
-      case CORRUPT -> List.of(new Fault.Corrupt(chance(s), lasts(s)));
+      case PARTITION -> List.of(new Fault.Partition(Set.copyOf(s.all("side")), duration(s)));
+      case LOSE -> List.of(new Fault.Lose(probability(s), duration(s)));
+      case DELAY -> List.of(new Fault.Delay(s.seconds("most", LONGEST), duration(s)));
+      case DUPLICATE -> List.of(new Fault.Duplicate(probability(s), duration(s)));
+      case REORDER ->
+          List.of(new Fault.Reorder(probability(s), s.seconds("most", LONGEST), duration(s)));
+      case CORRUPT -> List.of(new Fault.Corrupt(probability(s), duration(s)));
       case POISON ->
           List.of(
-              new Fault.Poison(s.who("who"), s.oneOf("venom", Fault.Corruption.class), lasts(s)));
-      case FILL_DISK -> List.of(new Fault.FillDisk(lasts(s)));
-      case FILL_SHM -> List.of(new Fault.FillShm(lasts(s)));
+              new Fault.Poison(
+                  s.who("who"), s.oneOf("venom", Fault.Corruption.class), duration(s)));
+      case FILL_DISK -> List.of(new Fault.FillDisk(duration(s)));
+      case FILL_SHM -> List.of(new Fault.FillShm(duration(s)));
       case KILL_DRIVER -> List.of(new Fault.KillDriver(s.who("who")));
       case SKEW_CLOCK ->
-          List.of(new Fault.SkewClock(s.who("who"), s.within("offset", -1e9, 1e9), lasts(s)));
+          List.of(new Fault.SkewClock(s.who("who"), s.within("offset", -1e9, 1e9), duration(s)));
     };
   }
 
-  private static double lasts(FaultSection s) {
+  private static double duration(FaultSection s) {
     return s.seconds("seconds", LONGEST);
   }
 
-  private static double chance(FaultSection s) {
+  private static double probability(FaultSection s) {
     return s.within("probability", 0, 1);
   }
 

@@ -1,14 +1,12 @@
 package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.estafette.fault.Fault;
 import org.estafette.fault.FaultKind;
 import org.estafette.fault.FaultPlan;
@@ -41,8 +39,8 @@ public final class FaultPlanReader {
   }
 
   /** Reads a plan from text; see {@link #read}. */
-  public static FaultPlan parse(String text, int workers) {
-    return plan(hocon(() -> ConfigFactory.parseString(text), "the plan"), "the plan", workers);
+  static FaultPlan parse(String text, int workers) {
+    return plan(HoconFile.parse(text, "the plan"), "the plan", workers);
   }
 
   /**
@@ -52,7 +50,7 @@ public final class FaultPlanReader {
    * @param now seconds since the run began, from which {@code at} counts
    */
   public static FaultPlan one(String text, double now, int workers) {
-    Config config = hocon(() -> ConfigFactory.parseString(text), "the fault");
+    Config config = HoconFile.parse(text, "the fault");
     List<FaultPlan.Timed> timed = new ArrayList<>();
     List<FaultPlan.AtVersion> versioned = new ArrayList<>();
     fault("fault", config.root(), now, timed, versioned);
@@ -66,18 +64,10 @@ public final class FaultPlanReader {
    * @throws ConfigException if the text is not HOCON, or has other keys besides {@code plan}
    */
   public static String named(String text) {
-    ConfigObject asked = hocon(() -> ConfigFactory.parseString(text), "the fault").root();
+    ConfigObject asked = HoconFile.parse(text, "the fault").root();
     return asked.containsKey("plan")
         ? new FaultSection("fault", asked, Set.of("plan")).text("plan", "the name of a plan")
         : "";
-  }
-
-  private static Config hocon(Supplier<Config> source, String what) {
-    try {
-      return source.get().resolve();
-    } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException(what + " is not HOCON: " + e.getMessage());
-    }
   }
 
   private static FaultPlan plan(Config config, String what, int workers) {
@@ -101,19 +91,19 @@ public final class FaultPlanReader {
     if (s.has("list")) {
       String expected = "a list of faults, [{ kind = kill, who = worker-0, at = 5 }]";
       if (!(root.get("list") instanceof com.typesafe.config.ConfigList list)) {
-        throw s.wrong("list", expected);
+        throw s.invalid("list", expected);
       }
       int i = 0;
       for (ConfigValue value : list) {
         if (!(value instanceof ConfigObject one)) {
-          throw s.wrong("list", expected);
+          throw s.invalid("list", expected);
         }
         fault("faults.list[" + i++ + "]", one, Double.NaN, timed, versioned);
       }
     }
     if (s.has("random")) {
       if (!(root.get("random") instanceof ConfigObject random)) {
-        throw s.wrong("random", "a section { mean-between = 5s, … }");
+        throw s.invalid("random", "a section { mean-between = 5s, … }");
       }
       timed.addAll(random(random, workers).plan(seed).faults());
     }
@@ -144,7 +134,7 @@ public final class FaultPlanReader {
     FaultSection s = new FaultSection(path, section, section.keySet());
     boolean inPlan = Double.isNaN(now);
     if (s.has("at") == s.has("at-version") && (inPlan || s.has("at"))) {
-      throw s.wrong("at", "seconds since the run began; or at-version, and not both");
+      throw s.invalid("at", "seconds since the run began; or at-version, and not both");
     }
     for (Fault fault : faults) {
       if (s.has("at-version")) {
@@ -161,15 +151,15 @@ public final class FaultPlanReader {
     double least = s.seconds("least", FaultFormat.LONGEST, 1);
     double most = s.seconds("most", FaultFormat.LONGEST, Math.max(least, 5));
     if (most < least) {
-      throw s.wrong("most", "at least faults.random.least = " + least);
+      throw s.invalid("most", "at least faults.random.least = " + least);
     }
     double meanBetween = s.seconds("mean-between", FaultFormat.LONGEST);
     double length = s.seconds("for", FaultFormat.LONGEST, 60);
     if (meanBetween < 1e-3) {
-      throw s.wrong("mean-between", "at least 0.001 s");
+      throw s.invalid("mean-between", "at least 0.001 s");
     }
     if (length == 0 || length / meanBetween > 100_000) {
-      throw s.wrong("for", "above 0 s, and no more than 100000 times faults.random.mean-between");
+      throw s.invalid("for", "above 0 s, and no more than 100000 times faults.random.mean-between");
     }
     return new RandomFaultMix(
         workers,
@@ -185,7 +175,7 @@ public final class FaultPlanReader {
   private static List<FaultKind> kinds(FaultSection s) {
     String expected = "a list of kinds of faults, for example [kill, freeze, lose]";
     if (!s.has("kinds")) {
-      throw s.wrong("kinds", expected);
+      throw s.invalid("kinds", expected);
     }
     List<FaultKind> kinds = new ArrayList<>();
     for (String word : s.words("kinds", expected)) {
@@ -194,7 +184,7 @@ public final class FaultPlanReader {
               .filter(k -> k.word().equals(word))
               .findFirst()
               .orElseThrow(() ->
-                  s.wrong(
+                  s.invalid(
                       "kinds",
                       "kinds of faults: "
                           + String.join(
@@ -204,7 +194,7 @@ public final class FaultPlanReader {
                                   .toList()))));
     }
     if (kinds.isEmpty()) {
-      throw s.wrong("kinds", expected);
+      throw s.invalid("kinds", expected);
     }
     return kinds;
   }

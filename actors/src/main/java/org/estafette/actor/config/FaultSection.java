@@ -50,7 +50,7 @@ final class FaultSection {
     return section.containsKey(key);
   }
 
-  ConfigException wrong(String key, String expected) {
+  ConfigException invalid(String key, String expected) {
     ConfigValue value = section.get(key);
     return new ConfigException(
         path
@@ -69,7 +69,7 @@ final class FaultSection {
         || value.valueType() == ConfigValueType.LIST
         || value.valueType() == ConfigValueType.OBJECT
         || value.valueType() == ConfigValueType.NULL) {
-      throw wrong(key, expected);
+      throw invalid(key, expected);
     }
     return values.getString(key).strip();
   }
@@ -84,7 +84,7 @@ final class FaultSection {
         return constant;
       }
     }
-    throw wrong(key, "one of " + String.join(", ", words));
+    throw invalid(key, "one of " + String.join(", ", words));
   }
 
   double within(String key, double least, double most) {
@@ -97,7 +97,7 @@ final class FaultSection {
     } catch (NumberFormatException e) {
       // Reported below.
     }
-    throw wrong(key, expected);
+    throw invalid(key, expected);
   }
 
   long whole(String key, long least, long most) {
@@ -110,7 +110,7 @@ final class FaultSection {
     } catch (NumberFormatException e) {
       // Reported below.
     }
-    throw wrong(key, expected);
+    throw invalid(key, expected);
   }
 
   boolean flag(String key, boolean otherwise) {
@@ -121,7 +121,7 @@ final class FaultSection {
     return switch (text(key, expected)) {
       case "true" -> true;
       case "false" -> false;
-      default -> throw wrong(key, expected);
+      default -> throw invalid(key, expected);
     };
   }
 
@@ -136,10 +136,10 @@ final class FaultSection {
               ? Double.parseDouble(text)
               : values.getDuration(key).toNanos() / 1e9;
     } catch (NumberFormatException | com.typesafe.config.ConfigException e) {
-      throw wrong(key, expected);
+      throw invalid(key, expected);
     }
     if (!(value >= 0 && value <= most)) {
-      throw wrong(key, expected);
+      throw invalid(key, expected);
     }
     return value;
   }
@@ -165,18 +165,18 @@ final class FaultSection {
     } catch (com.typesafe.config.ConfigException e) {
       // Reported below.
     }
-    throw wrong(key, expected);
+    throw invalid(key, expected);
   }
 
   private PeerId who(String key, String name, String expected) {
-    return PeerId.named(name).orElseThrow(() -> wrong(key, expected));
+    return PeerId.named(name).orElseThrow(() -> invalid(key, expected));
   }
 
   List<String> words(String key, String expected) {
     try {
       return values.getStringList(key);
     } catch (com.typesafe.config.ConfigException e) {
-      throw wrong(key, expected);
+      throw invalid(key, expected);
     }
   }
 }

@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Keys that are newer than release 0.1.0 and whose default is not what that release did. Its runs
- * and its coordinators do not name these keys; they go on as they began.
+ * Keys added since release 0.1.0 whose default changes its behaviour. Its run folders and
+ * coordinators lack these keys, and get the values that keep the old behaviour.
  */
 final class FormerDefaults {
   private static final Map<String, Object> ALL = Map.of("estafette.data.rules", 1);
 
   /** Defaults that release 0.1.0 wrote into every run's folder and today's reference leaves out. */
-  private static final Config UNNAMED =
+  private static final Config REMOVED =
       ConfigFactory.parseString(
           """
           estafette.mailboxes {
@@ -31,13 +31,13 @@ final class FormerDefaults {
   private FormerDefaults() {}
 
   /** Whether a value was a default of the first release, for a key that has none today. */
-  static boolean unnamed(String path, ConfigValue value) {
-    return UNNAMED.hasPath(path) && UNNAMED.getValue(path).equals(value);
+  static boolean wasDefault(String path, ConfigValue value) {
+    return REMOVED.hasPath(path) && REMOVED.getValue(path).equals(value);
   }
 
-  /** A configuration that a run or a coordinator has written, with what it left unsaid. */
+  /** Adds missing keys and units to the configuration of a run folder or coordinator. */
   static Config complete(Config written) {
-    Config all = ShortForms.spellOut(written, "ms");
+    Config all = ShortForms.expand(written, "ms");
     for (Map.Entry<String, Object> e : ALL.entrySet()) {
       if (!all.hasPath(e.getKey())) {
         all =
@@ -59,8 +59,8 @@ final class FormerDefaults {
     return ALL.containsKey(path);
   }
 
-  /** Whether other nodes must be told the key even if it has its default. */
-  static boolean matters(String path, Config all) {
+  /** Whether other nodes must be sent the key even if it has its default. */
+  static boolean mustBeSent(String path, Config all) {
     return has(path)
         && MethodKind.neededBy(path.replaceFirst("^estafette\\.", ""), all.getConfig("estafette"))
             == null;

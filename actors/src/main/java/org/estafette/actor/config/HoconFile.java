@@ -38,7 +38,7 @@ final class HoconFile {
       byte[] content = Files.readAllBytes(file);
       String text = UnicodeText.of(content);
       String written = new String(content, StandardCharsets.UTF_8);
-      // A file that the library understands by itself is left to it with all that it includes.
+      // The library reads plain UTF-8 itself, and resolves its includes.
       boolean plain = Files.isRegularFile(file) && written.replace("\r\n", "\n").equals(text);
       return (plain
               ? ConfigFactory.parseFile(file.toFile())
@@ -48,6 +48,15 @@ final class HoconFile {
       throw new ConfigException(file + " is not HOCON: " + e.getMessage());
     } catch (IOException e) {
       throw new ConfigException(file + " cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  /** Parses text; {@code what} names it in messages. */
+  static Config parse(String text, String what) {
+    try {
+      return ConfigFactory.parseString(text).resolve();
+    } catch (com.typesafe.config.ConfigException e) {
+      throw new ConfigException(what + " is not HOCON: " + e.getMessage());
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.data.DatasetProvider;
+import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Methods;
@@ -89,6 +90,9 @@ public final class MethodKind<P extends MethodProvider> {
   /** Push codecs: how pushes are encoded. */
   public static final MethodKind<CodecProvider> CODEC =
       new MethodKind<>("exchange.codec", CodecProvider.class);
+
+  /** Mailbox policies. Unlike other methods, each has its own section of options. */
+  static final Methods<MailboxProvider> MAILBOXES = Methods.of(MailboxProvider.class);
 
   /** All kinds. */
   static final List<MethodKind<?>> ALL =
@@ -197,9 +201,9 @@ public final class MethodKind<P extends MethodProvider> {
   }
 
   /** Calls the chosen method's provider; see {@link UserClasses#asked}. */
-  public <T> T make(MethodChoice choice, Function<P, T> question) {
+  public <T> T make(MethodChoice choice, Function<P, T> call) {
     P provider = provider(choice);
-    return UserClasses.asked(key, choice.name(), () -> question.apply(provider));
+    return UserClasses.asked(key, choice.name(), () -> call.apply(provider));
   }
 
   /** The configured method. */
@@ -216,7 +220,7 @@ public final class MethodKind<P extends MethodProvider> {
     P registered = methods.find(name).orElse(null);
     if (registered == null) {
       if (!name.contains(".") && !UserClasses.exists(name)) {
-        throw v.wrong(
+        throw v.invalid(
             key,
             "one of "
                 + String.join(", ", methods.names())
@@ -229,7 +233,7 @@ public final class MethodKind<P extends MethodProvider> {
     }
     MethodInfo info = registered.methodInfo();
     if (!info.strategies().contains(strategy)) {
-      throw v.wrong(key, "another with strategy = " + strategy + ": " + info.summary());
+      throw v.invalid(key, "another with strategy = " + strategy + ": " + info.summary());
     }
     Map<String, Object> given = new TreeMap<>();
     for (Option<?> option : info.options()) {

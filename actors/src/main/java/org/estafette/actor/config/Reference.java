@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Collectors;
-import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Methods;
@@ -70,7 +69,7 @@ final class Reference {
     }
     String indent = line.substring(0, line.indexOf('#'));
     if (words[2].equals("mailbox")) {
-      return names(indent, Methods.of(MailboxProvider.class));
+      return names(indent, MethodKind.MAILBOXES);
     }
     MethodKind<?> kind = MethodKind.of(words[2]);
     return switch (words[1]) {

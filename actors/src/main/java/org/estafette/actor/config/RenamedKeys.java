@@ -5,21 +5,35 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOriginFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keys that an earlier release knew by another name. The former name still works wherever a key can
- * be given. Nodes of older releases know only the former name, so they are sent both.
+ * be given. Nodes of older releases know only the former name, so that one is sent.
  */
 final class RenamedKeys {
   /**
    * Former names with today's, both without {@code estafette.}. Renaming a section renames all keys
    * in it.
    */
-  static final RenamedKeys ALL = new RenamedKeys(Map.of("model.gpt.context", "model.context"));
+  static final RenamedKeys ALL =
+      new RenamedKeys(
+          Map.of(
+              "model.gpt.context",
+              "model.context",
+              "workers.patience",
+              "workers.timeout",
+              "relay.patience",
+              "relay.timeout",
+              "gossip.patience",
+              "gossip.timeout",
+              "cluster.patience",
+              "cluster.timeout"));
 
   private static final String ROOT = "estafette.";
   private static final String FORMERLY = ", with the former name ";
@@ -30,7 +44,7 @@ final class RenamedKeys {
    * @param names former names with today's
    */
   RenamedKeys(Map<String, String> names) {
-    this.names = Map.copyOf(names);
+    this.names = new TreeMap<>(names);
   }
 
   /** Today's name of a key. */
@@ -48,12 +62,30 @@ final class RenamedKeys {
     return current(given, false);
   }
 
-  /** The same for what a user has written, so that {@link #hints} finds the former names. */
+  /** The same for a user's settings; marks former names for {@link #hints}. */
   Config written(Config given) {
     return current(given, true);
   }
 
-  /** What to tell a user whose configuration has former names, one sentence for each. */
+  /** The same for a user's file, in which a former name overrides the files that it includes. */
+  Config written(Config given, Path file) {
+    Config own = given;
+    for (Map.Entry<String, String> e : names.entrySet()) {
+      ConfigValue former = find(own, e.getKey());
+      ConfigValue now = find(own, e.getValue());
+      if (former != null && now != null && isIncluded(now, file)) {
+        own = own.withValue(ROOT + e.getValue(), former.withFallback(now));
+      }
+    }
+    return written(own);
+  }
+
+  private static boolean isIncluded(ConfigValue value, Path file) {
+    String origin = value.origin().filename();
+    return origin != null && !Path.of(origin).equals(file);
+  }
+
+  /** A hint for each former name that the user wrote. */
   List<String> hints(Config all) {
     List<String> hints = new ArrayList<>();
     names.forEach((former, now) -> {
@@ -85,8 +117,17 @@ final class RenamedKeys {
     return all;
   }
 
-  /** A configuration that older releases understand, too: renamed keys have both names. */
+  /** A configuration that all releases understand: with the former names only. */
   Config forOlderReleases(Config all) {
+    Config former = withFormerNames(all);
+    for (String now : names.values()) {
+      former = former.withoutPath(ROOT + now);
+    }
+    return former;
+  }
+
+  /** A configuration in which renamed keys have both names. */
+  Config withFormerNames(Config all) {
     Config both = all;
     for (Map.Entry<String, String> e : names.entrySet()) {
       ConfigValue value = find(all, e.getValue());

@@ -142,9 +142,9 @@ public record RunConfig(
   public enum Overlap {
     /** They wait. */
     OFF,
-    /** Those that would wait long do. */
+    /** Only workers that would otherwise wait long. */
     AUTO,
-    /** All do. */
+    /** All workers. */
     ON
   }
 
@@ -173,7 +173,7 @@ public record RunConfig(
 
   /** {@code estafette.exchange.error-feedback}. */
   public enum ErrorFeedback {
-    /** Where the codec needs it. */
+    /** If the codec needs it. */
     AUTO,
     ON,
     OFF
@@ -238,7 +238,7 @@ public record RunConfig(
    * @param noise relative to {@code clip}; 0 to choose it
    * @param masked whether pushes are hidden from the server
    * @param range largest magnitude of an element of a masked push
-   * @param personal beginnings of the names of tensors that stay with each worker
+   * @param personal name prefixes of tensors that stay with each worker
    */
   public record Privacy(
       double epsilon,
@@ -275,9 +275,9 @@ public record RunConfig(
    * {@code estafette.model}.
    *
    * @param batch samples that are processed together
-   * @param accumulate such batches of a local step
+   * @param accumulate batches per local step
    * @param context maximum sequence length in tokens, for language models
-   * @param init file or folder with the first parameters; empty if they are drawn from the seed
+   * @param init file or folder with the initial parameters; empty if they are drawn from the seed
    * @param recompute whether to compute activations again for the gradient; empty to decide by the
    *     memory
    * @param lora the adapters that are trained in place of the model; empty if it is trained itself
@@ -388,14 +388,14 @@ public record RunConfig(
      * {@code estafette.simulation.regions}.
      *
      * @param servers whether each region has a server
-     * @param pushes K, those of workers between two pushes of a region
+     * @param pushes K, the workers' pushes per push of their region
      * @param merge α
      */
     public record Regions(
         int count, boolean servers, int pushes, double merge, double rate, double momentum) {}
   }
 
-  /** Whether what the user has not set about training was chosen for the run. */
+  /** Whether tuning chose the training settings that the user left unset. */
   public boolean tuned() {
     return source.getString("estafette.tuning").equals("on");
   }

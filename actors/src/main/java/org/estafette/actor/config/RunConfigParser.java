@@ -10,8 +10,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.estafette.algorithm.data.Partition;
-import org.estafette.algorithm.mailbox.MailboxProvider;
-import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.outer.OuterProvider;
@@ -36,7 +34,7 @@ final class RunConfigParser {
   RunConfig parse(Config all) {
     String name = v.text("name");
     if (!name.matches("[A-Za-z0-9_-]+")) {
-      throw v.wrong("name", "letters, digits, - and _");
+      throw v.invalid("name", "letters, digits, - and _");
     }
     // A name with a dot is a class. Whether it can be used is checked when it is instantiated.
     boolean own = v.text("strategy").contains(".");
@@ -98,15 +96,15 @@ final class RunConfigParser {
     List<Double> speeds = new ArrayList<>();
     for (double speed : v.numbers("workers.speeds")) {
       if (!(speed > 0 && speed <= 1)) {
-        throw v.wrong("workers.speeds", "numbers, 0 < speed <= 1, the fastest worker's 1");
+        throw v.invalid("workers.speeds", "numbers, 0 < speed <= 1, the fastest worker's 1");
       }
       speeds.add(speed);
     }
     if (!speeds.isEmpty() && speeds.size() != count) {
-      throw v.wrong("workers.speeds", "as many as workers.count = " + count + ", or none");
+      throw v.invalid("workers.speeds", "as many as workers.count = " + count + ", or none");
     }
     return new RunConfig.Workers(
-        count, speeds, v.above0("workers.step-seconds"), v.durationAbove0("workers.patience"));
+        count, speeds, v.above0("workers.step-seconds"), v.durationAbove0("workers.timeout"));
   }
 
   private RunConfig.Exchange exchange(StrategyKind strategy) {
@@ -115,7 +113,7 @@ final class RunConfigParser {
             ? RunConfig.Overlap.AUTO
             : v.flag("exchange.overlap") ? RunConfig.Overlap.ON : RunConfig.Overlap.OFF;
     if (overlap != RunConfig.Overlap.OFF && strategy != StrategyKind.ASYNC) {
-      throw v.wrong(
+      throw v.invalid(
           "exchange.overlap",
           "false with strategy = "
               + strategy
@@ -124,10 +122,10 @@ final class RunConfigParser {
     }
     long bits = v.whole("exchange.bits", 4, 32);
     if (bits != 32 && bits != 8 && bits != 4) {
-      throw v.wrong("exchange.bits", "32, 8 or 4");
+      throw v.invalid("exchange.bits", "32, 8 or 4");
     }
     if (bits != 32 && strategy != StrategyKind.ASYNC && strategy != StrategyKind.SYNC) {
-      throw v.wrong(
+      throw v.invalid(
           "exchange.bits",
           "32 with strategy = " + strategy + ": models of neighbours travel as they are");
     }
@@ -190,7 +188,7 @@ final class RunConfigParser {
   private RunConfig.Grace grace(int workers) {
     boolean slack = v.is("grace.window", "slack");
     if (slack && !v.is("exchange.overlap", "auto") && !v.flag("exchange.overlap")) {
-      throw v.wrong(
+      throw v.invalid(
           "grace.window",
           "a duration or auto, or exchange.overlap = true: workers that wait for every answer have"
               + " no slack");
@@ -205,7 +203,7 @@ final class RunConfigParser {
     int quorum = (int) v.whole("grace.quorum", 0, workers);
     int together = v.count("grace.together", 0);
     if (together > 0 && quorum == 0) {
-      throw v.wrong("grace.together", "0, or grace.quorum >= 1");
+      throw v.invalid("grace.together", "0, or grace.quorum >= 1");
     }
     return new RunConfig.Grace(window.after(quorum, together));
   }
@@ -230,7 +228,7 @@ final class RunConfigParser {
     int within = (int) v.whole("guard.quarantine-within", 1, Long.SIZE);
     double factor = orOff("guard.norm-factor");
     if (!(factor > 1)) {
-      throw v.wrong("guard.norm-factor", "a number > 1, or off");
+      throw v.invalid("guard.norm-factor", "a number > 1, or off");
     }
     return new RunConfig.Guard(
         factor,
@@ -245,11 +243,11 @@ final class RunConfigParser {
   private RunConfig.Privacy privacy() {
     double delta = v.above0("privacy.delta");
     if (!(delta < 1)) {
-      throw v.wrong("privacy.delta", "a number, 0 < delta < 1");
+      throw v.invalid("privacy.delta", "a number, 0 < delta < 1");
     }
     double sampling = v.above0("privacy.sampling");
     if (!(sampling <= 1)) {
-      throw v.wrong("privacy.sampling", "a number, 0 < sampling <= 1");
+      throw v.invalid("privacy.sampling", "a number, 0 < sampling <= 1");
     }
     return new RunConfig.Privacy(
         orOff("privacy.epsilon"),
@@ -271,7 +269,7 @@ final class RunConfigParser {
         strategy == StrategyKind.SYNC
             || strategy == StrategyKind.ASYNC && collects(v.text("outer.rule"));
     if (!several) {
-      throw v.wrong(
+      throw v.invalid(
           "outer.aggregation.rule",
           "mean: others need several pushes at a time, that is strategy = sync, or async with"
               + " outer.rule = "
@@ -282,10 +280,10 @@ final class RunConfigParser {
                       .toList()));
     }
     if (averaging() != RoundCoordinator.Averaging.UNIFORM) {
-      throw v.wrong("outer.averaging", "uniform: only the mean weighs pushes");
+      throw v.invalid("outer.averaging", "uniform: only the mean weighs pushes");
     }
     if (clipping().active()) {
-      throw v.wrong(
+      throw v.invalid(
           "outer.aggregation.rule",
           "mean where outer.clip is on: clipping is of the mean's pushes");
     }
@@ -338,7 +336,7 @@ final class RunConfigParser {
         v.flag(strategy + ".asynchronous"),
         v.flag(strategy + ".overlap"),
         doubleTrees,
-        v.durationAbove0(strategy + ".patience"));
+        v.durationAbove0(strategy + ".timeout"));
   }
 
   private RunConfig.ModelChoice model(StrategyKind strategy) {
@@ -361,7 +359,7 @@ final class RunConfigParser {
             .filter(name -> !name.isEmpty())
             .toList();
     if (targets.isEmpty()) {
-      throw v.wrong("model.lora.targets", "names of matrices, for example q_proj, v_proj");
+      throw v.invalid("model.lora.targets", "names of matrices, for example q_proj, v_proj");
     }
     return rank == 0 ? Optional.empty() : Optional.of(new LoraConfig(rank, alpha, targets));
   }
@@ -387,11 +385,11 @@ final class RunConfigParser {
   private RunConfig.Mailbox mailbox() {
     RunConfig.Mailbox mailbox = new RunConfig.Mailbox(v.text("mailbox"), v.map("mailboxes"));
     Map<String, String> section = mailbox.section(mailbox.name());
-    List<String> registered = Methods.of(MailboxProvider.class).names();
+    List<String> registered = MethodKind.MAILBOXES.names();
     if (!mailbox.name().equals("auto")
         && !section.containsKey("policy")
         && !registered.contains(mailbox.name())) {
-      throw v.wrong(
+      throw v.invalid(
           "mailbox",
           "auto, one of "
               + String.join(", ", registered)
@@ -406,7 +404,7 @@ final class RunConfigParser {
   private RunConfig.Evaluation evaluation() {
     double every = v.within("evaluation.every", 0, 1);
     if (every == 0) {
-      throw v.wrong("evaluation.every", "a share of the run, 0 < every <= 1");
+      throw v.invalid("evaluation.every", "a share of the run, 0 < every <= 1");
     }
     return new RunConfig.Evaluation(
         every, v.count("evaluation.batches", 1), (int) v.whole("evaluation.sample", 0, 10_000));
@@ -416,7 +414,7 @@ final class RunConfigParser {
     long term = v.bytes("channel.term");
     // Aeron's largest message is an eighth of a term; its largest MTU is 65504 bytes.
     if (term < 512 * 1024 || term > 1 << 30 || Long.bitCount(term) != 1) {
-      throw v.wrong("channel.term", "a power of two, 512KiB … 1GiB");
+      throw v.invalid("channel.term", "a power of two, 512KiB … 1GiB");
     }
     return new RunConfig.Channel(
         (int) term,
@@ -450,7 +448,7 @@ final class RunConfigParser {
           || d.getDouble("slot") % 1 != 0
           || death.slot() < 0
           || death.slot() >= workers) {
-        throw v.wrong("simulation.deaths", expected);
+        throw v.invalid("simulation.deaths", expected);
       }
       deaths.add(death);
     }
@@ -466,7 +464,7 @@ final class RunConfigParser {
   private RunConfig.Simulation.Regions regions(int workers) {
     boolean servers = v.flag("simulation.regions.servers");
     if (servers && !v.is("strategy", "async")) {
-      throw v.wrong("simulation.regions.servers", "false, or strategy = async");
+      throw v.invalid("simulation.regions.servers", "false, or strategy = async");
     }
     return new RunConfig.Simulation.Regions(
         (int) v.whole("simulation.regions.count", 1, workers),
@@ -486,7 +484,7 @@ final class RunConfigParser {
             ? OptionalInt.empty()
             : OptionalInt.of((int) v.whole("cluster.bind-port", 0, 65535)),
         v.text("cluster.join"),
-        v.durationAbove0("cluster.patience"),
+        v.durationAbove0("cluster.timeout"),
         v.duration("cluster.leave-within"),
         v.oneOf("cluster.failure-detection", "patient", "quick").equals("quick"),
         v.oneOf("cluster.survivors", "majority", "oldest").equals("oldest"));
@@ -496,7 +494,7 @@ final class RunConfigParser {
   private String advertised() {
     String address = v.text("channel.advertise");
     if (!address.isEmpty() && !address.matches("(\\[[0-9a-fA-F:]+]|[A-Za-z0-9._-]+):[0-9]{1,5}")) {
-      throw v.wrong("channel.advertise", "HOST:PORT, or nothing");
+      throw v.invalid("channel.advertise", "HOST:PORT, or nothing");
     }
     return address;
   }
@@ -521,7 +519,7 @@ final class RunConfigParser {
     String plan = v.text("faults.plan");
     boolean enabled = v.flag("faults.enabled");
     if (!plan.isEmpty() && !enabled) {
-      throw v.wrong("faults.enabled", "true where faults.plan names a plan");
+      throw v.invalid("faults.enabled", "true where faults.plan names a plan");
     }
     return new RunConfig.Faults(enabled, plan);
   }

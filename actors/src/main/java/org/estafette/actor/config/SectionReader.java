@@ -20,7 +20,7 @@ final class SectionReader {
     this.config = config;
   }
 
-  ConfigException wrong(String key, String expected) {
+  ConfigException invalid(String key, String expected) {
     var value = raw(key);
     return new ConfigException(
         "estafette."
@@ -47,7 +47,7 @@ final class SectionReader {
     Object given = raw(key).unwrapped();
     Object value = given == null ? null : option.read(given);
     if (value == null) {
-      throw wrong(key, option.expected());
+      throw invalid(key, option.expected());
     }
     return given;
   }
@@ -67,14 +67,14 @@ final class SectionReader {
         return value;
       }
     }
-    throw wrong(key, "one of " + String.join(", ", allowed));
+    throw invalid(key, "one of " + String.join(", ", allowed));
   }
 
   long whole(String key, long least, long most) {
     long value = get(key, "a whole number", () -> config.getLong(key));
     boolean whole = config.getDouble(key) % 1 == 0; // getLong would cut the rest off.
     if (!whole || value < least || value > most) {
-      throw wrong(key, "a whole number, " + least + " … " + most);
+      throw invalid(key, "a whole number, " + least + " … " + most);
     }
     return value;
   }
@@ -87,7 +87,7 @@ final class SectionReader {
   double within(String key, double least, double most) {
     double value = get(key, "a number", () -> config.getDouble(key));
     if (!(value >= least && value <= most)) {
-      throw wrong(key, "a number, " + least + " … " + most);
+      throw invalid(key, "a number, " + least + " … " + most);
     }
     return value;
   }
@@ -96,7 +96,7 @@ final class SectionReader {
   double below(String key, double least, double below) {
     double value = within(key, least, Double.MAX_VALUE);
     if (!(value < below)) {
-      throw wrong(key, "a number, " + least + " <= " + key + " < " + below);
+      throw invalid(key, "a number, " + least + " <= " + key + " < " + below);
     }
     return value;
   }
@@ -104,7 +104,7 @@ final class SectionReader {
   double above0(String key) {
     double value = within(key, -Double.MAX_VALUE, Double.MAX_VALUE);
     if (!(value > 0)) {
-      throw wrong(key, "a number > 0");
+      throw invalid(key, "a number > 0");
     }
     return value;
   }
@@ -116,7 +116,7 @@ final class SectionReader {
   Duration duration(String key) {
     Duration value = get(key, "a duration, for example 30s", () -> config.getDuration(key));
     if (value.isNegative()) {
-      throw wrong(key, "a duration >= 0");
+      throw invalid(key, "a duration >= 0");
     }
     return value;
   }
@@ -124,7 +124,7 @@ final class SectionReader {
   Duration durationAbove0(String key) {
     Duration value = duration(key);
     if (value.isZero()) {
-      throw wrong(key, "a duration > 0, for example 30s");
+      throw invalid(key, "a duration > 0, for example 30s");
     }
     return value;
   }
@@ -158,7 +158,7 @@ final class SectionReader {
                     .toList());
     for (List<Double> pair : pairs) {
       if (pair.size() != 2 || pair.stream().anyMatch(i -> i < 0 || i % 1 != 0)) {
-        throw wrong(key, expected);
+        throw invalid(key, expected);
       }
     }
     return pairs.stream().map(p -> p.stream().map(Double::intValue).toList()).toList();
@@ -180,7 +180,7 @@ final class SectionReader {
     try {
       return value.get();
     } catch (com.typesafe.config.ConfigException e) {
-      throw wrong(key, expected);
+      throw invalid(key, expected);
     }
   }
 }

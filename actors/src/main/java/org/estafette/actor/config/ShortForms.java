@@ -3,55 +3,54 @@ package org.estafette.actor.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import com.typesafe.config.ConfigValueType;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spells out what people write short: a duration without a unit, and {@code 4M} for a number. HOCON
- * would take the first for milliseconds, as release 0.1.0 did, but whoever writes {@code
- * checkpoint.every = 60} means seconds. The long forms are also what other releases understand.
+ * Expands shorthand: a duration without a unit, and {@code 4M} for a number. HOCON and release
+ * 0.1.0 read {@code checkpoint.every = 60} as milliseconds, but users mean seconds. All releases
+ * agree on the expanded forms.
  */
 final class ShortForms {
-  private static final String NUMBER = "[-+]?[0-9.]+([eE][-+]?[0-9]+)?";
+  private static final Pattern NUMBER = Pattern.compile("[-+]?[0-9.]+([eE][-+]?[0-9]+)?");
+  private static final Pattern DURATION = Pattern.compile("[0-9]+(ms|s|m|h|d)");
+  private static final Map<String, Object> DEFAULTS =
+      Reference.CONFIG.entrySet().stream()
+          .collect(Collectors.toMap(Map.Entry::getKey, e -> e.getValue().unwrapped()));
 
   private ShortForms() {}
 
   /**
-   * The configuration in long forms.
+   * Expands all values of a resolved configuration.
    *
    * @param unit of durations that have none
-   * @param own configuration without open references
    */
-  static Config spellOut(Config own, String unit) {
-    Config all = own;
-    for (Map.Entry<String, ConfigValue> e : own.entrySet()) {
-      Object longer = longer(e.getKey(), e.getValue().unwrapped(), unit);
-      if (longer != null) {
+  static Config expand(Config config, String unit) {
+    Config all = config;
+    for (Map.Entry<String, ConfigValue> e : config.entrySet()) {
+      Object expanded = expand(e.getValue().unwrapped(), DEFAULTS.get(e.getKey()), unit);
+      if (expanded != null) {
         all =
             all.withValue(
                 e.getKey(),
-                ConfigValueFactory.fromAnyRef(longer).withOrigin(e.getValue().origin()));
+                ConfigValueFactory.fromAnyRef(expanded).withOrigin(e.getValue().origin()));
       }
     }
     return all;
   }
 
-  private static @Nullable Object longer(String path, Object given, String unit) {
-    if (!ConfigReader.reference().hasPath(path)) {
-      return null;
+  /** Null if the value is not shorthand. The key's default shows its type. */
+  private static @Nullable Object expand(Object given, @Nullable Object defaultValue, String unit) {
+    if (defaultValue instanceof String text && DURATION.matcher(text).matches()) {
+      return NUMBER.matcher(given.toString()).matches() ? given + unit : null;
     }
-    ConfigValue usual = ConfigReader.reference().getValue(path);
-    String text = given.toString();
-    if (usual.valueType() == ConfigValueType.STRING) {
-      boolean duration = usual.unwrapped().toString().matches("[0-9]+(ms|s|m|h|d)");
-      return duration && text.matches(NUMBER) ? text + unit : null;
-    }
-    if (usual.valueType() == ConfigValueType.NUMBER && given instanceof String) {
+    if (defaultValue instanceof Number && given instanceof String text) {
       try {
         return WholeNumber.parse(text);
       } catch (NumberFormatException e) {
-        return null; // Reported where the key is read.
+        return null; // Reported when the key is read.
       }
     }
     return null;

@@ -22,8 +22,8 @@ final class Tuning {
   private static final String COUNT = "estafette.local-steps.count";
   private static final String SCHEDULE = "estafette.local-steps.schedule";
 
-  /** Sections that steer training by hand. */
-  private static final List<String> BY_HAND =
+  /** Setting a key in one of these sections turns tuning off. */
+  private static final List<String> MANUAL =
       List.of("local-steps", "outer", "staleness", "grace", "inner");
 
   /** AdamW's usual beta1 would have a slow worker follow gradients of many rounds ago. */
@@ -56,7 +56,7 @@ final class Tuning {
 
   /**
    * Averaging whole models of distant workers, which are rounds old, undoes much of each step. All
-   * nodes must relay alike, so those of the first release are told of this choice.
+   * nodes must relay alike, so those of the first release get this choice too.
    */
   private static final Config RELAY =
       ConfigFactory.parseString("estafette.relay { form = mix, mix = 0.8 }");
@@ -64,7 +64,7 @@ final class Tuning {
   /** Where a joining node finds values that the first release does not know. */
   private static final String SENT = "estafette.tuned";
 
-  /** Why a key has the value that was chosen, in the order in which users are told. */
+  /** The reason for each choice, in display order. */
   private static final List<Map.Entry<String, String>> REASONS =
       List.of(
           Map.entry("inner.optimizer", "needs at most half of AdamW's steps"),
@@ -73,13 +73,13 @@ final class Tuning {
               "local-steps.schedule", "as few steps as the exchange allows, which learns best"),
           Map.entry("outer.rule", "momentum overshoots in rounds this short"),
           Map.entry("outer.weight", "more workers make a step better, not longer"),
-          Map.entry("grace.window", "workers that finish together go on from one model"),
+          Map.entry("grace.window", "workers that finish together continue from the same model"),
           Map.entry("relay.form", "the old models of distant workers hold a step back less"),
-          Map.entry("exchange.codec", "compresses only where a link is slow"));
+          Map.entry("exchange.codec", "compresses only on slow links"));
 
   private Tuning() {}
 
-  /** What was chosen for a run and why, a line for each key. */
+  /** The chosen settings, each with its reason. */
   static List<String> reasons(RunConfig config) {
     Config all = config.source();
     return REASONS.stream()
@@ -92,8 +92,8 @@ final class Tuning {
   }
 
   /**
-   * The optimizer. The mean of more workers is less noisy and bears a higher learning rate. Wider
-   * models need a lower one: the spectral norm of Muon's step grows with √width.
+   * The optimizer. The mean of more workers is less noisy and tolerates a higher learning rate.
+   * Wider models need a lower one: the spectral norm of Muon's step grows with √width.
    */
   private static Config inner(Config all) {
     double exact =
@@ -104,7 +104,10 @@ final class Tuning {
     return INNER.withValue("estafette.inner.rate", ConfigValueFactory.fromAnyRef(rate));
   }
 
-  /** The more workers, the less one's unsent steps say of their mean: 1 alone, 0.5 from four on. */
+  /**
+   * With more workers, one's unsent steps predict the mean less well: 1 for one, 0.5 for four or
+   * more.
+   */
   private static Config stepAhead(Config all) {
     double share = Math.max(0.5, Math.round(10 / Math.sqrt(workers(all))) / 10.0);
     return ConfigValueFactory.fromAnyRef(share).atPath("estafette.exchange.step-ahead");
@@ -128,12 +131,10 @@ final class Tuning {
 
   private static SectionReader values(Config all) {
     return new SectionReader(
-        ShortForms.spellOut(all, "s")
-            .withFallback(ConfigReader.reference())
-            .getConfig("estafette"));
+        ShortForms.expand(all, "s").withFallback(ConfigReader.reference()).getConfig("estafette"));
   }
 
-  /** Whatever may be chosen for a run with this configuration. */
+  /** All values that tuning may choose for this configuration. */
   private static Config choices(Config all) {
     return inner(all).withFallback(ASYNC).withFallback(stepAhead(all));
   }
@@ -153,25 +154,25 @@ final class Tuning {
   }
 
   /**
-   * Switches tuning on for a run without a file, unless its settings say something about tuning or
-   * steer training by hand.
+   * Switches tuning on for a run without a file, unless its settings set {@code tuning} or a key of
+   * the {@link #MANUAL} sections.
    */
   static Config suggest(Config settings) {
     Config steering = isAuto(settings, COUNT) ? settings.withoutPath(COUNT) : settings;
     boolean decided =
         settings.hasPath(KEY) && !settings.getString(KEY).equals("auto")
-            || BY_HAND.stream()
+            || MANUAL.stream()
                 .anyMatch(
                     section -> !steering.withOnlyPath("estafette." + section).entrySet().isEmpty());
     return decided ? settings : settings.withValue(KEY, ConfigValueFactory.fromAnyRef("on"));
   }
 
   /**
-   * The user's configuration with what is chosen for the run behind it, and {@code tuning} on or
-   * off.
+   * The user's configuration with the chosen values as its fallback, and {@code tuning} resolved to
+   * on or off.
    *
    * @param given what the user has set in the section {@code estafette}
-   * @param all the user's configuration with the reference behind it
+   * @param all the user's configuration with the reference as its fallback
    */
   static Config choose(@Nullable ConfigObject given, Config all, Config own) {
     Config chosen = chosen(given, all);
@@ -215,16 +216,13 @@ final class Tuning {
     return choices.hasPath(path) && choices.getValue(path).equals(all.getValue(path));
   }
 
-  /**
-   * A configuration for joining nodes in which chosen values stand apart: nodes of the first
-   * release ignore them and train as they always did.
-   */
-  static Config apart(Config told) {
+  /** Moves chosen values to their own section, which joining nodes of the first release ignore. */
+  static Config isolateChoices(Config sent) {
     Config choices =
-        choices(told)
+        choices(sent)
             .withValue("estafette.compute.precision", ConfigValueFactory.fromAnyRef("auto"));
-    Config rest = told;
-    for (Map.Entry<String, ConfigValue> e : told.entrySet()) {
+    Config rest = sent;
+    for (Map.Entry<String, ConfigValue> e : sent.entrySet()) {
       if (choices.hasPath(e.getKey()) && choices.getValue(e.getKey()).equals(e.getValue())) {
         rest =
             rest.withoutPath(e.getKey())
@@ -232,14 +230,14 @@ final class Tuning {
       }
     }
     if (rest.hasPath(SENT + ".exchange.overlap")) {
-      // Their workers may get rounds ahead, too, and need the buffers.
+      // Their workers may get prefetched rounds too, and need the buffers.
       rest = rest.withValue("estafette.exchange.overlap", ConfigValueFactory.fromAnyRef(true));
     }
     return rest.withValue(KEY, ConfigValueFactory.fromAnyRef("off"));
   }
 
-  /** The reverse of {@link #apart}. */
-  static Config together(Config sent) {
+  /** The reverse of {@link #isolateChoices}. */
+  static Config mergeChoices(Config sent) {
     return sent.hasPath(SENT)
         ? sent.getConfig(SENT).atPath("estafette").withFallback(sent.withoutPath(SENT))
         : sent;

@@ -114,7 +114,7 @@ final class UnknownKeyCheck {
     int least = Integer.MAX_VALUE;
     for (String k : known) {
       int whole = NameSuggestion.distance(path, k);
-      // In doubt the key in the same section.
+      // On a tie, prefer the same section.
       int d = 2 * Math.min(whole, 1 + NameSuggestion.distance(last(path), last(k)));
       d -= section(path).equals(section(k)) ? 1 : 0;
       if (d < least) {

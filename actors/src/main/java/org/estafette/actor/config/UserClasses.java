@@ -82,10 +82,10 @@ public final class UserClasses {
    *
    * @param name of the method, or of its class
    */
-  public static <T> T asked(String key, String name, Supplier<T> question) {
+  public static <T> T asked(String key, String name, Supplier<T> call) {
     String given = "estafette." + key + " = " + name;
     try {
-      T made = question.get();
+      T made = call.get();
       if (made == null) {
         throw new ConfigException(given + " gave null");
       }

@@ -21,6 +21,6 @@ final class ChangeableKeysDocTest {
                 .matcher(page.substring(from, to))
                 .results()
                 .map(r -> r.group(1)))
-        .containsExactlyElementsOf(ChangeableKeys.all().keySet());
+        .containsExactly(ChangeableKeys.list().split(", "));
   }
 }

@@ -50,7 +50,7 @@ final class ChangedSettingTest {
     assertThat(changed)
         .extracting(ChangedSetting::key)
         .contains("model.gpt.width", "data.path")
-        .doesNotContain("checkpoint.every", "channel.mtu", "cluster.patience")
+        .doesNotContain("checkpoint.every", "channel.mtu", "cluster.timeout")
         .noneMatch(key -> key.startsWith("mailboxes."));
     assertThat(changed).noneMatch(ChangedSetting::chosen);
   }

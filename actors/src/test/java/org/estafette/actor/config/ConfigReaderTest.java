@@ -160,7 +160,7 @@ final class ConfigReaderTest {
         "workers.speeds | [1, x] | a list of numbers",
         "workers.speeds | [1, 2] | 0 < speed <= 1",
         "workers.speeds | [1] | as many as workers.count = 2",
-        "workers.patience | 0s | a duration > 0",
+        "workers.timeout | 0s | a duration > 0",
         "checkpoint.every | 0s | a duration > 0",
         "checkpoint.every | soon | a duration",
         "model.mlp.hidden | 512 | a list of whole numbers",
@@ -283,7 +283,7 @@ final class ConfigReaderTest {
 
   @Test
   void aDurationWithoutAUnitShouldBeInSeconds(@TempDir Path dir) throws Exception {
-    RunConfig config = with("checkpoint.every", "60", "workers.patience", "\"1.5\"");
+    RunConfig config = with("checkpoint.every", "60", "workers.timeout", "\"1.5\"");
     assertThat(config.checkpoint().every()).isEqualTo(Duration.ofMinutes(1));
     assertThat(config.workers().timeout()).isEqualTo(Duration.ofMillis(1500));
     assertThat(ConfigReader.renderForNodes(config)).contains("patience=\"1.5s\"");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.estafette.algorithm.method.Option;
 import org.estafette.fault.FaultPlan;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,9 @@ final class ReleasedConfigurationTest {
   @ValueSource(
       strings = {
         "seed=1",
+        "workers.timeout=5s",
+        "relay.patience=5s",
+        "model.context=16",
         "outer.rule=adamw",
         "strategy=sync",
         "inner.optimizer=sgd",
@@ -101,6 +105,28 @@ final class ReleasedConfigurationTest {
     assertThat(
             ConfigReader.parse(sent, Map.of(), key -> {}).source().withoutPath("estafette.tuning"))
         .isEqualTo(config.source().withoutPath("estafette.tuning"));
+  }
+
+  /** The release left sizes to the HOCON library. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "100",
+        "2 bytes",
+        "3k",
+        "3kB",
+        "1.5MiB",
+        "64 megabytes",
+        "1 gibibyte",
+        "1e3K",
+        ".5G",
+        "+2T",
+        "1PB",
+        "2 exbibytes"
+      })
+  void aSizeShouldMeanTheSameAsInHocon(String size) {
+    assertThat(Option.bytes("size", "1", "").read(size))
+        .isEqualTo(ConfigFactory.parseMap(Map.of("size", size)).getBytes("size"));
   }
 
   /** Plans also travel, fault by fault, to nodes of the release. */

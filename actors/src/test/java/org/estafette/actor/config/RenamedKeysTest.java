@@ -49,11 +49,22 @@ final class RenamedKeysTest {
   }
 
   @Test
+  void aFormerNameShouldOverrideAnIncludedFileAndViceVersa(@TempDir Path dir) throws Exception {
+    Files.writeString(dir.resolve("new.conf"), "estafette.outer.rate = 0.5");
+    Files.writeString(dir.resolve("old.conf"), "estafette.speed = 0.5");
+    assertThat(rate(read(dir, "include \"new.conf\"\nestafette.speed = 0.25", Map.of())))
+        .isEqualTo(0.25);
+    assertThat(rate(read(dir, "include \"old.conf\"\nestafette.outer.rate = 0.25", Map.of())))
+        .isEqualTo(0.25);
+  }
+
+  @Test
   void nodesOfOlderReleasesShouldFindTheirOwnNames() {
     Config now = ConfigFactory.parseString("estafette { outer.rate = 0.25, guard.probation = 7 }");
     Config told = renamed.forOlderReleases(now);
     assertThat(told.getDouble("estafette.speed")).isEqualTo(0.25);
     assertThat(told.getInt("estafette.fence.probation")).isEqualTo(7);
+    assertThat(told.hasPath("estafette.outer.rate")).isFalse();
     assertThat(renamed.current(told)).isEqualTo(now);
   }
 

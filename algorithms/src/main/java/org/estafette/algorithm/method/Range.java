@@ -1,6 +1,6 @@
 package org.estafette.algorithm.method;
 
-import java.util.Locale;
+import java.math.BigDecimal;
 
 /**
  * The numbers that an option accepts.
@@ -64,6 +64,6 @@ public record Range(double least, boolean above, double most, boolean below) {
   private static String number(double x) {
     return x == Math.rint(x) && Math.abs(x) < 1e15
         ? String.valueOf((long) x)
-        : String.format(Locale.ROOT, "%s", x);
+        : BigDecimal.valueOf(x).stripTrailingZeros().toPlainString();
   }
 }
