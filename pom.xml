@@ -44,7 +44,7 @@
     <jackson.version>2.22.4</jackson.version>
     <juniversalchardet.version>2.5.2</juniversalchardet.version>
     <hardwood.version>1.0.1.Final</hardwood.version>
-    <!-- What hardwood unpacks Parquet files with. -->
+    <!-- Decompressors for hardwood's Parquet reader. -->
     <snappy.version>1.1.10.8</snappy.version>
     <zstd.version>1.5.7-9</zstd.version>
     <picocli.version>4.7.7</picocli.version>
@@ -500,8 +500,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- What is installed names the version of every library. Maven ignores dependencyManagement in the POM
-             of a dependency: whoever uses estafette-actors would get libraries that do not fit each other. -->
+        <!-- The installed POM pins the version of every library. Maven ignores dependencyManagement in the POM
+             of a dependency: users of estafette-actors would get incompatible versions. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <version>1.7.3</version>
@@ -525,7 +525,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Its jars lie where dev/format finds them; Maven itself may run on an older Java than they need. -->
+            <!-- Copies its jars for dev/format; Maven itself may run on an older Java than they need. -->
             <id>formatter</id>
             <phase>generate-resources</phase>
             <inherited>false</inherited>

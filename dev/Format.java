@@ -55,7 +55,7 @@ public final class Format {
     System.exit(status);
   }
 
-  /** Java files below MODULE/src and dev, in order of their names; not those that are test data. */
+  /** Java files below MODULE/src and dev, sorted by name, except test data. */
   private static List<String> sources(Path root) throws IOException {
     List<Path> folders = new ArrayList<>(List.of(root.resolve("dev")));
     try (Stream<Path> modules = Files.list(root)) {

@@ -1,10 +1,10 @@
-# build_if_needed MODULE NAME: builds a module where its sources have changed, and sets APP to the folder
-# with its jars and `classpath`, their names in order. Sourced by ./estafette and scripts in dev/; needs
+# build_if_needed MODULE NAME: builds a module if its sources have changed. Sets APP to a folder with its jars
+# and the file `classpath`, which lists them in order. Sourced by ./estafette and scripts in dev/; needs
 # $here, the root of the project.
 #
-# Each build gets a folder of its own, so that none pulls the classes from under a run that is going on; the
-# newest three are kept. It has all libraries (hard links where they are possible) and no absolute path:
-# a checkout can be moved, copied, and used by others than its owner.
+# Each build gets its own folder, so that it does not replace the classes of an active run; the newest three
+# are kept. The folder holds all libraries (hard links if possible) and no absolute paths, so a checkout can
+# be moved, copied and shared between users.
 build_if_needed() {
   local module=$1 state=$here/target/$2.app
   sources_of "$module"
@@ -43,7 +43,7 @@ build_if_needed() {
   exec 9>&-
 }
 
-# The files that decide whether a module must be built anew.
+# The inputs of a module's build.
 sources_of() {
   local module
   sources=(pom.xml conf/jvm.options)
@@ -53,8 +53,8 @@ sources_of() {
   done
 }
 
-# Whether there is a build of these sources. Folders count, so that a deleted file is seen. Where something
-# is newer than the build, the contents decide: a copy, or a branch and back, changes nothing but times.
+# Whether the build is up to date. Folders are included to detect deleted files. If anything is newer than the
+# build, contents are compared, because copying or switching branches changes only timestamps.
 fresh() {
   local state=$1 app= print= now
   if [ -s "$state" ]; then
@@ -105,15 +105,14 @@ build() {
   ls -1dt "$here"/target/app/*/ | tail -n +4 | xargs -r rm -rf
 }
 
-# The JVM's flags without that for the Vector API's module: it prints a warning at every start. The command
-# line loads the module itself, and needs access to that part of the JDK.
+# The JVM flags, except the one that adds the Vector API's module, which prints a warning at every start. The
+# command line loads the module itself, for which it needs access to JDK internals.
 launcher_options() {
   sed 's|^--add-modules=jdk.incubator.vector$|--add-exports=java.base/jdk.internal.module=ALL-UNNAMED|' \
     "$here/conf/jvm.options"
 }
 
-# Keeps what Maven prints and shows how far it is: in a terminal as one line that is updated. Of what goes
-# wrong, the beginning is printed.
+# Logs Maven's output and shows its progress, in a terminal on a single line. Prints the first errors.
 build_progress() {
   local log=$1 line= status part=starting step= fetched=0 errors=0 began=$SECONDS told= text
   : >"$log"

@@ -1,14 +1,14 @@
-# Sets JAVA to the java of a JDK 25: JAVA_HOME if it is one, else what is installed, else the PATH.
+# Sets JAVA to the java of a JDK 25, looking at JAVA_HOME, installed JDKs and PATH, in that order.
 # Sourced by ./estafette and the scripts in dev/.
 
-# Java reads the command line and the names of files by the locale, which containers and cron leave at
-# ASCII: umlauts would be lost.
+# Java decodes arguments and file names by the locale. Containers and cron leave it at ASCII, which would lose
+# other characters.
 case $(locale charmap 2>/dev/null || true) in
   ANSI_X3.4-1968 | "") export LC_ALL=C.UTF-8 ;;
 esac
 
-# Whether a java is of a JDK 25; sets JDK_VERSION. The JDK's file `release` is read, because starting it
-# takes as long as a short command.
+# Whether a java belongs to a JDK 25; sets JDK_VERSION. Reads the file `release`, because starting a JVM takes
+# as long as a short command.
 is_25() {
   local java=$1 home line
   JDK_VERSION=

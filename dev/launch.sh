@@ -2,7 +2,7 @@
 # checkout or release.
 
 # --help and --version are answered from conf/help.txt and the JDK's files: that needs neither Java nor a build.
-# Fails where the arguments ask for something else.
+# Fails for any other arguments.
 answer() {
   local word command=estafette options= wanted=
   if [ $# -eq 0 ] && [ -r "$here/conf/help.txt" ]; then
@@ -23,7 +23,7 @@ answer() {
     version) print_version ;;
     help)
       until print_help "$command"; do
-        # What is no command may be its argument: estafette train my.conf --help
+        # A word that is not a subcommand may be an argument: estafette train my.conf --help
         [ "$command" != "${command% * *}" ] || return 1
         command=${command% *}
       done
@@ -62,7 +62,7 @@ print_version() {
   fi
 }
 
-# Sets CLASS_PATH to the jars of an application's folder, in their order, with those that were added to it.
+# Sets CLASS_PATH to the jars of an application folder in order, including any that were added later.
 class_path_of() {
   local jar
   case $1 in *:*)
@@ -79,11 +79,10 @@ class_path_of() {
   done
 }
 
-# Sets ARCHIVE to the JVM's flags for its archive of loaded classes (AppCDS), with which a start takes about half
-# the processor time. The first `train` in a terminal makes it when it ends, which takes some seconds: beside the
-# jars, or in the user's cache where others own these. A service should rather end at once. The JVM checks that
-# the archive fits the JDK and the jars, and makes it anew or does without it. It cannot make one with folders of
-# classes.
+# Sets ARCHIVE to the JVM flags for a class-data archive (AppCDS), which halves the CPU time of a start. The
+# first `train` in a terminal writes it on exit, next to the jars or, if another user owns them, in the cache.
+# That takes some seconds, so services skip it. The JVM rewrites or ignores an archive that does not match the
+# JDK and the jars. It cannot write one if the class path has folders.
 class_archive() {
   local file cache=${XDG_CACHE_HOME:-${HOME:-/nonexistent}/.cache}/estafette
   ARCHIVE=()
@@ -98,7 +97,7 @@ class_archive() {
   elif [ ! -r "$file" ]; then
     return
   fi
-  # What the JVM has to say of an archive that does not fit is of no use to anybody.
+  # Silence the JVM's warnings about a stale archive.
   ARCHIVE+=("-XX:SharedArchiveFile=$file" "-Xlog:cds*=off,aot*=off")
 }
 

@@ -1,14 +1,13 @@
-# Sourced by dev/netns, dev/netcut and dev/slow-link, after they have set `me`: network namespaces as machines, each
-# with an address of its own on one network (10.77.0.1, .2, .3 …) and its own /dev/shm; and what is
-# needed to start estafette there and to wait for what it does. Changes nothing outside of its
-# namespaces.
+# Functions that treat network namespaces as machines, each with an address (10.77.0.1, .2, .3 …) and its own
+# /dev/shm, start estafette there and wait for results. Sourced by dev/netns, dev/netcut and dev/slow-link
+# after they set `me`. Changes nothing outside its namespaces.
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 estafette=${ESTAFETTE:-$root/estafette}
 if [ "$(id -u)" -ne 0 ] || ! command -v ip >/dev/null || ! command -v curl >/dev/null; then
   echo "$me: needs root and the programs ip (package iproute2) and curl" >&2
   exit 2
 fi
-# A first use builds, and the machines have no way to Maven Central.
+# Build now: the namespaces cannot download anything.
 "$estafette" classpath >/dev/null || exit 1
 id=est$$
 work=$(mktemp -d "/tmp/estafette-${me#dev/}.XXXXXX")
@@ -27,8 +26,8 @@ say() { printf '%s  %s\n' "$(date +%T)" "$*"; }
 seen=
 fail() { say "FAILED: $*"; tail -n 5 "$work"/*.out >&2 || true; exit 1; }
 
-# network MACHINE...: a bridge in a namespace of its own, a cable to each machine. What holds a
-# machine's /dev/shm is a process that sleeps there.
+# network MACHINE...: connects the machines to a bridge in its own namespace. A sleeping process keeps each
+# machine's /dev/shm mounted.
 network() {
   local h n=0
   machines=("$@")
@@ -62,10 +61,10 @@ on() {
 # SIGTERM to the program of a group.
 end() { kill -TERM -- "-$1" 2>/dev/null || true; }
 
-# The network between a machine and all others is gone, without a sign at either end; and back.
+# Silently disconnects a machine from all others, and reconnects it.
 cut() { ip -n "$id-net" link set "port-$1" nomaster; }
 heal() { ip -n "$id-net" link set "port-$1" master bridge; }
-# silence FROM NUMBER: what one machine sends to 10.77.0.NUMBER gets lost, what it is sent arrives.
+# silence FROM NUMBER: drops packets from that machine to 10.77.0.NUMBER, but not in the other direction.
 silence() { ip -n "$id-$1" neigh replace "10.77.0.$2" lladdr 02:00:00:00:00:ff nud permanent dev eth0; }
 speak() { ip -n "$id-$1" neigh del "10.77.0.$2" dev eth0; }
 
@@ -84,11 +83,11 @@ until_true() {
 more_pushes() { [ "$(pushes "$1")" -gt "$2" ]; }
 goes_on() { until_true 240 "$1 pushes" more_pushes "$1" "$(pushes "$1")"; }
 event() { grep -qE "\"worker\":\"$1\".*\"kind\":\"($2)\"" "$metrics"; }
-# What the management on a machine answers, by default that of `manager`; empty where it does not.
+# The response of a machine's management port, by default that of `manager`; empty if there is none.
 manager=a
 asked() { nsenter --target "${holder[$manager]}" --net curl -sf -m 5 "http://127.0.0.1:8558$1" 2>/dev/null || true; }
 members() { asked /cluster/members | { grep -o '"node":"akka://estafette@[0-9.]*' || true; } | sed 's/.*@//' | sort -u | paste -sd' '; }
-# As "worker-0 at 10.77.0.2", those that take part now.
+# The live workers, as "worker-0 at 10.77.0.2".
 workers() {
   asked /estafette/workers |
     { grep -o '"worker":"[^"]*","key":"[^"]*","node":"[^"]*","live":true' || true; } |

@@ -37,7 +37,7 @@ tests:
           - exp_labels: { severity: warning, job: estafette, instance: "a:8558" }
             exp_annotations:
               summary: 1 of the workers that were asked for do not take part
-              description: The run goes on with the others. GET /estafette/workers tells who left and why.
+              description: The run continues with the others. GET /estafette/workers shows who left and why.
       - eval_time: 9m
         alertname: EstafetteWorkerSilent
       - eval_time: 16m

@@ -31,7 +31,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} of the workers that were asked for do not take part"
-          description: "The run goes on with the others. GET /estafette/workers tells who left and why."
+          description: "The run continues with the others. GET /estafette/workers shows who left and why."
 
       - alert: EstafetteWorkerSilent
         expr: >

@@ -1,4 +1,4 @@
-# The run; everything but this stands in docs/configuration.md.
+# The run's configuration; see docs/configuration.md.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -12,6 +12,6 @@ data:
       workers.count = 3
       # The ConfigMap estafette-data, or a volume that all pods mount.
       data.path = "/data"
-      # Pods talk over a network of 1500 bytes; larger datagrams would be cut in pieces.
+      # The pod network's MTU is 1500 bytes; larger datagrams would be fragmented.
       channel { mtu = 1408, term = 4MiB, port = 25521 }
     }

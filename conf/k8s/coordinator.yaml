@@ -6,7 +6,7 @@ metadata:
     app: estafette
     role: coordinator
 spec:
-  # One: a second one would be another run. A StatefulSet never starts it while the first still is.
+  # A second replica would be another run. A StatefulSet never starts a pod while its predecessor exists.
   replicas: 1
   serviceName: estafette-coordinator
   selector:
@@ -21,7 +21,7 @@ spec:
     spec:
       serviceAccountName: estafette
       automountServiceAccountToken: false
-      # The last checkpoint and validation, and the nodes' leaving.
+      # Time for the last checkpoint and validation, and for the nodes to leave.
       terminationGracePeriodSeconds: 120
       securityContext:
         runAsNonRoot: true
@@ -34,9 +34,8 @@ spec:
           image: estafette:latest
           # Otherwise :latest is pulled at each start, though the machine has the image.
           imagePullPolicy: IfNotPresent
-          # A restarted pod goes on from the last checkpoint; one without begins, and lays aside what
-          # a run that died before its first checkpoint has left. exec, so that SIGTERM arrives where
-          # it makes a checkpoint.
+          # A restarted pod resumes from the last checkpoint. If there is none, it moves any leftovers aside
+          # and starts over. With exec, SIGTERM reaches the process that writes the checkpoint.
           command: ["/bin/sh", "-c"]
           args:
             - >-
@@ -129,7 +128,7 @@ spec:
             secretName: estafette-keys
             # 0440 in octal: the group may read.
             defaultMode: 288
-        # The 64 MiB that containers have otherwise are too few for log buffers. It counts as memory.
+        # The default of 64 MiB is too small for Aeron's log buffers. This counts towards the memory limit.
         - name: shm
           emptyDir:
             medium: Memory

@@ -1,4 +1,4 @@
-# Draining a node may take one worker at a time, and the coordinator only when somebody lets it go.
+# Draining a node may evict one worker at a time. The coordinator must be moved by hand.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,5 +1,5 @@
-# Nodes talk to nodes; who may ask the management carries a label of its own. Probes come from the
-# machine of the pod and are let in by most networks anyway.
+# Nodes can reach each other; clients of the management port need a label. Probes come from the pod's host,
+# which most network plugins admit anyway.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -1,4 +1,4 @@
-# Headless: names of the pods. Not-ready pods have theirs too, or nobody could join.
+# Headless services. They also publish pods that are not ready, or no node could join.
 apiVersion: v1
 kind: Service
 metadata:

@@ -7,7 +7,7 @@ metadata:
     role: worker
 spec:
   replicas: 3
-  # They wait for nobody of their kind.
+  # Workers need not start in order.
   podManagementPolicy: Parallel
   serviceName: estafette-worker
   selector:
@@ -23,7 +23,7 @@ spec:
       serviceAccountName: estafette
       # The token is for `--join kubernetes:…`; with `dns:` set it to false and leave rbac.yaml out.
       automountServiceAccountToken: true
-      # More than cluster.leave-within: the round that is under way is handed in.
+      # Longer than cluster.leave-within, so that the current round is submitted.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -139,7 +139,7 @@ spec:
             secretName: estafette-keys
             # 0440 in octal: the group may read.
             defaultMode: 288
-        # The 64 MiB that containers have otherwise are too few for log buffers. It counts as memory.
+        # The default of 64 MiB is too small for Aeron's log buffers. This counts towards the memory limit.
         - name: shm
           emptyDir:
             medium: Memory

@@ -43,7 +43,7 @@ Measure = Callable[[], Union[float, Tuple[float, float]]]
 
 
 class RunOver(SystemExit):
-    """Raised by step() at a run's end, which ends a script that does not ask should_stop."""
+    """Raised by step() when the run is over, to end a script that does not check should_stop."""
 
     def __init__(self, reason: str) -> None:
         super().__init__(0)
@@ -62,7 +62,7 @@ def join(
     buffers: whether the module's floating-point buffers, such as batch norm's statistics, are
         averaged like parameters.
     launch: for notebooks, which no command starts: "node --join HOST:PORT", or "train --workers 1"
-        for a new run. Estafette then starts beside this process.
+        for a new run. Estafette then starts as a child process.
     """
     path = os.environ.get("ESTAFETTE_SOCKET")
     if launch is not None:
@@ -102,10 +102,10 @@ def _launched(command: str) -> Tuple[str, Callable[[], None]]:
 
     Returns the socket that the worker listens at, and what ends the other process.
     """
-    beside = Path(__file__).resolve().parents[2] / "estafette"
-    program = str(beside) if beside.is_file() else shutil.which("estafette")
+    launcher = Path(__file__).resolve().parents[2] / "estafette"
+    program = str(launcher) if launcher.is_file() else shutil.which("estafette")
     if program is None:
-        raise RuntimeError(f"the command estafette is neither on PATH nor at {beside}")
+        raise RuntimeError(f"the command estafette is neither on PATH nor at {launcher}")
     folder = Path(tempfile.mkdtemp(prefix="estafette-"))
     pipe = folder / "pipe"
     os.mkfifo(pipe)
@@ -116,7 +116,7 @@ def _launched(command: str) -> Tuple[str, Callable[[], None]]:
     stand_in.chmod(0o700)
     process = subprocess.Popen(
         [program, *shlex.split(command), "--", str(stand_in)],
-        start_new_session=True,  # A notebook's interrupt is not for it.
+        start_new_session=True,  # Shields it from a notebook's interrupt.
     )
     reader = os.open(pipe, os.O_RDONLY | os.O_NONBLOCK)
     try:
@@ -136,10 +136,10 @@ def _launched(command: str) -> Tuple[str, Callable[[], None]]:
 
 
 class Worker:
-    """A process's part in a run."""
+    """This process's connection to a run."""
 
     learning_rate_scale: float = 1.0
-    """Where the run's learning-rate schedule stands, as a share of its highest rate."""
+    """The scheduled learning rate, as a fraction of its peak."""
 
     shard: int = 0
     """The part of the training data, of `shards`, that this worker is to train on."""
@@ -147,7 +147,7 @@ class Worker:
     shards: int = 1
 
     position: int = 0
-    """Steps taken on that shard before, by whichever worker."""
+    """Steps taken on that shard before, by any worker."""
 
     state: dict[str, Any]
     """JSON that is kept after each round, for a successor of this process and for --resume."""
@@ -196,7 +196,7 @@ class Worker:
 
     @property
     def should_stop(self) -> bool:
-        """Whether the run is over. For a script that never asks, step() ends it then."""
+        """Whether the run is over. If a script never checks this, step() ends it."""
         self._asks = True
         return self._end is not None
 
@@ -213,7 +213,7 @@ class Worker:
         self._obey()
 
     def evaluate(self, function: Measure) -> Measure:
-        """Has the run's global model measured by a function, whenever the run asks for it.
+        """Registers a function that evaluates the global model at each validation.
 
         The function returns the loss on validation data, or loss and accuracy. Meanwhile the
         model holds the global parameters, in evaluation mode and without gradients.
@@ -225,7 +225,7 @@ class Worker:
         self._socket.sendall(json.dumps(message, allow_nan=False).encode() + b"\n")
 
     def _obey(self) -> None:
-        """Does what the worker asks for, until it asks for a step."""
+        """Executes the worker's commands until it asks for a step."""
         while self._end is None:
             try:
                 line = self._lines.readline()
@@ -233,7 +233,7 @@ class Worker:
                 line = b""
             if not line:
                 self._end = "the worker has ended"
-                raise ConnectionError("the Estafette process beside this one has ended")
+                raise ConnectionError("the Estafette child process has ended")
             order = json.loads(line)
             do = order["do"]
             if do == "step":
@@ -308,7 +308,7 @@ class Worker:
         return report
 
     def _telemetry(self) -> Mapping[str, float]:
-        """Learning rate and gradient norm of the last step, where the script has left them."""
+        """Learning rate and gradient norm of the last step, if they are still available."""
         seen: dict[str, float] = {}
         groups = getattr(self._optimizer, "param_groups", None)
         if groups:
@@ -325,7 +325,7 @@ class Worker:
         if self._optimizer is None:
             raise FloatingPointError(
                 "training gave NaN or infinity. A new process takes the place of this one; with "
-                "estafette.join(model, optimizer=optimizer) it would go on with a new state"
+                "estafette.join(model, optimizer=optimizer) it would continue with a new state"
             )
         self._optimizer.state.clear()
 
@@ -337,7 +337,7 @@ class Worker:
         try:
             with _evaluation(self._model):
                 result = self._measure()
-        except Exception:  # It is the user's function, and training can go on without it.
+        except Exception:  # It is the user's function, and training can continue without it.
             traceback.print_exc()
             return {"failed": traceback.format_exc(limit=1)}
         finally:
@@ -350,7 +350,7 @@ class Worker:
         return {name: x if math.isfinite(x) else None for name, x in score.items()}
 
     def _leave(self) -> None:
-        """At the end of the script: hands in the steps of an unfinished round."""
+        """At the end of the script: submits the steps of an unfinished round."""
         if self._end is None and not hasattr(sys, "last_value"):
             self._asks = True
             with contextlib.suppress(OSError):
@@ -359,7 +359,7 @@ class Worker:
 
 
 def _range(order: Mapping[str, Any]) -> Tuple[int, Optional[int]]:
-    """The tensors that an order is about: all, or some, so that both sides copy at a time."""
+    """The tensors of a command: all, or a range, so that both sides can copy in parallel."""
     first = order.get("first", 0)
     return first, first + order["count"] if "count" in order else None
 
@@ -368,7 +368,7 @@ _Values = Any  # A float32 array of a tensor's shape, in shared memory.
 
 
 class _Tensor:
-    """A tensor that takes part.
+    """A tensor that is exchanged.
 
     The run's vectors are float32. What a tensor of lower precision cannot hold of them is kept
     in `rest`, or the model would drift towards what it can hold.
@@ -488,12 +488,12 @@ def _tensors(model: Any, buffers: bool) -> Iterator[tuple[str, _Tensor]]:
 
 
 def _plain(name: str) -> str:
-    """The name without what torch.compile puts before it."""
+    """The name without torch.compile's prefix."""
     return name.replace("_orig_mod.", "")
 
 
 def _config(model: Any) -> Any:
-    """The configuration of a transformers model, of which all parameters take part."""
+    """The configuration of a transformers model, if all its parameters are exchanged."""
     config: Any = getattr(model, "config", None)
     if not hasattr(config, "to_json_string"):
         return None

@@ -12,8 +12,8 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
 /**
- * The least language model: a table of logits, row = this byte, column = the next. Written over the
- * device's operations, so that nothing is copied between model and run. What a model must beat.
+ * The simplest language model: a table of logits, row = this byte, column = the next. Written over
+ * the device's operations, so that nothing is copied between model and run. A baseline for others.
  */
 public final class Bigram implements ModelProvider {
   private static final int BYTES = 256;

@@ -127,7 +127,7 @@ public final class CsvRows implements DatasetProvider {
     throw new IllegalArgumentException("%s: '%s' is no number, in %s".formatted(file, cell, row));
   }
 
-  /** By what the training rows say: validation must not be looked at. */
+  /** Uses statistics of the training rows only, so that validation data does not leak. */
   private static void scale(Rows training, Rows validation) {
     for (int c = 0; c < training.width; c++) {
       int column = c;

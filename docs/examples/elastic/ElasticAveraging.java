@@ -53,7 +53,7 @@ public final class ElasticAveraging implements Strategy {
       protocol.on(event, new Loading(effects));
     }
 
-    /** Turns what the local steps took away into what the server subtracts α times of. */
+    /** Replaces the pseudo-gradient by c − x_i, which the server scales by α and subtracts. */
     private void exchange(FlatVector delta) {
       own.axpy(-1, delta);
       delta.difference(centre, own);
