@@ -158,7 +158,7 @@ public final class FedOpt implements OuterOptimizer {
 
   private static final Option<Double> RATE = OuterOptions.RATE.withDefault(0.01);
   private static final Option<Double> BETA1 = OuterOptions.MOMENTUM.withDefault(0.9);
-  private static final Option<Double> BETA2 = AdamWProvider.BETA2.withDefault(0.99);
+  private static final Option<Double> BETA2 = AdamOuter.Provider.BETA2.withDefault(0.99);
   private static final Option<Double> TAU =
       Option.number(
           "tau",

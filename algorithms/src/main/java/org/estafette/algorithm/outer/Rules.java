@@ -1,5 +1,14 @@
 package org.estafette.algorithm.outer;
 
+import static org.estafette.algorithm.outer.OuterOptions.MOMENTUM;
+import static org.estafette.algorithm.outer.OuterOptions.PERIOD;
+import static org.estafette.algorithm.outer.OuterOptions.RATE;
+
+import com.google.auto.service.AutoService;
+import java.util.Optional;
+import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
 import org.estafette.kernel.LinearStep;
 
 /** The built-in outer rules. ε is the outer learning rate, β the momentum decay, g = w·Δ. */
@@ -45,6 +54,20 @@ public final class Rules {
     public double displacement(double weight) {
       return weight * rate;
     }
+
+    /** {@code outer.rule = "sgd"}. */
+    @AutoService(OuterProvider.class)
+    public static final class Provider extends LinearProvider {
+      @Override
+      public MethodInfo methodInfo() {
+        return MethodInfo.of("sgd", "Plain steps; in rounds with rate 1, FedAvg.", RATE);
+      }
+
+      @Override
+      OuterRule rule(Request request) {
+        return new Sgd(request.get(RATE));
+      }
+    }
   }
 
   /** Heavy-ball: m ← βm + g; x ← x − ε·m. */
@@ -73,6 +96,20 @@ public final class Rules {
     public double displacement(double weight) {
       return weight * rate / (1 - decay);
     }
+
+    /** {@code outer.rule = "heavy-ball"}. */
+    @AutoService(OuterProvider.class)
+    public static final class Provider extends LinearProvider {
+      @Override
+      public MethodInfo methodInfo() {
+        return MethodInfo.of("heavy-ball", "Heavy-ball momentum on each push.", RATE, MOMENTUM);
+      }
+
+      @Override
+      OuterRule rule(Request request) {
+        return new HeavyBall(request.get(RATE), request.get(MOMENTUM));
+      }
+    }
   }
 
   /** Nesterov as in PyTorch: m ← βm + g; x ← x − ε(g + β·m). */
@@ -100,6 +137,21 @@ public final class Rules {
     @Override
     public double displacement(double weight) {
       return weight * rate / (1 - decay);
+    }
+
+    /** {@code outer.rule = "nesterov"}. */
+    @AutoService(OuterProvider.class)
+    public static final class Provider extends LinearProvider {
+      @Override
+      public MethodInfo methodInfo() {
+        return MethodInfo.of(
+            "nesterov", "Nesterov momentum on each push; in rounds, DiLoCo.", RATE, MOMENTUM);
+      }
+
+      @Override
+      OuterRule rule(Request request) {
+        return new Nesterov(request.get(RATE), request.get(MOMENTUM));
+      }
     }
   }
 
@@ -156,6 +208,42 @@ public final class Rules {
     public double displacement(double weight) {
       return weight * rate / (period * (1 - decay));
     }
+
+    /** {@code outer.rule = "delayed-nesterov"}. */
+    @AutoService(OuterProvider.class)
+    public static final class Provider extends LinearProvider {
+      private static final Option<Double> SPREAD =
+          Option.number(
+              "spread",
+              0.0,
+              Range.within(0, 1),
+              "c: momentum applied between two refreshes, at most 1/N.");
+
+      @Override
+      public MethodInfo methodInfo() {
+        return MethodInfo.of(
+            "delayed-nesterov",
+            "Each push moves the parameters, every N-th the momentum.",
+            RATE,
+            MOMENTUM,
+            PERIOD,
+            SPREAD);
+      }
+
+      @Override
+      OuterRule rule(Request request) {
+        return new DelayedNesterov(
+            request.get(RATE),
+            request.get(MOMENTUM),
+            OuterOptions.period(request),
+            request.get(SPREAD));
+      }
+
+      @Override
+      public boolean averages() {
+        return true;
+      }
+    }
   }
 
   /**
@@ -191,6 +279,36 @@ public final class Rules {
     public double displacement(double weight) {
       return weight * rate / (period * (1 - decay));
     }
+
+    /** {@code outer.rule = "buffered-nesterov"}. */
+    @AutoService(OuterProvider.class)
+    public static final class Provider extends LinearProvider {
+      @Override
+      public MethodInfo methodInfo() {
+        return MethodInfo.of(
+            "buffered-nesterov",
+            "A Nesterov step with the mean of N pushes (delayed_sgd).",
+            RATE,
+            MOMENTUM,
+            PERIOD);
+      }
+
+      @Override
+      OuterRule rule(Request request) {
+        return new BufferedNesterov(
+            request.get(RATE), request.get(MOMENTUM), OuterOptions.period(request));
+      }
+
+      @Override
+      public boolean averages() {
+        return true;
+      }
+
+      @Override
+      public Optional<OuterProvider> stepOfBuffer() {
+        return Optional.of(new Nesterov.Provider());
+      }
+    }
   }
 
   /** FedBuff (Nguyen et al., 2022): x ← x − (η_g/K)·Σ of K weighted pushes; no momentum. */
@@ -221,6 +339,30 @@ public final class Rules {
     @Override
     public double displacement(double weight) {
       return weight * rate / period;
+    }
+
+    /** {@code outer.rule = "fedbuff"}. */
+    @AutoService(OuterProvider.class)
+    public static final class Provider extends LinearProvider {
+      @Override
+      public MethodInfo methodInfo() {
+        return MethodInfo.of("fedbuff", "A plain step with the mean of N pushes.", RATE, PERIOD);
+      }
+
+      @Override
+      OuterRule rule(Request request) {
+        return new FedBuff(request.get(RATE), OuterOptions.period(request));
+      }
+
+      @Override
+      public boolean averages() {
+        return true;
+      }
+
+      @Override
+      public Optional<OuterProvider> stepOfBuffer() {
+        return Optional.of(new Sgd.Provider());
+      }
     }
   }
 }
