@@ -33,6 +33,11 @@ public sealed interface Event {
       this(round, result, seconds, delta, false, at);
     }
 
+    /** The report on this round, which was trained on {@code shard}. */
+    public RoundReport report(int shard) {
+      return new RoundReport(result.steps(), result.tokens(), seconds, result.meanLoss(), shard);
+    }
+
     /** Whether the loss or the pseudo-gradient is NaN or infinite. */
     public boolean diverged() {
       return !Double.isFinite(result.meanLoss()) || !delta.vector().isFinite();

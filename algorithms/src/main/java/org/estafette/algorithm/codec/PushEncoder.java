@@ -108,14 +108,13 @@ public final class PushEncoder implements PushPreparation {
     if (codec.mostBytes() < 0 || codec.mostBytes() > plain) {
       throw new IllegalArgumentException(
           String.format(
-                  Locale.ROOT,
-                  "codec %s: mostBytes=%d for %s (expected 0 … %d: what does not get smaller"
-                      + " travels as it",
-                  provider.methodInfo().name(),
-                  codec.mostBytes(),
-                  request.layout(),
-                  plain)
-              + " is)");
+              Locale.ROOT,
+              "codec %s: mostBytes=%d for %s (expected 0 … %d: what does not get smaller"
+                  + " travels as it is)",
+              provider.methodInfo().name(),
+              codec.mostBytes(),
+              request.layout(),
+              plain));
     }
     return codec.mostBytes() == 0
         ? Optional.empty()
@@ -318,16 +317,17 @@ public final class PushEncoder implements PushPreparation {
     free(push);
   }
 
-  /** See {@link PushCodec#forget}. */
+  /** Drops the unanswered pushes and calls {@link PushCodec#forget}. */
   public synchronized void forget() {
+    unanswered.forEach(PushEncoder::free);
+    unanswered.clear();
     journal.begin();
     codec.forget();
     journal.forget();
     journal.end();
   }
 
-  /** The push belongs to what was {@linkplain #forget forgotten}. */
-  public static void free(SentPush push) {
+  private static void free(SentPush push) {
     if (push.payload() != null) {
       push.payload().memory().close();
     }

@@ -20,17 +20,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates pushes before they change anything, and keeps the statistics behind that. After {@link
  * #push}, the caller reports the result through {@link #recordAndWeigh} or {@link #refused(Header,
- * Outcome.Refused, KnownWorkers, Effects) refused}.
+ * Outcome.Refused, Effects) refused}.
  */
 final class AdmissionGuard {
   private final long run;
   private final FlatVector parameters;
+  private final KnownWorkers knownWorkers;
   private final GuardPlan plan;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
   private double norm = Double.NaN;
 
-  AdmissionGuard(ServerPlan server, FlatVector parameters) {
+  AdmissionGuard(ServerPlan server, FlatVector parameters, KnownWorkers knownWorkers) {
+    this.knownWorkers = knownWorkers;
     this.run = server.run();
     this.parameters = parameters;
     this.plan = server.guard();
@@ -178,7 +180,7 @@ final class AdmissionGuard {
    *
    * @param by the operator's name
    */
-  Release release(PeerId worker, String by, KnownWorkers knownWorkers, Effects effects) {
+  Release release(PeerId worker, String by, Effects effects) {
     KnownWorkers.Member member = knownWorkers.find(worker);
     if (member == null) {
       return Release.UNKNOWN_WORKER;
@@ -192,7 +194,7 @@ final class AdmissionGuard {
   }
 
   /** Records a refused push, which may quarantine its sender. */
-  void refused(Header h, Outcome.Refused why, KnownWorkers knownWorkers, Effects effects) {
+  void refused(Header h, Outcome.Refused why, Effects effects) {
     KnownWorkers.Member member = knownWorkers.find(h.sender());
     if (member == null) {
       return;
@@ -207,7 +209,7 @@ final class AdmissionGuard {
       if (why.reason() == Refusal.NORM_TOO_LARGE && !standing.quarantined()) {
         history.refused();
       }
-      if (standing.bad(plan) && fewAreQuarantined(knownWorkers)) {
+      if (standing.bad(plan) && fewAreQuarantined()) {
         standing.quarantine();
         left(member);
         effects.decided(
@@ -218,7 +220,7 @@ final class AdmissionGuard {
   }
 
   /** Quarantine is only sound for a minority: one worker of three, but never one of two. */
-  private static boolean fewAreQuarantined(KnownWorkers knownWorkers) {
+  private boolean fewAreQuarantined() {
     int live = 0;
     int out = 1;
     for (KnownWorkers.Member m : knownWorkers.all()) {
@@ -228,14 +230,14 @@ final class AdmissionGuard {
     return 2 * out < live;
   }
 
-  GuardState state(KnownWorkers knownWorkers) {
+  GuardState state() {
     Map<Integer, Standing> standings = new TreeMap<>();
     knownWorkers.all().forEach(m -> standings.put(m.id.slot(), m.standing));
     return GuardState.of(history, standings, outliers);
   }
 
   /** Restores a saved state; the workers must be restored first. */
-  void restore(GuardState state, KnownWorkers knownWorkers) {
+  void restore(GuardState state) {
     history.restore(state);
     if (outliers != null) {
       outliers.restore(state.outliers());

@@ -163,7 +163,7 @@ public final class EncodingWorker extends ForwardingWorker {
     public void send(PeerId to, Message message) {
       incarnation = message.header().incarnation();
       if (message instanceof Pull pull && pull.diverged()) {
-        forget();
+        encoder.forget();
       }
       super.send(
           to,
@@ -212,7 +212,7 @@ public final class EncodingWorker extends ForwardingWorker {
       }
       if (here && model.answers() == push.sequence()) {
         if (model.outcome() instanceof Outcome.Refused r && r.reason().badContent()) {
-          forget();
+          encoder.forget();
           return;
         }
         pushes.remove();
@@ -239,12 +239,6 @@ public final class EncodingWorker extends ForwardingWorker {
       case Outcome.Refused r -> r.reason() == Refusal.DUPLICATE; // Its original was applied.
       case Outcome.Welcome w -> w.includes(push.incarnation(), push.sequence());
     };
-  }
-
-  private void forget() {
-    encoder.unanswered().forEach(PushEncoder::free);
-    encoder.unanswered().clear();
-    encoder.forget();
   }
 
   @Override

@@ -241,13 +241,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
       diverged(e, effects);
       return;
     }
-    RoundReport report =
-        new RoundReport(
-            e.result().steps(),
-            e.result().tokens(),
-            e.seconds(),
-            e.result().meanLoss(),
-            assignment.order().shard());
+    RoundReport report = e.report(assignment.order().shard());
     Header header = header(++sequence, e.round());
     if (Double.isFinite(timeout)) {
       Lease copy = e.delta().retain();

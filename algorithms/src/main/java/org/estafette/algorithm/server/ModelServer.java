@@ -9,13 +9,18 @@ import java.util.Set;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.KeyMessage;
+import org.estafette.algorithm.MergedPush;
+import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.StagedOuter;
@@ -52,16 +57,62 @@ abstract class ModelServer implements Server {
     this.plan = plan;
     this.parameters = parameters;
     this.outer = outer;
-    this.work = new RoundScheduler(plan);
-    this.guard = new AdmissionGuard(plan, parameters);
+    this.work = new RoundScheduler(plan, knownWorkers);
+    this.guard = new AdmissionGuard(plan, parameters, knownWorkers);
     this.staged = outer instanceof StagedOuter several ? several : null;
     this.snapshots =
         new ParameterSnapshots(
             () -> staged == null ? parameters : staged.question(parameters), compensates);
   }
 
+  @Override
+  public final void on(Event event, Effects effects) {
+    switch (event) {
+      case Event.Started e -> started(e.view().epoch(), effects);
+      case Event.PeersChanged e -> {
+        removeUnreachable(e.view(), effects);
+        onMembersChanged(e.at(), effects);
+      }
+      case Event.Received e -> received(e.message(), e.at(), effects);
+      case Event.Rejected e -> rejected(e, effects);
+      case Event.TimerFired e -> onTimer(e.timer(), e.at(), effects);
+      case Event.RoundTrained e -> e.delta().close();
+      case Event.RoundDropped e -> {}
+    }
+  }
+
+  private void received(Message message, double at, Effects effects) {
+    switch (message) {
+      case Pull pull -> pulled(pull, at, effects);
+      case PseudoGradient push -> onPushes(List.of(push), at, effects);
+      case MergedPush merged -> onPushes(merged.members(), at, effects);
+      case KeyMessage keys -> {} // Only for secure aggregation.
+      case Update other -> other.discard();
+    }
+  }
+
+  private void rejected(Event.Rejected e, Effects effects) {
+    Outcome.Refused why = new Outcome.Refused(e.reason(), "refused by the mailbox");
+    effects.decided(new Decision.Refused(e.header(), why.reason(), why.detail()));
+    if (guard.origin(e.header(), knownWorkers.find(e.header().sender())) == null) {
+      onRefused(e.header(), why, e.at(), effects);
+    }
+  }
+
+  /** Handles the pull of a registered worker. */
+  abstract void onPull(Pull pull, KnownWorkers.Member member, double at, Effects effects);
+
+  abstract void onPushes(List<PseudoGradient> members, double at, Effects effects);
+
+  /** Handles the sender of a refused push, which still needs parameters and work. */
+  abstract void onRefused(Header h, Outcome.Refused why, double at, Effects effects);
+
+  abstract void onMembersChanged(double at, Effects effects);
+
+  abstract void onTimer(String timer, double at, Effects effects);
+
   /** Starts a new epoch, which voids all rounds in progress; the workers will pull again. */
-  final void started(long newEpoch, Effects effects) {
+  private void started(long newEpoch, Effects effects) {
     if (newEpoch != epoch) {
       for (KnownWorkers.Member m : knownWorkers.all()) {
         leave(m, effects);
@@ -75,7 +126,7 @@ abstract class ModelServer implements Server {
   abstract void abandonRounds(Effects effects);
 
   /** Removes the workers that can no longer be reached. */
-  final void removeUnreachable(View view, Effects effects) {
+  private void removeUnreachable(View view, Effects effects) {
     for (KnownWorkers.Member m : knownWorkers.all()) {
       if (m.live() && !view.live().contains(m.id)) {
         leave(m, effects);
@@ -83,20 +134,19 @@ abstract class ModelServer implements Server {
     }
   }
 
-  /** Registers the sender of a pull; null if it may not take part. */
-  final KnownWorkers.@Nullable Member register(Pull pull, Effects effects) {
+  private void pulled(Pull pull, double at, Effects effects) {
     Header h = pull.header();
     Outcome.Refused origin = guard.origin(h, knownWorkers.find(h.sender()));
     if (origin != null) {
       effects.decided(new Decision.Refused(h, origin.reason(), origin.detail()));
-      return null;
+      return;
     }
     KnownWorkers.Member member = join(h, effects);
     if (Double.isNaN(member.secondsPerStep())) {
       knownWorkers.measured(member, pull.secondsPerStep());
     }
     member.begins = !pull.codecs().isEmpty();
-    return member;
+    onPull(pull, member, at, effects);
   }
 
   /** Makes the sender a live member; the round of its former incarnation is lost. */
@@ -161,7 +211,7 @@ abstract class ModelServer implements Server {
             : AdmissionGuard.refused(Refusal.UNKNOWN_WORKER, h.sender().toString());
     push.discard();
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
-    guard.refused(h, why, knownWorkers, effects);
+    guard.refused(h, why, effects);
     return why;
   }
 
@@ -173,10 +223,7 @@ abstract class ModelServer implements Server {
    */
   final boolean answer(
       KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
-    Assignment assignment =
-        member.busySteps > 0
-            ? work.again(member, knownWorkers, at)
-            : work.next(member, knownWorkers, at);
+    Assignment assignment = member.busySteps > 0 ? work.again(member, at) : work.next(member, at);
     member.waiting = assignment == null;
     Header header = new Header(plan.run(), PeerId.SERVER, 0, ++sent, epoch, version, member.round);
     if (assignment != null) {
@@ -226,7 +273,7 @@ abstract class ModelServer implements Server {
 
   @Override
   public final Release release(PeerId worker, String by, Effects effects) {
-    return guard.release(worker, by, knownWorkers, effects);
+    return guard.release(worker, by, effects);
   }
 
   @Override
@@ -255,12 +302,12 @@ abstract class ModelServer implements Server {
         tokens,
         sent,
         finished,
-        work.shardProgress(knownWorkers),
+        work.shardProgress(),
         knownWorkers.records(),
         held,
         windowEnds,
         vectors,
-        guard.state(knownWorkers));
+        guard.state());
   }
 
   @Override
@@ -271,7 +318,7 @@ abstract class ModelServer implements Server {
     outer.restoreCounter(saved.counter());
     work.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
     knownWorkers.restore(saved.workers());
-    guard.restore(saved.guard(), knownWorkers);
+    guard.restore(saved.guard());
     snapshots.restore(saved.vectors());
     epoch = saved.epoch();
     version = saved.version();

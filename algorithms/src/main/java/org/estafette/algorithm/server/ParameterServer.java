@@ -2,19 +2,15 @@ package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
-import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
-import org.estafette.algorithm.KeyMessage;
-import org.estafette.algorithm.MergedPush;
-import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
-import org.estafette.algorithm.Update;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.memory.FlatVector;
 
@@ -55,19 +51,9 @@ public final class ParameterServer extends ModelServer {
   }
 
   @Override
-  public void on(Event event, Effects effects) {
-    switch (event) {
-      case Event.Started e -> started(e.view().epoch(), effects);
-      case Event.PeersChanged e -> peersChanged(e, effects);
-      case Event.Received e -> received(e.message(), e.at(), effects);
-      case Event.RoundDropped e -> {}
-      case Event.Rejected e -> rejected(e, effects);
-      case Event.TimerFired e -> {
-        if (e.timer().equals(GRACE)) {
-          closeWindow(e.at(), effects);
-        }
-      }
-      case Event.RoundTrained e -> e.delta().close();
+  void onTimer(String timer, double at, Effects effects) {
+    if (timer.equals(GRACE)) {
+      closeWindow(at, effects);
     }
   }
 
@@ -78,28 +64,15 @@ public final class ParameterServer extends ModelServer {
     finish(effects); // The last push may have been applied in a grace window that never closed.
   }
 
-  private void received(Message message, double at, Effects effects) {
-    switch (message) {
-      case Pull pull -> pulled(pull, at, effects);
-      case PseudoGradient push -> {
-        take(List.of(push), at, effects);
-        endGroup(at, effects);
-      }
-      case MergedPush merged -> {
-        take(merged.members(), at, effects);
-        endGroup(at, effects);
-      }
-      case KeyMessage keys -> {} // Only for secure aggregation.
-      case Update other -> other.discard();
-    }
+  @Override
+  void onPushes(List<PseudoGradient> members, double at, Effects effects) {
+    admit(members, at, effects);
+    endGroup(at, effects);
   }
 
-  private void pulled(Pull pull, double at, Effects effects) {
+  @Override
+  void onPull(Pull pull, KnownWorkers.Member member, double at, Effects effects) {
     Header h = pull.header();
-    KnownWorkers.Member member = register(pull, effects);
-    if (member == null) {
-      return;
-    }
     Outcome outcome = member.welcome();
     if (pull.diverged() && h.sequence() > member.lastSequence) {
       Outcome.Refused why = AdmissionGuard.diverged(h);
@@ -108,7 +81,7 @@ public final class ParameterServer extends ModelServer {
       work.lost(member);
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    answer(new Reply(member, h.sequence(), outcome), at, effects);
+    answer(member, h.sequence(), outcome, at, effects);
   }
 
   @Override
@@ -116,14 +89,14 @@ public final class ParameterServer extends ModelServer {
     held.removeIf(r -> r.member() == member);
   }
 
-  private void peersChanged(Event.PeersChanged e, Effects effects) {
-    removeUnreachable(e.view(), effects);
-    wake(e.at(), effects);
-    endGroup(e.at(), effects);
+  @Override
+  void onMembersChanged(double at, Effects effects) {
+    wake(at, effects);
+    endGroup(at, effects);
   }
 
   /** Applies all acceptable pushes, in order, in one pass. */
-  private void take(List<PseudoGradient> members, double at, Effects effects) {
+  private void admit(List<PseudoGradient> members, double at, Effects effects) {
     List<PseudoGradient> admitted = new ArrayList<>(members.size());
     List<Refusing> senders = new ArrayList<>();
     reserve(members.size());
@@ -161,7 +134,7 @@ public final class ParameterServer extends ModelServer {
     // Only now, because the original of a duplicate may be among the pushes just applied and is
     // answered with them.
     for (Refusing r : senders) {
-      goOn(r.header(), r.why(), at, effects);
+      onRefused(r.header(), r.why(), at, effects);
     }
   }
 
@@ -177,7 +150,7 @@ public final class ParameterServer extends ModelServer {
       long staleness = version - push.header().version();
       version++;
       tokens += push.report().tokens();
-      measured(java.util.Objects.requireNonNull(member), push, at);
+      measured(Objects.requireNonNull(member), push, at);
       member.applied(push.header());
       work.took(member, push.report().steps());
       effects.decided(
@@ -207,19 +180,13 @@ public final class ParameterServer extends ModelServer {
     }
   }
 
-  /**
-   * Answers the sender of a refused push, which still needs parameters and work, unless it no
-   * longer belongs to the run.
-   */
-  private void goOn(Header h, Outcome.Refused why, double at, Effects effects) {
+  /** Answers the sender, unless it no longer belongs to the run. */
+  @Override
+  void onRefused(Header h, Outcome.Refused why, double at, Effects effects) {
     if (why.reason() == Refusal.WRONG_RUN || why.reason() == Refusal.OLD_INCARNATION) {
       return;
     }
-    KnownWorkers.Member known = knownWorkers.find(h.sender());
-    KnownWorkers.Member member =
-        known == null || known.incarnation != h.incarnation() || !known.live()
-            ? join(h, effects)
-            : known;
+    KnownWorkers.Member member = join(h, effects);
     if (held.stream().anyMatch(r -> r.member() == member)) {
       return; // One of its pushes was applied; the answer follows when the window closes.
     }
@@ -229,16 +196,7 @@ public final class ParameterServer extends ModelServer {
       // one.
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    answer(new Reply(member, h.sequence(), member.told(h, why, epoch)), at, effects);
-  }
-
-  private void rejected(Event.Rejected e, Effects effects) {
-    Outcome.Refused why = AdmissionGuard.refused(e.reason(), "refused by the mailbox");
-    effects.decided(new Decision.Refused(e.header(), why.reason(), why.detail()));
-    KnownWorkers.Member member = knownWorkers.find(e.header().sender());
-    if (guard.origin(e.header(), member) == null) {
-      goOn(e.header(), why, e.at(), effects);
-    }
+    answer(member, h.sequence(), member.told(h, why, epoch), at, effects);
   }
 
   /** After pushes were applied: opens, keeps or closes the window, or answers at once. */
@@ -310,13 +268,9 @@ public final class ParameterServer extends ModelServer {
     List<Reply> due = List.copyOf(held);
     held.clear();
     for (Reply reply : due) {
-      answer(reply, at, effects);
+      answer(reply.member(), reply.answers(), reply.outcome(), at, effects);
     }
     finish(effects);
-  }
-
-  private void answer(Reply reply, double at, Effects effects) {
-    answer(reply.member(), reply.answers(), reply.outcome(), at, effects);
   }
 
   /** Assigns steps that returned to the budget to waiting workers. */
@@ -326,7 +280,7 @@ public final class ParameterServer extends ModelServer {
     }
     for (KnownWorkers.Member m : knownWorkers.all()) {
       if (m.live() && m.waiting && work.available()) {
-        answer(new Reply(m, m.lastSequence, m.lastOutcome()), at, effects);
+        answer(m, m.lastSequence, m.lastOutcome(), at, effects);
       }
     }
   }

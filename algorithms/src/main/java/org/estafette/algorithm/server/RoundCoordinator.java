@@ -8,17 +8,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
-import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
-import org.estafette.algorithm.KeyMessage;
-import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
-import org.estafette.algorithm.Update;
 import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.robust.Aggregation;
@@ -118,40 +114,15 @@ public final class RoundCoordinator extends ModelServer {
   }
 
   @Override
-  public void on(Event event, Effects effects) {
-    switch (event) {
-      case Event.Started e -> started(e.view().epoch(), effects);
-      case Event.PeersChanged e -> {
-        removeUnreachable(e.view(), effects);
-        advance(e.at(), effects);
-      }
-      case Event.Received e -> {
-        switch (e.message()) {
-          case Pull pull -> pulled(pull, e.at(), effects);
-          case PseudoGradient push -> pushed(push, e.at(), effects);
-          case MergedPush merged -> merged.members().forEach(p -> pushed(p, e.at(), effects));
-          case KeyMessage keys -> {} // Only for secure aggregation.
-          case Update other -> other.discard();
-        }
-      }
-      case Event.RoundDropped e -> {}
-      case Event.Rejected e -> {
-        effects.decided(new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
-        if (guard.origin(e.header(), knownWorkers.find(e.header().sender())) == null) {
-          drop(
-              e.header(),
-              AdmissionGuard.refused(e.reason(), "refused by the mailbox"),
-              effects,
-              e.at());
-        }
-      }
-      case Event.TimerFired e -> {
-        if (e.timer().equals(QUORUM) && !running && !finished) {
-          begin(e.at(), effects);
-        }
-      }
-      case Event.RoundTrained e -> e.delta().close();
+  void onTimer(String timer, double at, Effects effects) {
+    if (timer.equals(QUORUM) && !running && !finished) {
+      begin(at, effects);
     }
+  }
+
+  @Override
+  void onMembersChanged(double at, Effects effects) {
+    advance(at, effects);
   }
 
   @Override
@@ -165,12 +136,9 @@ public final class RoundCoordinator extends ModelServer {
     collection = true;
   }
 
-  private void pulled(Pull pull, double at, Effects effects) {
+  @Override
+  void onPull(Pull pull, KnownWorkers.Member member, double at, Effects effects) {
     Header h = pull.header();
-    KnownWorkers.Member member = register(pull, effects);
-    if (member == null) {
-      return;
-    }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
     if (pull.diverged() && h.round() == member.round && expected.remove(member.id)) {
       // The round continues without this worker; it learns the outcome with the next one.
@@ -200,6 +168,11 @@ public final class RoundCoordinator extends ModelServer {
     }
   }
 
+  @Override
+  void onPushes(List<PseudoGradient> members, double at, Effects effects) {
+    members.forEach(push -> pushed(push, at, effects));
+  }
+
   private void pushed(PseudoGradient push, double at, Effects effects) {
     Header h = push.header();
     KnownWorkers.Member member = knownWorkers.find(h.sender());
@@ -217,7 +190,7 @@ public final class RoundCoordinator extends ModelServer {
         boolean older = h.sequence() < member.lastSequence;
         askedAgain(member, older ? member.lastOutcome() : member.told(h, why, epoch), at, effects);
       } else if (why.reason() != Refusal.WRONG_RUN && why.reason() != Refusal.OLD_INCARNATION) {
-        drop(h, why, effects, at);
+        onRefused(h, why, at, effects);
       }
       return;
     }
@@ -234,7 +207,8 @@ public final class RoundCoordinator extends ModelServer {
   }
 
   /** Removes the sender of a refused push from this round; it joins the next one. */
-  private void drop(Header h, Outcome.Refused why, Effects effects, double at) {
+  @Override
+  void onRefused(Header h, Outcome.Refused why, double at, Effects effects) {
     KnownWorkers.Member member = knownWorkers.find(h.sender());
     boolean late = member != null && member.live() && h.sequence() <= member.lastSequence;
     if (late || (member != null && member.live() && h.epoch() != epoch)) {

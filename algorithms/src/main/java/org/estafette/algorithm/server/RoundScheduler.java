@@ -13,6 +13,7 @@ final class RoundScheduler {
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
   private final ServerPlan plan;
+  private final KnownWorkers knownWorkers;
   private long[] shardProgress;
   private long done;
   private long outstanding;
@@ -30,7 +31,8 @@ final class RoundScheduler {
   /** Whether a round ends when the slowest worker has pushed. */
   boolean inRounds;
 
-  RoundScheduler(ServerPlan plan) {
+  RoundScheduler(ServerPlan plan, KnownWorkers knownWorkers) {
+    this.knownWorkers = knownWorkers;
     this.plan = plan;
     this.budget = plan.budget();
     this.shardProgress = new long[plan.shardSizes().length];
@@ -56,25 +58,25 @@ final class RoundScheduler {
   }
 
   /** The member's next round; null if the whole budget is assigned. */
-  @Nullable Assignment next(KnownWorkers.Member member, KnownWorkers knownWorkers, double at) {
+  @Nullable Assignment next(KnownWorkers.Member member, double at) {
     TrainOrder told = member.ahead;
     if (told != null) {
       // Its steps are already deducted from the budget and the shard.
       member.ahead = null;
-      return given(member, knownWorkers, at, ++member.round, told, "as told with the round before");
+      return given(member, at, ++member.round, told, "as told with the round before");
     }
-    long left = budget - done - outstanding;
+    long left = left();
     if (left <= 0) {
       return null;
     }
     long round = ++member.round;
-    TrainOrder first = firstStep(member, knownWorkers, round, 0);
-    int wanted = wanted(member, knownWorkers, first);
+    TrainOrder first = firstStep(member, round, 0);
+    int wanted = wanted(member, first);
     long share = evenly && sharers > 1 ? Math.ceilDiv(left, sharers) : left;
     sharers = Math.max(0, sharers - 1);
     int steps = (int) Math.min(wanted, share);
     TrainOrder order = take(first, steps);
-    return given(member, knownWorkers, at, round, order, reason(member, steps < wanted));
+    return given(member, at, round, order, reason(member, steps < wanted));
   }
 
   /**
@@ -82,8 +84,8 @@ final class RoundScheduler {
    *
    * @param first the round's first step
    */
-  private int wanted(KnownWorkers.Member member, KnownWorkers knownWorkers, TrainOrder first) {
-    long left = Math.max(0, budget - done - outstanding);
+  private int wanted(KnownWorkers.Member member, TrainOrder first) {
+    long left = Math.max(0, left());
     double given = Math.min(1.0, (double) (done + outstanding) / budget);
     return part.applyAsInt(
         plan.localSteps()
@@ -102,34 +104,24 @@ final class RoundScheduler {
   }
 
   private Assignment given(
-      KnownWorkers.Member member,
-      KnownWorkers knownWorkers,
-      double at,
-      long round,
-      TrainOrder order,
-      String reason) {
+      KnownWorkers.Member member, double at, long round, TrainOrder order, String reason) {
     member.busySteps = order.steps();
     member.busyShard = order.shard();
     member.assignedAt = at;
     member.waiting = false;
-    if (!overlaps(member)) {
+    member.overlaps = hides(member, member.busySteps);
+    if (!member.overlaps) {
       return new Assignment(round, order, reason);
     }
     member.order = order;
-    member.ahead = ahead(member, knownWorkers);
+    member.ahead = ahead(member);
     return new Assignment(round, order, reason, member.ahead);
   }
 
   /**
-   * Whether the member trains on while it waits for answers. Once it does, the wait that it hides
-   * is not measured any more, so it keeps to it.
+   * Whether the member should overlap its exchanges with rounds of {@code steps} steps. Once it
+   * does, the hidden wait is no longer measured, so it never switches back.
    */
-  private boolean overlaps(KnownWorkers.Member member) {
-    member.overlaps = hides(member, member.busySteps);
-    return member.overlaps;
-  }
-
-  /** Whether it would do so with a round of so many steps. */
   private boolean hides(KnownWorkers.Member member, int steps) {
     return member.overlaps
         || plan.hiding() == 0
@@ -141,10 +133,10 @@ final class RoundScheduler {
    * if the remaining budget does not cover a round for every live worker: near the end, no worker
    * should hold two rounds while another has none.
    */
-  private @Nullable TrainOrder ahead(KnownWorkers.Member member, KnownWorkers knownWorkers) {
-    TrainOrder first = firstStep(member, knownWorkers, member.round + 1, member.busySteps);
-    int steps = wanted(member, knownWorkers, first);
-    long left = budget - done - outstanding;
+  private @Nullable TrainOrder ahead(KnownWorkers.Member member) {
+    TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
+    int steps = wanted(member, first);
+    long left = left();
     if (member.standing.quarantined() || left < (long) steps * knownWorkers.live()) {
       return null;
     }
@@ -156,12 +148,11 @@ final class RoundScheduler {
    *
    * @param before steps that the member takes before this round
    */
-  private TrainOrder firstStep(
-      KnownWorkers.Member member, KnownWorkers knownWorkers, long round, int before) {
+  private TrainOrder firstStep(KnownWorkers.Member member, long round, int before) {
     int shard =
         plan.shards()
             .choose(member.id.slot(), plan.shardSizes(), shardProgress, uniform(member, round));
-    return order(member, knownWorkers, 1, shard, shardProgress[shard], before);
+    return order(member, 1, shard, shardProgress[shard], before);
   }
 
   /** Takes a round's steps from the budget and the shard. */
@@ -181,7 +172,7 @@ final class RoundScheduler {
    * Assigns the member's current round again because the answer may have been lost: same number,
    * steps and shard, so that the budget stays exact whichever answer arrives.
    */
-  Assignment again(KnownWorkers.Member member, KnownWorkers knownWorkers, double at) {
+  Assignment again(KnownWorkers.Member member, double at) {
     member.assignedAt = at;
     member.waiting = false;
     if (member.order != null) {
@@ -190,18 +181,11 @@ final class RoundScheduler {
     int shard = member.busyShard;
     long start = shardProgress[shard] - member.busySteps;
     return new Assignment(
-        member.round,
-        order(member, knownWorkers, member.busySteps, shard, start, 0),
-        "the same round again");
+        member.round, order(member, member.busySteps, shard, start, 0), "the same round again");
   }
 
   private TrainOrder order(
-      KnownWorkers.Member member,
-      KnownWorkers knownWorkers,
-      int steps,
-      int shard,
-      long start,
-      int before) {
+      KnownWorkers.Member member, int steps, int shard, long start, int before) {
     return switch (plan.schedule()) {
       case SHARD -> new TrainOrder(steps, shard, start, start, 1);
       case RUN -> {
@@ -214,7 +198,7 @@ final class RoundScheduler {
 
   /** Whether unassigned steps are left. */
   boolean available() {
-    return budget - done - outstanding > 0;
+    return left() > 0;
   }
 
   /** Records an accepted push of {@code steps} steps. */
@@ -270,7 +254,7 @@ final class RoundScheduler {
    * Steps taken or assigned on each shard, without rounds assigned ahead: a restored server assigns
    * those anew.
    */
-  long[] shardProgress(KnownWorkers knownWorkers) {
+  long[] shardProgress() {
     long[] progress = shardProgress.clone();
     for (KnownWorkers.Member m : knownWorkers.all()) {
       if (m.ahead != null) {
