@@ -3,21 +3,16 @@ package org.estafette.algorithm.peer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The one-peer exponential graph: in each exchange a worker sends half its mass to the peer 2^k
  * ahead in the order of live slots, with k cycling. If the number of live workers is a power of
  * two, all hold the mean after log₂ n exchanges; otherwise k cycles through ⌈log₂ n⌉ offsets.
  */
-final class ExponentialGraphView implements GraphView {
-  /** Cache of the last result. It depends only on the live set, so races are harmless. */
-  private record Found(SortedSet<PeerId> live, PeerId[] order) {}
+final class ExponentialGraphView extends CachingGraphView<PeerId[]> {
 
   private final int perRound;
-  private volatile @Nullable Found found;
 
   /**
    * @param perRound exchanges per round
@@ -35,22 +30,13 @@ final class ExponentialGraphView implements GraphView {
   }
 
   @Override
-  public SortedSet<PeerId> shared(SortedSet<PeerId> live) {
-    return find(live).live;
-  }
-
-  private Found find(SortedSet<PeerId> live) {
-    Found last = found;
-    if (last == null || last.live != live && !last.live.equals(live)) {
-      last = new Found(new TreeSet<>(live), live.toArray(PeerId[]::new));
-      found = last;
-    }
-    return last;
+  PeerId[] build(SortedSet<PeerId> live) {
+    return live.toArray(PeerId[]::new);
   }
 
   @Override
   public Neighbourhood around(PeerId self, SortedSet<PeerId> live, long round, int exchange) {
-    PeerId[] order = find(live).order;
+    PeerId[] order = graph(live);
     int n = order.length;
     if (n == 1) {
       return new Neighbourhood(self, 1, List.of(), List.of(), 1, List.of(), List.of());

@@ -28,29 +28,6 @@ final class Inbox {
    */
   private static final int LOOK_AHEAD = 4;
 
-  /** Receives the outcome of every message, above all of the unused ones. */
-  interface Refusals {
-    void refused(Header header, Refusal reason, String detail);
-
-    /** It was used, or replaced by a newer one. */
-    default void ended(Header header, Ending ending) {}
-
-    /** Reports the outcomes as decisions. */
-    static Refusals to(Effects effects) {
-      return new Refusals() {
-        @Override
-        public void refused(Header header, Refusal why, String detail) {
-          effects.decided(new Decision.Refused(header, why, detail));
-        }
-
-        @Override
-        public void ended(Header header, Ending ending) {
-          effects.ended(header, ending);
-        }
-      };
-    }
-  }
-
   private final PeerPlan plan;
   private final PeerMethod method;
   private final GraphView graphView;
@@ -113,7 +90,7 @@ final class Inbox {
    * Switches to the graph of a new epoch. Workers that were not live in the previous epoch become
    * newcomers, except in the first epoch that this worker sees.
    */
-  void rewire(Neighbourhood now, SortedSet<PeerId> nowLive, long newEpoch, Refusals refusals) {
+  void rewire(Neighbourhood now, SortedSet<PeerId> nowLive, long newEpoch, Effects effects) {
     boolean first = live.isEmpty();
     SortedSet<PeerId> before = live;
     live = nowLive;
@@ -130,7 +107,7 @@ final class Inbox {
             0,
             Refusal.OLD_EPOCH,
             "epoch=" + e.waiting.getFirst().epoch() + " (expected " + epoch + ")",
-            refusals);
+            effects);
       }
       for (IncomingEdge.Waiting w : e.waiting) {
         if (w.epoch() == epoch) {
@@ -175,28 +152,28 @@ final class Inbox {
   }
 
   /** The new epoch does not include this worker: drops everything. */
-  void leave(long newEpoch, Refusals refusals) {
+  void leave(long newEpoch, Effects effects) {
     epoch = newEpoch;
     live = new TreeSet<>();
-    dropAll(Refusal.OLD_EPOCH, "epoch=" + newEpoch + " is without this worker", refusals);
+    dropAll(Refusal.OLD_EPOCH, "epoch=" + newEpoch + " is without this worker", effects);
     edges.clear();
   }
 
   /** Refuses what is queued for later rounds, after this worker's last one. */
-  void end(Refusals refusals) {
-    dropAll(Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done", refusals);
+  void end(Effects effects) {
+    dropAll(Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done", effects);
   }
 
-  private void dropAll(Refusal why, String detail, Refusals refusals) {
+  private void dropAll(Refusal why, String detail, Effects effects) {
     for (IncomingEdge e : edges.values()) {
       while (!e.waiting.isEmpty()) {
-        drop(e, 0, why, detail, refusals);
+        drop(e, 0, why, detail, effects);
       }
     }
   }
 
   /** Queues a message that {@link MessageValidator#place} has accepted. */
-  void keep(IncomingEdge.Waiting w, Refusals refusals) {
+  void keep(IncomingEdge.Waiting w, Effects effects) {
     Header h = w.header();
     int part = w.tag().part();
     IncomingEdge e = edge(h.sender());
@@ -208,7 +185,7 @@ final class Inbox {
             e.waiting.size() - 1,
             Refusal.OLD_INCARNATION,
             "incarnation=" + e.incarnation + " (expected " + h.incarnation() + ")",
-            refusals);
+            effects);
       }
       if (e.incarnation > 0) {
         e.forget();
@@ -234,16 +211,17 @@ final class Inbox {
         IncomingEdge.Waiting older = e.waiting.get(i);
         if (older.tag().part() == part && older.epoch() == h.epoch()) {
           e.waiting.remove(i).lease().close();
-          refusals.ended(older.header(), Ending.SUPERSEDED);
+          effects.ended(older.header(), Ending.SUPERSEDED);
         }
       }
     } else if (h.epoch() == epoch && w.position() < need && !async) {
       if (method.takesLate()) {
-        hand(e, w, refusals);
+        hand(e, w, effects);
       } else {
         // The first message of a new incarnation, but too late for its round.
         w.lease().close();
-        refusals.refused(h, Refusal.ROUND_OVER, "round=" + h.version() + " was left out");
+        effects.decided(
+            new Decision.Refused(h, Refusal.ROUND_OVER, "round=" + h.version() + " was left out"));
       }
       return;
     }
@@ -255,14 +233,14 @@ final class Inbox {
           0,
           Refusal.BACKLOG,
           "more than " + lookAhead + " rounds of " + e.id + " wait (this worker is behind)",
-          refusals);
+          effects);
     }
   }
 
-  private void drop(IncomingEdge e, int index, Refusal why, String detail, Refusals refusals) {
+  private void drop(IncomingEdge e, int index, Refusal why, String detail, Effects effects) {
     IncomingEdge.Waiting w = e.waiting.remove(index);
     w.lease().close();
-    refusals.refused(w.header(), why, detail);
+    effects.decided(new Decision.Refused(w.header(), why, detail));
   }
 
   /** Whether every message that the next average has to wait for has arrived. */
@@ -311,7 +289,7 @@ final class Inbox {
    *
    * @return number of neighbours from which something new was used
    */
-  int take(Refusals refusals) {
+  int take(Effects effects) {
     int fresh = 0;
     heardRound = 0;
     for (IncomingEdge e : edges.values()) {
@@ -324,22 +302,18 @@ final class Inbox {
         if (method.takesLate() && w.position() < e.taken[w.tag().part()]) {
           // A newer message missed its round and was delivered on arrival; this one is outdated.
           e.waiting.remove(i).lease().close();
-          refusals.ended(w.header(), Ending.SUPERSEDED);
+          effects.ended(w.header(), Ending.SUPERSEDED);
           continue;
         }
         // After a lost message, one end of an edge may consider it closed while the other does not.
         boolean now = async || e.source && w.position() == need && method.exchangesWith(e.id);
         if (now || method.takesLate() && e.source) {
           e.waiting.remove(i);
-          hand(e, w, refusals);
+          hand(e, w, effects);
           any |= now;
         } else {
           drop(
-              e,
-              i,
-              Refusal.ROUND_OVER,
-              "round=" + w.header().version() + " was left out",
-              refusals);
+              e, i, Refusal.ROUND_OVER, "round=" + w.header().version() + " was left out", effects);
         }
       }
       fresh += any ? 1 : 0;
@@ -347,11 +321,11 @@ final class Inbox {
     return fresh;
   }
 
-  private void hand(IncomingEdge e, IncomingEdge.Waiting w, Refusals refusals) {
+  private void hand(IncomingEdge e, IncomingEdge.Waiting w, Effects effects) {
     int part = w.tag().part();
     e.taken[part] = Math.max(e.taken[part], w.position());
     heardRound = Math.max(heardRound, w.header().round());
-    refusals.ended(w.header(), Ending.AVERAGED);
+    effects.ended(w.header(), Ending.AVERAGED);
     method.receive(e.id, part, w.tag().mass(), w.lease());
   }
 

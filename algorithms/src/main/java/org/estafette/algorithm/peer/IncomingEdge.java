@@ -172,11 +172,9 @@ final class IncomingEdge {
     }
   }
 
-  /** Releases all queued messages and returns their number. */
-  int clear() {
-    int count = waiting.size();
+  /** Releases all queued messages. */
+  void clear() {
     waiting.forEach(w -> w.lease().close());
     waiting.clear();
-    return count;
   }
 }

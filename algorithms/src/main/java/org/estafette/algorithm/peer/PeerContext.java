@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.estafette.algorithm.Header;
@@ -49,15 +50,15 @@ final class PeerContext {
 
   /** Its neighbours in the next exchange. */
   Neighbourhood neighbourhood() {
-    return java.util.Objects.requireNonNull(around);
+    return Objects.requireNonNull(around);
   }
 
-  /** Switches to a new graph, whose rounds are counted from {@code tick}. */
-  Neighbourhood enter(long newEpoch, SortedSet<PeerId> nowLive, long newTick) {
+  /** Switches to a new graph, whose rounds are counted from 0. */
+  Neighbourhood enter(long newEpoch, SortedSet<PeerId> nowLive) {
     epoch = newEpoch;
     live = graphView.shared(nowLive);
-    tick = newTick;
-    Neighbourhood now = graphView.around(self, live, Math.max(tick, 1), 0);
+    tick = 0;
+    Neighbourhood now = graphView.around(self, live, 1, 0);
     around = now;
     return now;
   }

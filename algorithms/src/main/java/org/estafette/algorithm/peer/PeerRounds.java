@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer;
 
 import java.util.List;
+import java.util.Objects;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -140,13 +141,7 @@ final class PeerRounds {
       if (e.diverged()) {
         DivergenceCheck.stay(e, here.own(here.round + 1), effects);
       }
-      report =
-          new RoundReport(
-              e.result().steps(),
-              e.result().tokens(),
-              e.seconds(),
-              e.result().meanLoss(),
-              here.self.slot());
+      report = e.report(here.self.slot());
       double length = orders.length();
       if (length != 1) {
         delta.vector().scale(length);
@@ -218,7 +213,7 @@ final class PeerRounds {
     while (here.phase == Phase.WAITING && (now || alone || complete())) {
       now = false;
       stopWaiting(effects);
-      int fresh = inbox.take(Inbox.Refusals.to(effects));
+      int fresh = inbox.take(effects);
       boolean more = method.average(x);
       if (!more) {
         endRound(fresh, effects);
@@ -257,7 +252,7 @@ final class PeerRounds {
     effects.decided(
         new Decision.Mixed(
             here.self,
-            java.util.Objects.requireNonNull(report),
+            Objects.requireNonNull(report),
             here.round,
             fresh,
             Math.max(0, sources - fresh),
@@ -270,7 +265,7 @@ final class PeerRounds {
     }
     if (here.round >= plan.rounds()) {
       here.phase = Phase.DONE;
-      inbox.end(Inbox.Refusals.to(effects));
+      inbox.end(effects);
       boolean followed = here.round > counted && plan.pace() == Pace.SYNCHRONOUS;
       if (followed || graphView.varying() && changed) {
         // The last message did not announce the end, or did not reach everyone who may wait.

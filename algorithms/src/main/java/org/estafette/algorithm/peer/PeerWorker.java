@@ -129,7 +129,7 @@ public final class PeerWorker implements Peer {
       effects.cancelTimer(ASK);
       here.epoch = view.epoch();
       here.live = new TreeSet<>();
-      inbox.leave(here.epoch, Inbox.Refusals.to(effects));
+      inbox.leave(here.epoch, effects);
       here.phase = here.phase == Phase.DONE ? Phase.DONE : Phase.OUT;
       return;
     }
@@ -148,9 +148,9 @@ public final class PeerWorker implements Peer {
   /** Switches to the graph of a new epoch. */
   private void wire(long newEpoch, SortedSet<PeerId> nowLive, Effects effects) {
     boolean first = !joins && here.epoch == Long.MIN_VALUE;
-    Neighbourhood now = here.enter(newEpoch, new TreeSet<>(nowLive), 0);
+    Neighbourhood now = here.enter(newEpoch, new TreeSet<>(nowLive));
     method.rewire(now, here.epoch);
-    inbox.rewire(now, here.live, here.epoch, Inbox.Refusals.to(effects));
+    inbox.rewire(now, here.live, here.epoch, effects);
     rounds.rewired(first);
     bootstrap.candidates(now, here.live);
     TreeSet<PeerId> all = new TreeSet<>(now.from());
@@ -262,7 +262,7 @@ public final class PeerWorker implements Peer {
     } else if (tag.isAnswer()) {
       answered((NeighbourModel) update, effects);
     } else {
-      inbox.keep(new IncomingEdge.Waiting(h, tag, values), Inbox.Refusals.to(effects));
+      inbox.keep(new IncomingEdge.Waiting(h, tag, values), effects);
       rounds.advance(false, effects);
     }
   }

@@ -8,19 +8,15 @@ import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.TreeRepair;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One relay tree, or two with a part each. The tree of a live set is the original tree without the
  * nodes that are not live, whose children are adopted by their grandparents, and with new nodes
  * attached in the order of their slots. A worker that comes back gets its old place.
  */
-final class TreeGraphView implements GraphView {
-  /** Cache of the last result. It depends only on the live set, so races are harmless. */
-  private record Found(SortedSet<PeerId> live, List<RelayTree> trees) {}
+final class TreeGraphView extends CachingGraphView<List<RelayTree>> {
 
   private final List<RelayTree> first;
-  private volatile @Nullable Found found;
 
   TreeGraphView(List<RelayTree> first) {
     this.first = List.copyOf(first);
@@ -28,7 +24,7 @@ final class TreeGraphView implements GraphView {
 
   @Override
   public Neighbourhood around(PeerId self, SortedSet<PeerId> live, long round, int exchange) {
-    List<RelayTree> trees = trees(live);
+    List<RelayTree> trees = graph(live);
     List<List<PeerId>> partners = new ArrayList<>();
     SortedSet<PeerId> all = new TreeSet<>();
     for (RelayTree tree : trees) {
@@ -52,23 +48,9 @@ final class TreeGraphView implements GraphView {
         trees.size() == 1 ? List.of() : partners);
   }
 
-  private List<RelayTree> trees(SortedSet<PeerId> live) {
-    return lookUp(live).trees;
-  }
-
   @Override
-  public SortedSet<PeerId> shared(SortedSet<PeerId> live) {
-    return lookUp(live).live;
-  }
-
-  private Found lookUp(SortedSet<PeerId> live) {
-    Found last = found;
-    if (last == null || last.live != live && !last.live.equals(live)) {
-      last =
-          new Found(new TreeSet<>(live), first.stream().map(tree -> repaired(tree, live)).toList());
-      found = last;
-    }
-    return last;
+  List<RelayTree> build(SortedSet<PeerId> live) {
+    return first.stream().map(tree -> repaired(tree, live)).toList();
   }
 
   static RelayTree repaired(RelayTree tree, SortedSet<PeerId> live) {

@@ -2,6 +2,7 @@ package org.estafette.algorithm.peer.gossip;
 
 import com.google.auto.service.AutoService;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.PeerId;
@@ -155,7 +156,7 @@ public final class LessBit implements PeerMethod {
       values.close();
       throw new IllegalArgumentException(
           String.format(
-              java.util.Locale.ROOT,
+              Locale.ROOT,
               "message of %s, mass=%s (expected one of %s, 1 <= mass < %d)",
               from,
               mass,

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.peer.gossip;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
@@ -51,7 +52,7 @@ public record MatrixSlice(long offset, int rows, int columns, int rank) {
 
   /** into (c × r) ← Xᵀ·p (p of shape m × r). */
   public void transposedTimes(FlatVector x, double[] p, double[] into) {
-    java.util.Arrays.fill(into, 0, columns * rank, 0);
+    Arrays.fill(into, 0, columns * rank, 0);
     for (int i = 0; i < rows; i++) {
       long row = offset + (long) i * columns;
       for (int j = 0; j < columns; j++) {

@@ -21,7 +21,6 @@ import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
-import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.mailbox.Delivery;
@@ -286,12 +285,7 @@ public final class PairwiseWorker implements Peer {
     effects.decided(
         new Decision.Mixed(
             self,
-            new RoundReport(
-                e.result().steps(),
-                e.result().tokens(),
-                e.seconds(),
-                e.result().meanLoss(),
-                self.slot()),
+            e.report(self.slot()),
             round,
             averages,
             0,

@@ -1,7 +1,10 @@
 package org.estafette.algorithm.peer.relay;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -71,7 +74,7 @@ final class RelaySums implements AutoCloseable {
   }
 
   private int index(PeerId neighbour) {
-    int i = java.util.Collections.binarySearch(neighbours, neighbour);
+    int i = Collections.binarySearch(neighbours, neighbour);
     if (i < 0) {
       throw new IllegalArgumentException(
           neighbour + " is no neighbour in the relay tree (expected one of " + neighbours + ")");
@@ -155,8 +158,8 @@ final class RelaySums implements AutoCloseable {
   /** One more operand of {@link #sumInto}. */
   void operand(FlatVector x, double weight) {
     if (operands == xs.length) {
-      xs = java.util.Arrays.copyOf(xs, 2 * operands);
-      weights = java.util.Arrays.copyOf(weights, 2 * operands);
+      xs = Arrays.copyOf(xs, 2 * operands);
+      weights = Arrays.copyOf(weights, 2 * operands);
     }
     xs[operands] = x;
     weights[operands++] = weight;
@@ -191,7 +194,7 @@ final class RelaySums implements AutoCloseable {
   }
 
   private double fromRunningSums(int at, FlatVector into) {
-    FlatVector sum = java.util.Objects.requireNonNull(front);
+    FlatVector sum = Objects.requireNonNull(front);
     operands = 0;
     operand(sum, 1);
     double count = frontCount;
