@@ -1,5 +1,7 @@
 package org.estafette.algorithm;
 
+import java.util.List;
+
 /** A decision of a participant, with its reason. */
 public sealed interface Decision {
   /**
@@ -98,10 +100,10 @@ public sealed interface Decision {
       implements Decision {}
 
   /** A worker's neighbours changed: {@code neighbours} are those in the graph of {@code epoch}. */
-  record Rewired(PeerId worker, long epoch, java.util.List<PeerId> neighbours) implements Decision {
+  record Rewired(PeerId worker, long epoch, List<PeerId> neighbours) implements Decision {
     /** Copies the list. */
     public Rewired {
-      neighbours = java.util.List.copyOf(neighbours);
+      neighbours = List.copyOf(neighbours);
     }
   }
 

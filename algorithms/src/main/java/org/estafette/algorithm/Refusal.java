@@ -1,5 +1,7 @@
 package org.estafette.algorithm;
 
+import java.util.Locale;
+
 /** Why an update was not applied. Refused updates are counted by reason. */
 public enum Refusal {
   /** An update with the same identity was applied before. */
@@ -59,6 +61,6 @@ public enum Refusal {
 
   /** Name in metrics and JSON: lower case with underscores. */
   public String key() {
-    return name().toLowerCase(java.util.Locale.ROOT);
+    return name().toLowerCase(Locale.ROOT);
   }
 }

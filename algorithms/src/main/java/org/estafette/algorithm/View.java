@@ -1,5 +1,6 @@
 package org.estafette.algorithm;
 
+import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -14,6 +15,6 @@ import java.util.TreeSet;
 public record View(PeerId self, int incarnation, long epoch, SortedSet<PeerId> live) {
   /** Copies the set. */
   public View {
-    live = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(live));
+    live = Collections.unmodifiableSortedSet(new TreeSet<>(live));
   }
 }

@@ -4,6 +4,7 @@ import com.google.auto.service.AutoService;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
@@ -88,7 +89,7 @@ public sealed class MergingQueue implements UpdateQueue permits DelayedNesterovQ
     for (int i = 0; i < take; i++) {
       members.add(waiting.remove());
     }
-    return new org.estafette.algorithm.MergedPush(members);
+    return new MergedPush(members);
   }
 
   @Override

@@ -2,6 +2,7 @@ package org.estafette.algorithm.privacy;
 
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -92,8 +93,8 @@ final class MaskKeys {
   private static byte[] derive(byte[] from, String use, long epoch, long round) {
     byte[] info =
         ByteBuffer.allocate(64)
-            .put("estafette mask ".getBytes(java.nio.charset.StandardCharsets.US_ASCII))
-            .put(use.getBytes(java.nio.charset.StandardCharsets.US_ASCII))
+            .put("estafette mask ".getBytes(StandardCharsets.US_ASCII))
+            .put(use.getBytes(StandardCharsets.US_ASCII))
             .putLong(epoch)
             .putLong(round)
             .array();

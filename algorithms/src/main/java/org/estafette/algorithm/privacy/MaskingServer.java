@@ -23,6 +23,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.server.ForwardingServer;
 import org.estafette.algorithm.server.Server;
 import org.estafette.memory.FlatVector;
@@ -117,7 +118,7 @@ public final class MaskingServer extends ForwardingServer {
       }
       case PseudoGradient push -> pushed(push, e.at(), tracker);
       case MergedPush merged -> merged.members().forEach(push -> pushed(push, e.at(), tracker));
-      case org.estafette.algorithm.Update other -> super.on(e, tracker);
+      case Update other -> super.on(e, tracker);
     }
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.privacy;
 
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -104,11 +105,7 @@ public final class MaskingWorker extends ForwardingWorker {
     public void send(PeerId to, Message message) {
       if (message instanceof Pull pull) {
         super.send(
-            to,
-            KeyMessage.of(
-                pull.header(),
-                Topic.PUBLIC_KEY,
-                new TreeMap<>(java.util.Map.of(slot, keys.publicKey()))));
+            to, KeyMessage.of(pull.header(), Topic.PUBLIC_KEY, Map.of(slot, keys.publicKey())));
       }
       super.send(to, message);
     }

@@ -2,6 +2,7 @@ package org.estafette.algorithm.streaming;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterRule;
 import org.estafette.memory.FlatVector;
@@ -99,6 +100,6 @@ public final class StreamingFragments {
 
   /** The fragment's outer momentum. */
   public FlatVector momentum(int fragment) {
-    return java.util.Objects.requireNonNull(outer.get(fragment).vectors().get("momentum"));
+    return Objects.requireNonNull(outer.get(fragment).vectors().get("momentum"));
   }
 }

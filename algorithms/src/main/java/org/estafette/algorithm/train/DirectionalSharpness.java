@@ -8,8 +8,6 @@ import org.estafette.memory.FlatVector;
  * direction, the shorter it has to be.
  */
 public final class DirectionalSharpness {
-  /** Root mean square of the changes to the parameters by which gradients are compared. */
-  private static final double DIFFERENCE = 1e-3;
 
   private DirectionalSharpness() {}
 
@@ -26,7 +24,7 @@ public final class DirectionalSharpness {
   public static double of(
       Losses losses, long batch, FlatVector x, FlatVector u, FlatVector here, FlatVector shifted) {
     double square = u.squaredNorm();
-    double length = DIFFERENCE * Math.sqrt(x.length() / square);
+    double length = InnerOptimizers.DIFFERENCE * Math.sqrt(x.length() / square);
     shifted.copyFrom(x);
     shifted.axpy(length, u);
     losses.gradient(batch, shifted, here);

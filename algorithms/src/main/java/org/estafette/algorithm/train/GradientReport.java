@@ -15,8 +15,6 @@ import org.estafette.memory.Float32Vector;
  * @param sharpness along the gradient; steps along it are stable up to a rate of 2/sharpness
  */
 public record GradientReport(GradientNoise noise, double sharpness) {
-  /** Root mean square of the changes to the parameters by which gradients are compared. */
-  private static final double DIFFERENCE = 1e-3;
 
   /**
    * Measures on validation data, with two gradients for each batch.
@@ -38,7 +36,7 @@ public record GradientReport(GradientNoise noise, double sharpness) {
       Batch batch = data.newBatch(batchSize);
       double meanSquare = mean(device, model, data, batch, parameters, gradient, mean, batches);
       double square = device.squaredNorm(mean);
-      double length = DIFFERENCE * Math.sqrt(n / square);
+      double length = InnerOptimizers.DIFFERENCE * Math.sqrt(n / square);
       device.copy(parameters, shifted);
       device.axpy((float) length, mean, shifted);
       mean(device, model, data, batch, shifted, gradient, change, batches);

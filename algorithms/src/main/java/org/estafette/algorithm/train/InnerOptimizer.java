@@ -47,25 +47,11 @@ public interface InnerOptimizer {
   }
 
   /**
-   * As the method without working space, for optimizers that need some.
+   * Prepares steps that need a workspace, or evaluate other parameters or batches. See {@link
+   * PortableOptimizer}.
    *
    * @param work {@link #workspace} elements
-   */
-  default Step on(
-      Device device,
-      Layout layout,
-      DeviceVector x,
-      DeviceVector gradient,
-      DeviceVector[] moments,
-      DeviceVector work) {
-    return on(device, layout, x, gradient, moments);
-  }
-
-  /**
-   * As the method with working space, for optimizers that look at other parameters or batches. See
-   * {@link PortableOptimizer}.
-   *
-   * @param losses of this worker
+   * @param losses evaluates this worker's loss
    */
   default Step on(
       Device device,
@@ -75,7 +61,7 @@ public interface InnerOptimizer {
       DeviceVector[] moments,
       DeviceVector work,
       Losses losses) {
-    return on(device, layout, x, gradient, moments, work);
+    return on(device, layout, x, gradient, moments);
   }
 
   /**

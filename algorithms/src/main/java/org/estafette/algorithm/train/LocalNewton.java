@@ -44,9 +44,6 @@ public record LocalNewton(
     GLOBAL
   }
 
-  /** Root mean square of the changes to the parameters by which gradients are compared. */
-  private static final double DIFFERENCE = 1e-3;
-
   /** Checks the ranges. */
   public LocalNewton {
     InnerOptimizers.aboveZero("iterations", iterations);
@@ -89,7 +86,7 @@ public record LocalNewton(
   }
 
   private final class Steps implements Step {
-    private final Vectors v;
+
     private final Losses losses;
     private final FlatVector x;
     private final FlatVector gradient;
@@ -104,7 +101,7 @@ public record LocalNewton(
     private final double[] begun = new double[1];
 
     Steps(Vectors vectors) {
-      this.v = vectors;
+
       this.losses = vectors.losses();
       this.x = vectors.x();
       this.gradient = vectors.gradient();
@@ -217,7 +214,8 @@ public record LocalNewton(
     /** product ← (∇²f(x) + ridge)·direction. */
     private void multiply(long batch) {
       double length =
-          DIFFERENCE * Math.sqrt(x.length() / Math.max(direction.squaredNorm(), 1e-300));
+          InnerOptimizers.DIFFERENCE
+              * Math.sqrt(x.length() / Math.max(direction.squaredNorm(), 1e-300));
       shifted.copyFrom(x);
       shifted.axpy(length, direction);
       losses.gradient(batch, shifted, product);

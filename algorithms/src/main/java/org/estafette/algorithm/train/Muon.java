@@ -112,7 +112,8 @@ public record Muon(
       DeviceVector x,
       DeviceVector g,
       DeviceVector[] moments,
-      DeviceVector work) {
+      DeviceVector work,
+      Losses losses) {
     Step rest = others.without(tensors(layout)::contains, device, layout, x, g, moments);
     Orthogonalizer orthogonalizer = new Orthogonalizer(device, form, matrices(layout), work);
     Hidden[] hidden =

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleUnaryOperator;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
@@ -28,7 +29,7 @@ public final class ReferenceTrainer implements LocalTrainer {
   }
 
   private final Objective objective;
-  private final java.util.function.DoubleUnaryOperator rate;
+  private final DoubleUnaryOperator rate;
   private final Float64Vector start;
   private final Float64Vector x;
   private final Float64Vector brought;
@@ -46,8 +47,7 @@ public final class ReferenceTrainer implements LocalTrainer {
    * Plain gradient descent: a trainer for {@code dimension} parameters whose learning rate is a
    * function of the schedule step.
    */
-  public ReferenceTrainer(
-      int dimension, Objective objective, java.util.function.DoubleUnaryOperator rate) {
+  public ReferenceTrainer(int dimension, Objective objective, DoubleUnaryOperator rate) {
     this(dimension, objective, rate, new Sgd(0));
   }
 
@@ -56,10 +56,7 @@ public final class ReferenceTrainer implements LocalTrainer {
    * all of them, since there are no tensors to tell apart.
    */
   public ReferenceTrainer(
-      int dimension,
-      Objective objective,
-      java.util.function.DoubleUnaryOperator rate,
-      InnerOptimizer optimizer) {
+      int dimension, Objective objective, DoubleUnaryOperator rate, InnerOptimizer optimizer) {
     this.objective = objective;
     this.rate = rate;
     this.start = Float64Vector.zeros(dimension);

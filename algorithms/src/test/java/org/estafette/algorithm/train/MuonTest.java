@@ -76,7 +76,8 @@ class MuonTest {
               v.get(0),
               v.get(1),
               v.subList(2, vectors).toArray(DeviceVector[]::new),
-              arena.all().slice(vectors * n, optimizer.workspace(layout)));
+              arena.all().slice(vectors * n, optimizer.workspace(layout)),
+              new OptimizerStepsTest.Noisy(1, 0, 0));
       Float32Vector host = Float32Vector.allocate(n);
       for (int i = 0; i < gradients.size(); i++) {
         host.copyFrom(Float64Vector.of(gradients.get(i)));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Optimizers where batches differ, gradients are clipped or a run diverges. */
 class OptimizerStepsTest {
   /** Each batch has the gradient x plus something of its own, which two neighbours cancel. */
-  private record Noisy(int batches, double own, double most) implements Losses {
+  record Noisy(int batches, double own, double most) implements Losses {
     @Override
     public long batch() {
       return 7;
