@@ -21,16 +21,17 @@ import org.junit.jupiter.api.Test;
 class ImageTrainingTest {
   private static final int BATCH = 32;
 
-  private final Device device = Devices.open("cpu");
-  private final ImageDataset data =
+  private static final ImageDataset DATA =
       new ImageTask(16, 3, 10, 1.0, 8000, 640, 1).dataset(1, new Partition.Iid(), 1);
+
+  private final Device device = Devices.open("cpu");
 
   private Score trained(Model model, int steps) {
     Float32Vector x = Float32Vector.allocate(model.layout().length());
     model.initialize(x, 1);
     TrainerOptions options =
         TrainerOptions.of(new AdamW(0.9, 0.99, 1e-8, 0.01, true), LearningRate.constant(0.003));
-    try (DeviceTrainer trainer = new DeviceTrainer(device, model, data, BATCH, options)) {
+    try (DeviceTrainer trainer = new DeviceTrainer(device, model, DATA, BATCH, options)) {
       trainer.load(x);
       trainer.train(new TrainOrder(steps, 0, 0, 0, 1), () -> false);
       return trainer.score(20);
@@ -39,7 +40,7 @@ class ImageTrainingTest {
 
   @Test
   void aSmallConvNetShouldTellTheTexturesApart() {
-    ConvNetConfig config = new ConvNetConfig(data.form(), List.of(8, 16, 32), 4, data.classes());
+    ConvNetConfig config = new ConvNetConfig(DATA.form(), List.of(8, 16, 32), 4, DATA.classes());
     Score score = trained(new ConvNet(device, config, BATCH), 400);
     assertThat(score.accuracy()).isGreaterThan(0.8);
     assertThat(score.loss()).isLessThan(0.8);
@@ -47,7 +48,7 @@ class ImageTrainingTest {
 
   @Test
   void aLinearModelShouldNotTellTheTexturesApart() {
-    MlpConfig config = MlpConfig.of(MlpConfig.Activation.RELU, data.form().size(), data.classes());
+    MlpConfig config = MlpConfig.of(MlpConfig.Activation.RELU, DATA.form().size(), DATA.classes());
     assertThat(trained(new Mlp(device, config, BATCH), 400).accuracy()).isLessThan(0.3);
   }
 }
