@@ -47,7 +47,7 @@ public final class EncodedVector implements Lease {
     return new EncodedVector(vector, encoding);
   }
 
-  /** The encoding in which a tensor travels or has travelled; null if it is not encoded. */
+  /** The encoding in which a tensor is sent or was received; null if it is not encoded. */
   public static @Nullable Encoding encoding(Lease tensor) {
     if (!(tensor instanceof EncodedVector v)) {
       return null;
@@ -59,14 +59,14 @@ public final class EncodedVector implements Lease {
   /** Takes over both. */
   public EncodedVector(Lease vector, Payload payload) {
     this(vector);
-    travelsAs(payload);
+    setPayload(payload);
   }
 
   /**
    * Sets the payload, once; null to send the vector unencoded. The payload is closed with the last
    * holder.
    */
-  void travelsAs(@Nullable Payload encoded) {
+  void setPayload(@Nullable Payload encoded) {
     payload = encoded;
     settled = true;
   }

@@ -9,19 +9,18 @@ import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a worker's errors, and its last push as long as its outcome is unknown, where the worker's
- * successor finds them, whenever the process dies.
+ * Persists a worker's error buffer and its last unanswered push, so that the next incarnation can
+ * recover them no matter when the process dies.
  *
- * <p>There are two images of both. The codec works in the first, as it would in any other memory;
- * while it does, the second one counts, which is a copy of what was before. It is brought up to
- * date when the push is on its way and the worker has nothing else to do, so pushes take no longer
- * than without this.
+ * <p>The journal holds two images. The codec updates the first in place; during an update the
+ * second, a copy of the previous state, is the valid one. The copy is refreshed while the push is
+ * in flight and the worker is idle, so it adds no latency.
  *
  * <pre>
  *  0 magic    long
  *  8 length   long    elements of the errors
- * 16 most     long    bytes of a push
- * 24 counts   long    the image that counts: 1 or 2; 0 for none
+ * 16 size     long    maximum bytes of a push
+ * 24 valid    long    the valid image: 1 or 2; 0 for none
  * 64 images:
  *      0 incarnation int, 8 epoch long, 16 sequence long, 24 bytes long    of the push; 0 for none
  *     32 encoding, text
@@ -32,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class ErrorJournal {
   private static final long MAGIC = 0x3153_524F_5252_4553L; // "SERRORS1"
   private static final long LENGTH = 8;
-  private static final long MOST = 16;
-  private static final long COUNTS = 24;
+  private static final long MAX_BYTES = 16;
+  private static final long VALID = 24;
   private static final long IMAGES = 64;
   private static final long EPOCH = 8;
   private static final long SEQUENCE = 16;
@@ -50,16 +49,16 @@ final class ErrorJournal {
   private boolean published;
 
   /**
-   * What a worker has left.
+   * The state of a previous incarnation.
    *
-   * @param errors what was left out of its pushes
+   * @param errors its error buffer
    * @param incarnation of the worker in its last push
    * @param epoch of the server that this was sent to
    * @param sequence its number
    * @param encoding of its bytes
    * @param push its bytes; none if its outcome was known
    */
-  record Left(
+  record Recovered(
       Float32Vector errors,
       int incarnation,
       long epoch,
@@ -74,45 +73,47 @@ final class ErrorJournal {
   }
 
   /** Upper limit of a push's bytes; called before {@link #errors}. */
-  void mostBytes(long most) {
-    mostBytes = most;
+  void mostBytes(long maxBytes) {
+    mostBytes = maxBytes;
   }
 
   private static long aligned(long bytes) {
     return (bytes + 63) / 64 * 64;
   }
 
-  private static long image(long length, long most) {
-    return PUSH + aligned(most) + aligned(length * Float.BYTES);
+  private static long image(long length, long maxBytes) {
+    return PUSH + aligned(maxBytes) + aligned(length * Float.BYTES);
   }
 
-  /** The vector of zeros in which the codec is to keep its errors. */
+  /** Allocates the codec's zeroed error buffer. */
   Float32Vector errors() {
-    MemorySegment made =
+    MemorySegment created =
         journal == null ? memory.make(IMAGES + 2 * image(length, mostBytes)) : null;
-    if (made == null) {
+    if (created == null) {
       return Float32Vector.allocate(length);
     }
-    made.set(ValueLayout.JAVA_LONG, LENGTH, length);
-    made.set(ValueLayout.JAVA_LONG, MOST, mostBytes);
-    made.set(ValueLayout.JAVA_LONG, 0, MAGIC);
-    journal = made;
+    created.set(ValueLayout.JAVA_LONG, LENGTH, length);
+    created.set(ValueLayout.JAVA_LONG, MAX_BYTES, mostBytes);
+    created.set(ValueLayout.JAVA_LONG, 0, MAGIC);
+    journal = created;
     copied = true;
-    return errors(image(made, 1), length, mostBytes);
+    return errors(image(created, 1), length, mostBytes);
   }
 
   private static MemorySegment image(MemorySegment journal, long number) {
     long size =
-        image(journal.get(ValueLayout.JAVA_LONG, LENGTH), journal.get(ValueLayout.JAVA_LONG, MOST));
+        image(
+            journal.get(ValueLayout.JAVA_LONG, LENGTH),
+            journal.get(ValueLayout.JAVA_LONG, MAX_BYTES));
     return journal.asSlice(IMAGES + (number - 1) * size, size);
   }
 
-  private static Float32Vector errors(MemorySegment image, long length, long most) {
-    return Float32Vector.wrap(image.asSlice(PUSH + aligned(most), length * Float.BYTES));
+  private static Float32Vector errors(MemorySegment image, long length, long maxBytes) {
+    return Float32Vector.wrap(image.asSlice(PUSH + aligned(maxBytes), length * Float.BYTES));
   }
 
-  /** What the worker's predecessor has left; empty for nothing, or what another codec has. */
-  Optional<Left> left() {
+  /** The previous incarnation's state; empty if there is none or it is incompatible. */
+  Optional<Recovered> recover() {
     MemorySegment old = memory.left();
     if (old == null
         || old.byteSize() < IMAGES
@@ -120,20 +121,20 @@ final class ErrorJournal {
         || old.get(ValueLayout.JAVA_LONG, LENGTH) != length) {
       return Optional.empty();
     }
-    long counts = (long) LONGS.getAcquire(old, COUNTS);
-    long most = old.get(ValueLayout.JAVA_LONG, MOST);
-    if (counts < 1
-        || counts > 2
-        || most < 0
-        || most > length * Float.BYTES
-        || old.byteSize() < IMAGES + 2 * image(length, most)) {
+    long valid = (long) LONGS.getAcquire(old, VALID);
+    long maxBytes = old.get(ValueLayout.JAVA_LONG, MAX_BYTES);
+    if (valid < 1
+        || valid > 2
+        || maxBytes < 0
+        || maxBytes > length * Float.BYTES
+        || old.byteSize() < IMAGES + 2 * image(length, maxBytes)) {
       return Optional.empty();
     }
-    MemorySegment from = image(old, counts);
-    long bytes = Math.clamp(from.get(ValueLayout.JAVA_LONG, BYTES), 0, most);
+    MemorySegment from = image(old, valid);
+    long bytes = Math.clamp(from.get(ValueLayout.JAVA_LONG, BYTES), 0, maxBytes);
     return Optional.of(
-        new Left(
-            errors(from, length, most),
+        new Recovered(
+            errors(from, length, maxBytes),
             from.get(ValueLayout.JAVA_INT, 0),
             from.get(ValueLayout.JAVA_LONG, EPOCH),
             from.get(ValueLayout.JAVA_LONG, SEQUENCE),
@@ -141,20 +142,20 @@ final class ErrorJournal {
             from.asSlice(PUSH, bytes)));
   }
 
-  /** The errors are about to change. */
+  /** Begins an update of the errors. */
   void begin() {
     if (journal != null) {
       copy();
-      LONGS.setRelease(journal, COUNTS, 2L);
+      LONGS.setRelease(journal, VALID, 2L);
       VarHandle.fullFence();
     }
   }
 
-  /** The errors have changed, and with them the push that is kept. */
+  /** Commits the updated errors and push. */
   void end() {
     if (journal != null) {
       copied = false;
-      LONGS.setRelease(journal, COUNTS, 1L);
+      LONGS.setRelease(journal, VALID, 1L);
       if (!published) {
         published = true;
         memory.publish();
@@ -162,7 +163,7 @@ final class ErrorJournal {
     }
   }
 
-  /** The worker has time: makes the copy that the next change needs. */
+  /** Makes the copy that the next update needs; best called while the worker is idle. */
   void copy() {
     if (journal != null && !copied) {
       image(journal, 2).copyFrom(image(journal, 1));
@@ -170,7 +171,7 @@ final class ErrorJournal {
     }
   }
 
-  /** This push is about to be sent; only the last one is kept. Between begin and end. */
+  /** Records a push before it is sent; only the last one is kept. Call between begin and end. */
   void sent(SentPush push) {
     EncodedVector.Payload payload = push.payload();
     if (payload != null) {
@@ -194,14 +195,14 @@ final class ErrorJournal {
     MemorySegment.copy(bytes, 0, to, PUSH, bytes.byteSize());
   }
 
-  /** This push is in the errors again. Between begin and end. */
+  /** Records that the push was added back to the errors. Call between begin and end. */
   void returned(SentPush push) {
     if (journal != null) {
       settled(image(journal, 1), push);
     }
   }
 
-  /** This push was applied. */
+  /** Records that the push was applied. */
   void applied(SentPush push) {
     if (journal != null) {
       settled(image(journal, 1), push);
@@ -216,7 +217,7 @@ final class ErrorJournal {
     }
   }
 
-  /** No push is kept any more. Between begin and end. */
+  /** Drops the recorded push. Call between begin and end. */
   void forget() {
     if (journal != null) {
       image(journal, 1).set(ValueLayout.JAVA_LONG, BYTES, 0);

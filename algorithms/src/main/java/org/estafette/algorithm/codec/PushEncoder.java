@@ -71,24 +71,24 @@ public final class PushEncoder implements PushPreparation {
   }
 
   /**
-   * The same for a worker whose process may die: what error feedback has kept for it is in this
-   * memory, and what it has kept for the worker's predecessor is taken up.
+   * An encoder that keeps its error buffer in persistent memory and recovers that of the previous
+   * incarnation.
    */
   public static Optional<PushEncoder> of(
       CodecProvider provider, CodecProvider.Request request, LastingMemory memory) {
     ErrorJournal journal = new ErrorJournal(memory, request.layout().length());
     CodecProvider.Request lasting = request.with(journal::errors);
     PushCodec codec = provider.create(lasting);
-    boolean remembers = request.feedback() && codec.mostBytes() > 0;
+    boolean feedback = request.feedback() && codec.mostBytes() > 0;
     int flushEvery = request.flushEvery();
     journal.mostBytes(
-        remembers
+        feedback
             ? ErrorFeedback.mostBytes(codec, request.layout().length(), flushEvery)
             : codec.mostBytes());
     PushCodec complete =
-        remembers ? new ErrorFeedback(codec, lasting.errors().get(), flushEvery) : codec;
+        feedback ? new ErrorFeedback(codec, lasting.errors().get(), flushEvery) : codec;
     Optional<PushEncoder> encoder = of(provider, request, complete, journal);
-    encoder.ifPresent(e -> journal.left().ifPresent(e::succeed));
+    encoder.ifPresent(e -> journal.recover().ifPresent(e::resumeFrom));
     return encoder;
   }
 
@@ -109,8 +109,8 @@ public final class PushEncoder implements PushPreparation {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "codec %s: mostBytes=%d for %s (expected 0 … %d: what does not get smaller"
-                  + " travels as it is)",
+              "codec %s: mostBytes=%d for %s (expected 0 … %d: a push that does not shrink"
+                  + " must be sent unencoded)",
               provider.methodInfo().name(),
               codec.mostBytes(),
               request.layout(),
@@ -121,28 +121,29 @@ public final class PushEncoder implements PushPreparation {
         : Optional.of(new PushEncoder(provider, codec, request, journal));
   }
 
-  /** Takes up what the worker's predecessor has left. */
-  private void succeed(ErrorJournal.Left left) {
+  /** Restores the previous incarnation's errors and unanswered push. */
+  private void resumeFrom(ErrorJournal.Recovered recovered) {
     SequencedMap<String, FlatVector> kept = new LinkedHashMap<>();
-    kept.put(ErrorFeedback.ERROR, left.errors());
+    kept.put(ErrorFeedback.ERROR, recovered.errors());
     journal.begin();
     codec.restore(kept);
-    if (left.push().byteSize() > 0) {
-      reader(left.encoding()).ifPresent(reader -> succeed(left, reader));
+    if (recovered.push().byteSize() > 0) {
+      reader(recovered.encoding()).ifPresent(reader -> resumeFrom(recovered, reader));
     }
     journal.end();
   }
 
-  private void succeed(ErrorJournal.Left left, CodecProvider reader) {
+  private void resumeFrom(ErrorJournal.Recovered recovered, CodecProvider reader) {
     Float32Vector push = Float32Vector.allocate(layout.length());
     try {
-      reader.decode(left.push(), layout, push);
+      reader.decode(recovered.push(), layout, push);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
-      return; // A worker that can never start would be worse than a push that is lost.
+      return; // Losing a push is better than a worker that can never start.
     }
-    SentPush sent = new SentPush(left.incarnation(), left.epoch(), left.sequence(), null, push);
+    SentPush sent =
+        new SentPush(recovered.incarnation(), recovered.epoch(), recovered.sequence(), null, push);
     unanswered.add(sent);
-    journal.sent(sent, left.encoding(), left.push());
+    journal.sent(sent, recovered.encoding(), recovered.push());
   }
 
   private Optional<CodecProvider> reader(String name) {
@@ -216,7 +217,7 @@ public final class PushEncoder implements PushPreparation {
                 && vector.length() == layout.length()
             ? encode(vector, CounterRandom.key(key, slot, incarnation, sequence), 0)
             : null;
-    push.travelsAs(payload);
+    push.setPayload(payload);
     if (payload == null || codec.memory().isEmpty()) {
       journal.end();
       return null;
@@ -224,15 +225,15 @@ public final class PushEncoder implements PushPreparation {
     return payload.retain();
   }
 
-  /** The push that was just encoded is about to be sent; the codec will be told its outcome. */
+  /** Records the push just encoded as unanswered; call before sending it. */
   public synchronized void sent(SentPush push) {
     unanswered.add(push);
     journal.sent(push);
     journal.end();
   }
 
-  /** The worker has nothing else to do. */
-  public synchronized void rest() {
+  /** Updates the journal's copy while the worker is idle. */
+  public synchronized void idle() {
     journal.copy();
   }
 
@@ -295,7 +296,7 @@ public final class PushEncoder implements PushPreparation {
     return unanswered;
   }
 
-  /** The vector of such a push, as the receiver decodes it. */
+  /** The vector of an unanswered push, as the receiver decodes it. */
   public Float32Vector vector(SentPush push) {
     return push.payload() == null ? Objects.requireNonNull(push.vector()) : decode(push.payload());
   }

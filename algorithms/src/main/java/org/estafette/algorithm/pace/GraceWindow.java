@@ -1,19 +1,19 @@
 package org.estafette.algorithm.pace;
 
 /**
- * The grace period (arXiv 2401.09135, Algorithm 2): the first arrival opens a window; those that
- * arrive within it are applied in order, and all of them go on from the same parameters.
+ * The grace period (arXiv 2401.09135, Algorithm 2): the first arrival opens a window; pushes that
+ * arrive within it are applied in order, and their senders all continue from the same parameters.
  *
- * @param seconds τ_grace; 0 lets every worker go on at once
- * @param share of the longest round among the arrivals that the window lasts; 0 if the seconds say
- *     it
- * @param slack share of the spare time that it lasts instead, see {@link #ofSlack}; 0 if not
- * @param predictive false: the whole window is waited for. True: it closes as soon as no busy
+ * @param seconds τ_grace; 0 answers every worker at once
+ * @param share duration as a share of the longest round among the arrivals; 0 to use {@code
+ *     seconds}
+ * @param slack duration as a share of the spare time instead, see {@link #ofSlack}; 0 if unused
+ * @param predictive false: the window always runs to its end. True: it closes as soon as no busy
  *     worker is expected within it, judged from measured speeds; with exact speeds this is the
  *     published simulator's clairvoyant window
- * @param quorum K, the arrivals that open the window; it closes early when all workers are there. 0
- *     for the first arrival and no such end
- * @param together from how many groups of that size one waits for all workers; 0 for none
+ * @param quorum K, the arrivals that open the window; it closes early when all workers have
+ *     arrived. With 0 the first arrival opens it and it does not close early
+ * @param together every n-th group of K waits for all workers; 0 for never
  */
 public record GraceWindow(
     double seconds, double share, double slack, boolean predictive, int quorum, int together) {
@@ -26,21 +26,21 @@ public record GraceWindow(
   }
 
   /**
-   * A window that opens with the K-th arrival. Of length 0, it groups the first K (ACPD, arXiv
-   * 1910.04235); longer, it takes whoever is there soon after them (Decoupled DiLoCo, arXiv
+   * A window that opens with the K-th arrival. With length 0, it groups the first K (ACPD, arXiv
+   * 1910.04235); a longer one adds those that arrive soon after (Decoupled DiLoCo, arXiv
    * 2604.21428).
    */
   public GraceWindow after(int arrivals, int groupsTogether) {
     return new GraceWindow(seconds, share, slack, predictive, arrivals, groupsTogether);
   }
 
-  /** A window that lasts at most this share of a round, and ends where nobody else is expected. */
+  /** A window that lasts at most this share of a round, and ends once no push is expected. */
   public static GraceWindow ofRound(double share) {
     return new GraceWindow(0, share, 0, true, 0, 0);
   }
 
   /**
-   * The window of Decoupled DiLoCo, which keeps nobody from training: this share of the time that
+   * The window of Decoupled DiLoCo, which never stalls a worker: this share of the time that
    * overlapped steps leave after quorum and exchange, and at most a step.
    */
   public static GraceWindow ofSlack(double share) {
@@ -68,11 +68,11 @@ public record GraceWindow(
   }
 
   /**
-   * Whether a group that began after {@code before} pushes is one that all workers wait for.
+   * Whether a group that began after {@code before} pushes must wait for all workers.
    *
    * @param now pushes so far
    */
-  public boolean ofAll(long before, long now) {
+  public boolean waitsForAll(long before, long now) {
     long pushes = (long) together * quorum;
     return pushes > 0 && before / pushes != now / pushes;
   }

@@ -7,15 +7,15 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 
 /**
- * DP-FedAvg (McMahan et al., arXiv 1710.06963): pushes are cut to a norm, and their sum gets noise,
- * so that the models say little about whether any one worker took part. The sum is divided by the
- * expected number of pushes, because the real one is a secret, too.
+ * DP-FedAvg (McMahan et al., arXiv 1710.06963): pushes are clipped and noise is added to their sum,
+ * so that the models reveal little about whether any one worker took part. The sum is divided by
+ * the expected number of pushes, because the actual number is private too.
  *
  * <pre>(Σ Δⱼ·min(1, clip/‖Δⱼ‖) + N(0, (noise·clip)²)) / (sampling·workers)</pre>
  */
 public final class PrivateMean implements Aggregation {
   /**
-   * What is promised, and how.
+   * The privacy guarantee and the mechanism's parameters.
    *
    * @param epsilon ε after which the run ends
    * @param delta δ
@@ -31,7 +31,7 @@ public final class PrivateMean implements Aggregation {
   private final Layout layout;
   private final PrivacyAccountant accountant;
   private final KeyedNoise noise;
-  private final byte[] drawing;
+  private final byte[] samplingKey;
   private long round;
 
   /**
@@ -45,8 +45,8 @@ public final class PrivateMean implements Aggregation {
     this.layout = layout;
     this.accountant = new PrivacyAccountant(plan.noise(), plan.sampling());
     this.noise = new KeyedNoise(key);
-    this.drawing = key.clone();
-    drawing[0] ^= 1;
+    this.samplingKey = key.clone();
+    samplingKey[0] ^= 1;
   }
 
   @Override
@@ -56,13 +56,13 @@ public final class PrivateMean implements Aggregation {
   }
 
   @Override
-  public boolean invites(long next, int worker) {
+  public boolean selects(long next, int worker) {
     return plan.sampling() == 1
-        || new KeyStream(drawing, next, worker).nextDouble() < plan.sampling();
+        || new KeyStream(samplingKey, next, worker).nextDouble() < plan.sampling();
   }
 
   @Override
-  public boolean countsAbsence() {
+  public boolean aggregatesEmptyRounds() {
     return true;
   }
 

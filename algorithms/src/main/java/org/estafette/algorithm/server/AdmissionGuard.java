@@ -41,7 +41,7 @@ final class AdmissionGuard {
   }
 
   /** Refuses messages of another run or of an outdated incarnation. */
-  Outcome.@Nullable Refused origin(Header h, KnownWorkers.@Nullable Member member) {
+  Outcome.@Nullable Refused checkOrigin(Header h, KnownWorkers.@Nullable Member member) {
     if (h.run() != run) {
       return refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
     }
@@ -57,7 +57,7 @@ final class AdmissionGuard {
   Outcome.@Nullable Refused push(
       PseudoGradient push, KnownWorkers.@Nullable Member member, long epoch, long version) {
     Header h = push.header();
-    Outcome.Refused origin = origin(h, member);
+    Outcome.Refused origin = checkOrigin(h, member);
     if (origin != null) {
       return origin;
     }
@@ -115,8 +115,8 @@ final class AdmissionGuard {
               + member.busySteps
               + " that were assigned)");
     }
-    Outcome.Refused numbers = numbers(push);
-    if (numbers == null && member.standing.quarantined()) {
+    Outcome.Refused badValues = checkValues(push);
+    if (badValues == null && member.standing.quarantined()) {
       return refused(
           Refusal.QUARANTINED,
           "good pushes="
@@ -125,15 +125,15 @@ final class AdmissionGuard {
               + plan.probation()
               + " in a row)");
     }
-    if (numbers == null && member.lent) {
+    if (badValues == null && member.quarantinedRound) {
       return refused(
           Refusal.QUARANTINED, "its round was given out in quarantine (the next one counts again)");
     }
-    return numbers;
+    return badValues;
   }
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
-  private Outcome.@Nullable Refused numbers(PseudoGradient push) {
+  private Outcome.@Nullable Refused checkValues(PseudoGradient push) {
     FlatVector delta = push.delta().vector();
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
@@ -209,7 +209,7 @@ final class AdmissionGuard {
       if (why.reason() == Refusal.NORM_TOO_LARGE && !standing.quarantined()) {
         history.refused();
       }
-      if (standing.bad(plan) && fewAreQuarantined()) {
+      if (standing.bad(plan) && mayQuarantineOneMore()) {
         standing.quarantine();
         left(member);
         effects.decided(
@@ -220,14 +220,14 @@ final class AdmissionGuard {
   }
 
   /** Quarantine is only sound for a minority: one worker of three, but never one of two. */
-  private boolean fewAreQuarantined() {
+  private boolean mayQuarantineOneMore() {
     int live = 0;
-    int out = 1;
+    int quarantined = 1;
     for (KnownWorkers.Member m : knownWorkers.all()) {
       live += m.live() ? 1 : 0;
-      out += m.live() && m.standing.quarantined() ? 1 : 0;
+      quarantined += m.live() && m.standing.quarantined() ? 1 : 0;
     }
-    return 2 * out < live;
+    return 2 * quarantined < live;
   }
 
   GuardState state() {

@@ -41,7 +41,7 @@ public final class EncodingServer extends ForwardingServer {
 
   /** A worker that can receive differences. */
   private static final class Receiver {
-    /** Of its answers; null until a push arrives whose encoding suits answers. */
+    /** Encodes its answers; null until a push arrives whose encoding suits answers. */
     private @Nullable PushEncoder encoder;
 
     /** The parameters that it has once the latest answer has arrived; null if not recorded. */
@@ -51,9 +51,9 @@ public final class EncodingServer extends ForwardingServer {
     private long answer;
 
     /** Sequence number of the message that it answers. */
-    private long question;
+    private long request;
 
-    void knows(@Nullable Lease parameters) {
+    void setKnown(@Nullable Lease parameters) {
       if (known != null) {
         known.close();
       }
@@ -90,17 +90,17 @@ public final class EncodingServer extends ForwardingServer {
               .forEach(this::forget);
       default -> {}
     }
-    super.on(event, new Answering(effects));
+    super.on(event, new EncodingEffects(effects));
   }
 
   private void forget(PeerId worker) {
     Receiver receiver = receivers.remove(worker);
     if (receiver != null) {
-      receiver.knows(null);
+      receiver.setKnown(null);
     }
   }
 
-  /** Nothing is kept for a worker whose pushes are not encoded, as they are on fast links. */
+  /** Nothing is kept for a worker whose pushes are not encoded, for example on a fast link. */
   private void pushed(PseudoGradient push) {
     PeerId worker = push.header().sender();
     Encoding encoding = EncodedVector.encoding(push.delta());
@@ -114,8 +114,8 @@ public final class EncodingServer extends ForwardingServer {
     }
   }
 
-  private final class Answering extends ForwardingEffects {
-    Answering(Effects to) {
+  private final class EncodingEffects extends ForwardingEffects {
+    EncodingEffects(Effects to) {
       super(to);
     }
 
@@ -132,13 +132,13 @@ public final class EncodingServer extends ForwardingServer {
     }
 
     private GlobalModel encoded(GlobalModel model, Float32Vector x, PeerId to, Receiver receiver) {
-      Lease known = model.answers() == receiver.question ? null : receiver.known;
+      Lease known = model.answers() == receiver.request ? null : receiver.known;
       long base = receiver.answer;
       receiver.answer = model.header().sequence();
-      receiver.question = model.answers();
+      receiver.request = model.answers();
       PushEncoder encoder = receiver.encoder;
       if (known == null || encoder == null) {
-        receiver.knows(model.parameters().retain());
+        receiver.setKnown(model.parameters().retain());
         return model;
       }
       Lease lease = lease();
@@ -150,12 +150,12 @@ public final class EncodingServer extends ForwardingServer {
           encoder.encodeAnswer(difference, to.slot(), receiver.answer, base);
       if (payload == null) {
         lease.close();
-        receiver.knows(model.parameters().retain());
+        receiver.setKnown(model.parameters().retain());
         return model;
       }
       // Same order of addition as in the worker, so that both get the same bits.
       difference.axpy(1, known.vector());
-      receiver.knows(lease.retain());
+      receiver.setKnown(lease.retain());
       model.discard();
       return new GlobalModel(
           model.header(),
@@ -176,7 +176,7 @@ public final class EncodingServer extends ForwardingServer {
           if (r.known != null) {
             Object encoding = r.encoder == null ? "" : r.encoder.encoding();
             vectors.put(
-                KNOWN + worker.slot() + "@" + r.answer + "@" + r.question + "@" + encoding,
+                KNOWN + worker.slot() + "@" + r.answer + "@" + r.request + "@" + encoding,
                 r.known.vector());
           }
         });
@@ -200,22 +200,22 @@ public final class EncodingServer extends ForwardingServer {
   private void restore(String[] name, FlatVector vector) {
     Receiver receiver = new Receiver();
     receiver.answer = Long.parseLong(name[1]);
-    receiver.question = Long.parseLong(name[2]);
+    receiver.request = Long.parseLong(name[2]);
     receiver.encoder = Encoding.parse(name[3]).flatMap(encoders).orElse(null);
     FlatVector copy = vector.precision().zeros(vector.length());
     copy.copyFrom(vector);
-    receiver.knows(Lease.unpooled(copy));
+    receiver.setKnown(Lease.unpooled(copy));
     receivers.put(PeerId.worker(Integer.parseInt(name[0])), receiver);
   }
 
   @Override
   public Release release(PeerId worker, String by, Effects effects) {
-    return super.release(worker, by, new Answering(effects));
+    return super.release(worker, by, new EncodingEffects(effects));
   }
 
   @Override
   public void close() {
-    receivers.values().forEach(r -> r.knows(null));
+    receivers.values().forEach(r -> r.setKnown(null));
     receivers.clear();
     super.close();
   }

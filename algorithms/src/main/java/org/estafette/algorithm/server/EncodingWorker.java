@@ -39,18 +39,18 @@ public final class EncodingWorker extends ForwardingWorker {
   private final double stepAhead;
 
   /** The parameters that encoded answers build on; null if answers are not encoded. */
-  private final @Nullable Received received;
+  private final @Nullable LastAnswer received;
 
   private int incarnation;
 
   /** The parameters of the last answer received, from which the server may send differences. */
-  private static final class Received {
+  private static final class LastAnswer {
     private @Nullable Float32Vector parameters;
     private boolean kept;
     private long epoch;
     private long answer;
 
-    /** Whether the next answers must be kept: the server goes by the worker's pushes, too. */
+    /** Sets whether to keep answers: the server encodes them only while pushes are encoded. */
     void keep(boolean encoded) {
       kept = encoded;
       if (!encoded) {
@@ -101,9 +101,9 @@ public final class EncodingWorker extends ForwardingWorker {
   }
 
   /**
-   * Wraps a worker that starts its rounds from x − γe. What it has not sent yet, e, is its guess at
-   * the mean of all workers' e, and partly its own noise: so with several workers, γ below 1 is the
-   * better guess.
+   * Wraps a worker that starts its rounds from x − γe. Its unsent error e estimates the mean error
+   * of all workers but includes its own noise, so with several workers γ below 1 is the better
+   * estimate.
    *
    * @param stepAhead γ, from 0 to 1
    */
@@ -111,23 +111,24 @@ public final class EncodingWorker extends ForwardingWorker {
     super(worker);
     this.stepAhead = stepAhead;
     this.encoder = encoder;
-    this.received = encoder.readsAnswers() ? new Received() : null;
+    this.received = encoder.readsAnswers() ? new LastAnswer() : null;
   }
 
   @Override
   public void on(Event event, Effects effects) {
     if (event instanceof Event.Received e && e.message() instanceof GlobalModel model) {
-      String wrong = received == null ? null : received.complete(model);
-      if (wrong != null) {
+      String problem = received == null ? null : received.complete(model);
+      if (problem != null) {
         // The worker asks again after its timeout and then receives whole parameters.
-        effects.decided(new Decision.Refused(model.header(), Refusal.UNKNOWN_VERSION, wrong));
+        effects.decided(new Decision.Refused(model.header(), Refusal.UNKNOWN_VERSION, problem));
         model.discard();
         return;
       }
       answered(model);
     }
-    super.on(event instanceof Event.RoundTrained e ? encodable(e) : event, new Sending(effects));
-    encoder.rest(); // What was sent is on its way, and the next round has begun.
+    super.on(
+        event instanceof Event.RoundTrained e ? encodable(e) : event, new EncodingEffects(effects));
+    encoder.idle(); // The push is in flight and the next round has begun.
   }
 
   /**
@@ -140,12 +141,12 @@ public final class EncodingWorker extends ForwardingWorker {
         e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.goesOn(), e.at());
   }
 
-  private final class Sending extends ForwardingEffects {
-    Sending(Effects to) {
+  private final class EncodingEffects extends ForwardingEffects {
+    EncodingEffects(Effects to) {
       super(to);
     }
 
-    /** A round starts from what the codec has not sent yet, too. */
+    /** Includes the codec's unsent error in the round's initial parameters. */
     @Override
     public void load(FlatVector parameters) {
       if (encoder.memory().isEmpty()) {
@@ -206,11 +207,11 @@ public final class EncodingWorker extends ForwardingWorker {
     Iterator<SentPush> pushes = encoder.unanswered().iterator();
     while (pushes.hasNext()) {
       SentPush push = pushes.next();
-      boolean here = push.epoch() == epoch && push.incarnation() == incarnation;
-      if (epoch < push.epoch() || (here && model.answers() < push.sequence())) {
+      boolean sameSession = push.epoch() == epoch && push.incarnation() == incarnation;
+      if (epoch < push.epoch() || (sameSession && model.answers() < push.sequence())) {
         return; // An answer to an earlier message, or from a former server.
       }
-      if (here && model.answers() == push.sequence()) {
+      if (sameSession && model.answers() == push.sequence()) {
         if (model.outcome() instanceof Outcome.Refused r && r.reason().badContent()) {
           encoder.forget();
           return;
@@ -228,7 +229,7 @@ public final class EncodingWorker extends ForwardingWorker {
           && w.includes(push.incarnation(), push.sequence())) {
         encoder.applied(push);
       } else {
-        encoder.returned(push, here ? PushReturn.SUPERSEDED : PushReturn.LOST);
+        encoder.returned(push, sameSession ? PushReturn.SUPERSEDED : PushReturn.LOST);
       }
     }
   }

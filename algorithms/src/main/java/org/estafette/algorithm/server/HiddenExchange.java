@@ -1,14 +1,14 @@
 package org.estafette.algorithm.server;
 
 /**
- * Estimates how long the exchanges of a worker take that trains on meanwhile. The server sees that
- * only when a round was too short to hide one, so the estimate sinks slowly until it happens again.
+ * Estimates the duration of a worker's overlapped exchanges. The server can measure it only when a
+ * round is too short to hide the exchange, so the estimate decays slowly until that happens again.
  */
 final class HiddenExchange {
   /** A push that is later than this multiple of its steps' time had to wait for its base. */
   private static final double WAITED = 1.1;
 
-  private static final double SINKING = 0.9;
+  private static final double DECAY = 0.9;
 
   /** A hidden exchange costs fresh gradients rather than time, so it may take about a round. */
   private static final double WEIGHT = 0.25;
@@ -27,7 +27,7 @@ final class HiddenExchange {
     double now =
         !overlapped
             ? Math.max(0, cycle - training)
-            : cycle > WAITED * training ? cycle : Math.min(cycle, SINKING * seconds);
+            : cycle > WAITED * training ? cycle : Math.min(cycle, DECAY * seconds);
     // One slow exchange may have queued behind a whole model for a worker that joined.
     seconds = Math.min(last, now);
     last = now;
@@ -37,7 +37,7 @@ final class HiddenExchange {
     return seconds;
   }
 
-  /** The seconds of waiting that would be as bad. */
+  /** The equivalent cost in seconds of blocking. */
   double cost() {
     return WEIGHT * seconds;
   }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The workers that a server knows, by slot. */
 final class KnownWorkers {
-  /** One worker: the fields of {@link WorkerRecord}, and its standing with the guard. */
+  /** One worker: the fields of {@link WorkerRecord}, and its quarantine status. */
   static final class Member {
     final PeerId id;
     int incarnation;
@@ -26,7 +26,9 @@ final class KnownWorkers {
     double overhead;
     private boolean live = true;
 
-    /** Live workers before it: the speeds that are known, and the number of the others. */
+    /**
+     * Over the live workers in lower slots: sum of the known speeds, and number of unknown ones.
+     */
     private double speedsBefore;
 
     private int unknownBefore;
@@ -50,7 +52,7 @@ final class KnownWorkers {
     @Nullable TrainOrder ahead;
 
     /** Whether the current round was assigned in quarantine, so that its push will not count. */
-    boolean lent;
+    boolean quarantinedRound;
 
     final Standing standing = new Standing();
 
@@ -67,7 +69,7 @@ final class KnownWorkers {
       return new Outcome.Welcome(appliedIncarnation, applied);
     }
 
-    /** The push is in the parameters now. */
+    /** Records that the push was applied. */
     void applied(Header push) {
       applied = push.sequence();
       appliedIncarnation = push.incarnation();
@@ -86,12 +88,12 @@ final class KnownWorkers {
      * The outcome to send for a refused push. Workers take a duplicate as applied, so if the
      * original was refused, the original refusal is repeated; and a copy that was refused for
      * another reason, such as a full mailbox, is a duplicate if the original was applied. A push to
-     * a former server may be in the state with which this one began, so that the worker is told
-     * what that includes.
+     * a former server may be part of this server's initial state, so the worker gets a welcome that
+     * names its last applied push.
      *
      * @param epoch of this server
      */
-    Outcome told(Header h, Outcome.Refused why, long epoch) {
+    Outcome outcomeOfRefusal(Header h, Outcome.Refused why, long epoch) {
       if (h.epoch() != epoch) {
         return welcome();
       }
@@ -140,8 +142,8 @@ final class KnownWorkers {
   private final Map<Integer, Member> bySlot = new TreeMap<>();
   private int live;
 
-  // Speeds of all live workers are read at every assignment. They are summed and compared anew only
-  // after a change that matters: with ten thousand workers, whose measured speeds all vary in the
+  // Speeds of all live workers are read at every assignment. They are summed and compared again
+  // only after a relevant change: with ten thousand workers, whose measured speeds all vary in the
   // last bits, a pass each time would take most of a simulation's time.
   private boolean summed;
   private double speeds;
@@ -172,7 +174,7 @@ final class KnownWorkers {
     return fastest;
   }
 
-  /** The same of the slowest live worker. */
+  /** Steps per second of the slowest live worker. */
   double slowestSpeed() {
     compare();
     return slowest;
@@ -189,7 +191,7 @@ final class KnownWorkers {
   }
 
   /**
-   * What the fastest live worker contributes to all speeds, from 1 if it is alone to 1/n if n are
+   * The fastest live worker's share of the total speed, from 1 if it is alone to 1/n if n are
    * equally fast; workers of unknown speed count as equally fast.
    */
   double shareOfFastest() {
@@ -198,7 +200,7 @@ final class KnownWorkers {
     return 1 / Math.max(1, all);
   }
 
-  /** The member's part of all speeds; workers of unknown speed count as equally fast. */
+  /** The member's share of the total speed; workers of unknown speed count as equally fast. */
   LocalSteps.Share shareOf(Member member) {
     sum();
     double equal = speeds == 0 ? 1 : fastestSpeed();
@@ -228,7 +230,7 @@ final class KnownWorkers {
       double before = member.speed();
       member.secondsPerStep = secondsPerStep;
       summed = false;
-      // Only the fastest one can slow down the fastest speed, and likewise for the slowest.
+      // A full pass is needed only if the fastest or the slowest worker has changed.
       compared &= member.live && before != fastest && before != slowest;
       if (compared) {
         include(member.speed());
@@ -317,7 +319,7 @@ final class KnownWorkers {
       m.begins = r.begins();
       // A live worker that neither waits nor has assigned steps is in a round assigned in
       // quarantine.
-      m.lent = r.live() && !r.waiting() && r.busySteps() == 0;
+      m.quarantinedRound = r.live() && !r.waiting() && r.busySteps() == 0;
     }
   }
 }

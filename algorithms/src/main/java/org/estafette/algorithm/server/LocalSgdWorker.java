@@ -67,7 +67,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   private @Nullable Assignment provisional;
 
   /** The round reported as diverged and not answered yet; 0 for none. */
-  private long lost;
+  private long divergedRound;
 
   /**
    * A worker for the run with number {@code run}.
@@ -134,7 +134,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   @Override
   public boolean atRest() {
     // The state does not cover a message kept for repetition or a provisional round.
-    return unanswered == null && lost == 0 && provisional == null;
+    return unanswered == null && divergedRound == 0 && provisional == null;
   }
 
   /** Releases the push kept for repetition. */
@@ -175,7 +175,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     epoch = h.epoch();
     version = h.version();
     dropUnanswered();
-    lost = 0;
+    divergedRound = 0;
     answered = true;
     effects.cancelTimer(TIMEOUT);
     Assignment assignment = model.assignment();
@@ -208,11 +208,11 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   }
 
   /** The round number is unique within an epoch; the other checks guard against a faulty server. */
-  private static boolean sameWork(Assignment begun, Assignment given) {
-    return begun.round() == given.round()
-        && begun.order().steps() == given.order().steps()
-        && begun.order().shard() == given.order().shard()
-        && begun.order().shardStep() == given.order().shardStep();
+  private static boolean sameWork(Assignment begun, Assignment assigned) {
+    return begun.round() == assigned.round()
+        && begun.order().steps() == assigned.order().steps()
+        && begun.order().shard() == assigned.order().shard()
+        && begun.order().shardStep() == assigned.order().shardStep();
   }
 
   private static String reason(Outcome outcome) {
@@ -252,7 +252,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
 
   private void pull(Effects effects) {
     dropUnanswered();
-    lost = 0;
+    divergedRound = 0;
     ask(new Pull(header(++sequence, 0), secondsPerStep), effects);
   }
 
@@ -265,7 +265,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     abandon("the round before gave NaN or infinity", effects);
     e.delta().close();
     dropUnanswered();
-    lost = e.round();
+    divergedRound = e.round();
     Pull report = new Pull(header(++sequence, e.round()), secondsPerStep, true);
     effects.decided(new Decision.Refused(report.header(), Refusal.DIVERGED, seen));
     ask(report, effects);
@@ -287,7 +287,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     }
     PseudoGradient push = unanswered;
     if (push == null) {
-      ask(new Pull(header(sequence, lost), secondsPerStep, lost != 0), effects);
+      ask(new Pull(header(sequence, divergedRound), secondsPerStep, divergedRound != 0), effects);
       return;
     }
     push.delta().retain();

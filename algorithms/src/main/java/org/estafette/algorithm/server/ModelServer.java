@@ -36,7 +36,7 @@ abstract class ModelServer implements Server {
   final FlatVector parameters;
   final OuterOptimizer outer;
   final KnownWorkers knownWorkers = new KnownWorkers();
-  final RoundScheduler work;
+  final RoundScheduler scheduler;
   final AdmissionGuard guard;
   final ParameterSnapshots snapshots;
 
@@ -57,7 +57,7 @@ abstract class ModelServer implements Server {
     this.plan = plan;
     this.parameters = parameters;
     this.outer = outer;
-    this.work = new RoundScheduler(plan, knownWorkers);
+    this.scheduler = new RoundScheduler(plan, knownWorkers);
     this.guard = new AdmissionGuard(plan, parameters, knownWorkers);
     this.staged = outer instanceof StagedOuter several ? several : null;
     this.snapshots =
@@ -94,7 +94,7 @@ abstract class ModelServer implements Server {
   private void rejected(Event.Rejected e, Effects effects) {
     Outcome.Refused why = new Outcome.Refused(e.reason(), "refused by the mailbox");
     effects.decided(new Decision.Refused(e.header(), why.reason(), why.detail()));
-    if (guard.origin(e.header(), knownWorkers.find(e.header().sender())) == null) {
+    if (guard.checkOrigin(e.header(), knownWorkers.find(e.header().sender())) == null) {
       onRefused(e.header(), why, e.at(), effects);
     }
   }
@@ -136,7 +136,7 @@ abstract class ModelServer implements Server {
 
   private void pulled(Pull pull, double at, Effects effects) {
     Header h = pull.header();
-    Outcome.Refused origin = guard.origin(h, knownWorkers.find(h.sender()));
+    Outcome.Refused origin = guard.checkOrigin(h, knownWorkers.find(h.sender()));
     if (origin != null) {
       effects.decided(new Decision.Refused(h, origin.reason(), origin.detail()));
       return;
@@ -169,10 +169,10 @@ abstract class ModelServer implements Server {
   }
 
   /**
-   * Records what the exchange of a push cost beside its local steps. A worker that receives encoded
-   * answers begins with whole parameters, which say nothing about later rounds.
+   * Records a round's exchange time, excluding its local steps. If answers are encoded, the first
+   * round is skipped: it starts with whole parameters and is not representative.
    */
-  static void exchanged(KnownWorkers.Member member, double seconds) {
+  static void recordOverhead(KnownWorkers.Member member, double seconds) {
     if (!member.begins) {
       member.overhead = seconds;
     }
@@ -183,7 +183,7 @@ abstract class ModelServer implements Server {
   void joined(Effects effects) {}
 
   private void leave(KnownWorkers.Member member, Effects effects) {
-    int lost = work.lost(member);
+    int lost = scheduler.reclaim(member);
     guard.left(member);
     snapshots.forget(member.id);
     member.waiting = false;
@@ -223,13 +223,14 @@ abstract class ModelServer implements Server {
    */
   final boolean answer(
       KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
-    Assignment assignment = member.busySteps > 0 ? work.again(member, at) : work.next(member, at);
+    Assignment assignment =
+        member.busySteps > 0 ? scheduler.reassign(member, at) : scheduler.next(member, at);
     member.waiting = assignment == null;
     Header header = new Header(plan.run(), PeerId.SERVER, 0, ++sent, epoch, version, member.round);
     if (assignment != null) {
       assignment = staged == null ? assignment : assignment.atStage(staged.stage());
       effects.decided(new Decision.Assigned(member.id, assignment, version));
-      work.flagQuarantinedRound(member);
+      scheduler.flagQuarantinedRound(member);
     }
     effects.send(
         member.id,
@@ -240,9 +241,9 @@ abstract class ModelServer implements Server {
 
   /** Ends the run if its budget is used up. */
   final void finish(Effects effects) {
-    if (!finished && work.exhausted()) {
+    if (!finished && scheduler.exhausted()) {
       finished = true;
-      effects.decided(new Decision.Finished(version, work.localSteps(), tokens));
+      effects.decided(new Decision.Finished(version, scheduler.localSteps(), tokens));
     }
   }
 
@@ -268,7 +269,7 @@ abstract class ModelServer implements Server {
 
   @Override
   public final void budget(long localSteps) {
-    work.budget(localSteps);
+    scheduler.budget(localSteps);
   }
 
   @Override
@@ -298,11 +299,11 @@ abstract class ModelServer implements Server {
         epoch,
         version,
         outer.counter(),
-        work.localSteps(),
+        scheduler.localSteps(),
         tokens,
         sent,
         finished,
-        work.shardProgress(),
+        scheduler.shardProgress(),
         knownWorkers.records(),
         held,
         windowEnds,
@@ -316,7 +317,7 @@ abstract class ModelServer implements Server {
     check(saved, present);
     present.forEach((name, here) -> here.copyFrom(vector(saved, name)));
     outer.restoreCounter(saved.counter());
-    work.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
+    scheduler.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
     knownWorkers.restore(saved.workers());
     guard.restore(saved.guard());
     snapshots.restore(saved.vectors());

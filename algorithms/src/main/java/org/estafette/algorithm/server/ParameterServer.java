@@ -34,7 +34,7 @@ public final class ParameterServer extends ModelServer {
   private record Reply(KnownWorkers.Member member, long answers, Outcome outcome) {}
 
   /** A refused push whose sender has not been answered yet. */
-  private record Refusing(Header header, Outcome.Refused why) {}
+  private record RefusedPush(Header header, Outcome.Refused why) {}
 
   /**
    * A server for these parameters.
@@ -78,7 +78,7 @@ public final class ParameterServer extends ModelServer {
       Outcome.Refused why = AdmissionGuard.diverged(h);
       effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
       outcome = why;
-      work.lost(member);
+      scheduler.reclaim(member);
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
     answer(member, h.sequence(), outcome, at, effects);
@@ -98,7 +98,7 @@ public final class ParameterServer extends ModelServer {
   /** Applies all acceptable pushes, in order, in one pass. */
   private void admit(List<PseudoGradient> members, double at, Effects effects) {
     List<PseudoGradient> admitted = new ArrayList<>(members.size());
-    List<Refusing> senders = new ArrayList<>();
+    List<RefusedPush> senders = new ArrayList<>();
     reserve(members.size());
     double weight = plan.weighsBySpeed() ? knownWorkers.shareOfFastest() : plan.weight();
     for (PseudoGradient push : members) {
@@ -116,7 +116,7 @@ public final class ParameterServer extends ModelServer {
         }
       }
       if (refused != null || member == null) {
-        senders.add(new Refusing(push.header(), refuse(push, refused, effects)));
+        senders.add(new RefusedPush(push.header(), refuse(push, refused, effects)));
         continue;
       }
       member.lastSequence = push.header().sequence();
@@ -133,7 +133,7 @@ public final class ParameterServer extends ModelServer {
     apply(admitted, at, effects);
     // Only now, because the original of a duplicate may be among the pushes just applied and is
     // answered with them.
-    for (Refusing r : senders) {
+    for (RefusedPush r : senders) {
       onRefused(r.header(), r.why(), at, effects);
     }
   }
@@ -152,7 +152,7 @@ public final class ParameterServer extends ModelServer {
       tokens += push.report().tokens();
       measured(Objects.requireNonNull(member), push, at);
       member.applied(push.header());
-      work.took(member, push.report().steps());
+      scheduler.recordPush(member, push.report().steps());
       effects.decided(
           new Decision.Applied(
               push.header(), push.report(), staleness, weights[j], version, n > 1));
@@ -176,7 +176,7 @@ public final class ParameterServer extends ModelServer {
       }
       // A worker that starts rounds early may arrive before its steps would be done: the overhead
       // is negative then.
-      exchanged(member, member.overlaps ? overhead : Math.max(0, overhead));
+      recordOverhead(member, member.overlaps ? overhead : Math.max(0, overhead));
     }
   }
 
@@ -191,12 +191,11 @@ public final class ParameterServer extends ModelServer {
       return; // One of its pushes was applied; the answer follows when the window closes.
     }
     if (h.epoch() == epoch && h.sequence() > member.lastSequence && h.round() == member.round) {
-      work.lost(
-          member); // Only a new push for the current round ends that round, not a late or repeated
-      // one.
+      // Only a new push for the current round ends that round, not a late or repeated one.
+      scheduler.reclaim(member);
     }
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    answer(member, h.sequence(), member.told(h, why, epoch), at, effects);
+    answer(member, h.sequence(), member.outcomeOfRefusal(h, why, epoch), at, effects);
   }
 
   /** After pushes were applied: opens, keeps or closes the window, or answers at once. */
@@ -215,7 +214,7 @@ public final class ParameterServer extends ModelServer {
         return;
       }
       if (held.size() < plan.grace().quorum()
-          || plan.grace().ofAll(version - held.size(), version)) {
+          || plan.grace().waitsForAll(version - held.size(), version)) {
         return;
       }
     }
@@ -279,7 +278,7 @@ public final class ParameterServer extends ModelServer {
       return;
     }
     for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.live() && m.waiting && work.available()) {
+      if (m.live() && m.waiting && scheduler.available()) {
         answer(m, m.lastSequence, m.lastOutcome(), at, effects);
       }
     }

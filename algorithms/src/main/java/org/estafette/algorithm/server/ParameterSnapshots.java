@@ -27,7 +27,7 @@ final class ParameterSnapshots {
   private @Nullable Kept newest;
 
   /**
-   * No copies yet.
+   * Creates an empty set of snapshots.
    *
    * @param source what is copied
    * @param keep whether each worker's copy is kept until its push
@@ -42,9 +42,8 @@ final class ParameterSnapshots {
     Kept current = newest;
     if (current == null || current.version() != version) {
       if (current != null) {
-        newest =
-            null; // Cleared first: taking the next lease may fail, and this one must not be closed
-        // twice.
+        // Cleared first: the next lease may fail, and this one must not be closed twice.
+        newest = null;
         current.lease().close();
       }
       Lease lease = effects.lease();
@@ -111,7 +110,7 @@ final class ParameterSnapshots {
     dropNewest();
   }
 
-  /** Copies anew, although the version is the same. */
+  /** Forces a fresh copy even if the version has not changed. */
   void dropNewest() {
     if (newest != null) {
       newest.lease().close();

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  * long as the worker.
  */
 public final class PersonalWorker extends ForwardingWorker {
-  private final List<TensorSpec> own;
+  private final List<TensorSpec> personal;
   private @Nullable FlatVector kept;
   private @Nullable FlatVector mixed;
 
   /**
    * Wraps a worker.
    *
-   * @param own tensors that stay with it
+   * @param personal tensors that are not shared
    */
-  public PersonalWorker(ServerWorker worker, List<TensorSpec> own) {
+  public PersonalWorker(ServerWorker worker, List<TensorSpec> personal) {
     super(worker);
-    this.own = List.copyOf(own);
+    this.personal = List.copyOf(personal);
   }
 
   @Override
@@ -36,16 +36,16 @@ public final class PersonalWorker extends ForwardingWorker {
     super.on(event, new Loading(effects));
   }
 
-  /** Takes the own tensors' steps, and leaves nothing of them in the push. */
+  /** Applies Δ to the personal tensors and zeroes them in the push. */
   private void keep(FlatVector delta) {
-    FlatVector mine = kept;
-    if (mine == null) {
+    FlatVector local = kept;
+    if (local == null) {
       return;
     }
     long at = 0;
-    for (TensorSpec t : own) {
+    for (TensorSpec t : personal) {
       for (long i = 0; i < t.size(); i++) {
-        mine.set(at, mine.get(at) - delta.get(t.offset() + i));
+        local.set(at, local.get(at) - delta.get(t.offset() + i));
         delta.set(t.offset() + i, 0);
         at++;
       }
@@ -59,36 +59,36 @@ public final class PersonalWorker extends ForwardingWorker {
 
     @Override
     public void load(FlatVector parameters) {
-      super.load(withOwn(parameters));
+      super.load(withPersonal(parameters));
     }
   }
 
-  private FlatVector withOwn(FlatVector parameters) {
-    FlatVector mine = kept;
+  private FlatVector withPersonal(FlatVector parameters) {
+    FlatVector local = kept;
     FlatVector whole = mixed;
-    if (mine == null) {
-      mine = parameters.precision().zeros(own.stream().mapToLong(TensorSpec::size).sum());
-      copy(parameters, mine, true);
-      kept = mine;
+    if (local == null) {
+      local = parameters.precision().zeros(personal.stream().mapToLong(TensorSpec::size).sum());
+      copy(parameters, local, true);
+      kept = local;
     }
     if (whole == null) {
       whole = parameters.precision().zeros(parameters.length());
       mixed = whole;
     }
     whole.copyFrom(parameters);
-    copy(whole, mine, false);
+    copy(whole, local, false);
     return whole;
   }
 
-  /** Copies the own tensors out of a model, or back into it. */
-  private void copy(FlatVector model, FlatVector mine, boolean out) {
+  /** Copies the personal tensors out of a model, or back into it. */
+  private void copy(FlatVector model, FlatVector local, boolean out) {
     long at = 0;
-    for (TensorSpec t : own) {
+    for (TensorSpec t : personal) {
       for (long i = t.offset(); i < t.offset() + t.size(); i++) {
         if (out) {
-          mine.set(at++, model.get(i));
+          local.set(at++, model.get(i));
         } else {
-          model.set(i, mine.get(at++));
+          model.set(i, local.get(at++));
         }
       }
     }
@@ -104,9 +104,9 @@ public final class PersonalWorker extends ForwardingWorker {
     super.restore(state);
     if (!state.vectors().isEmpty()) {
       FlatVector saved = state.vectors().getFirst();
-      FlatVector mine = saved.precision().zeros(saved.length());
-      mine.copyFrom(saved);
-      kept = mine;
+      FlatVector local = saved.precision().zeros(saved.length());
+      local.copyFrom(saved);
+      kept = local;
     }
   }
 }

@@ -20,38 +20,39 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server of a region, as in HALoS (ICML 2025): it takes the pushes of its own workers over fast
- * links, and is itself a worker of the server above all regions, over a slow one. Nobody waits for
- * the slow link.
+ * The server of a region, as in HALoS (ICML 2025): it receives its workers' pushes over fast links,
+ * and is itself a worker of the global server over a slow one. No worker waits for the slow link.
  *
  * <pre>
  * push Δ of a worker:        x ← outer(x, Δ)
- * K of them since the merge: u = b − x is pushed to the server above
+ * K of them since the merge: u = b − x is pushed to the global server
  * its answer x̄ arrives:      x ← (1 − α)·x + α·x̄;  b ← x
  * </pre>
  *
- * What the region's workers push while u is under way stays in the region. To the server above, all
- * this is a worker: if the region's server dies, its successor begins with the model from above,
- * and what had not been pushed there is lost, as a worker's round would be.
+ * Pushes that arrive while u is in flight stay in the region. The global server sees a region as
+ * one worker: if the region's server dies, its replacement starts from the global model, and
+ * unpushed progress is lost like a worker's round.
  */
 public final class RegionServer implements ServerWorker {
   private static final String TIMER = "region-";
 
-  private final ServerWorker above;
+  private final ServerWorker upstream;
   private final ParameterServer region;
   private final Plan plan;
   private final FlatVector base;
   private final List<Message> early = new ArrayList<>();
-  private final Since since = new Since();
+  private final Progress progress = new Progress();
   private long epoch;
   private boolean begun;
 
-  /** The round given out from above; null while its push is under way, or if there is none. */
+  /**
+   * The round assigned by the global server; null while its push is in flight, or if there is none.
+   */
   private @Nullable TrainOrder order;
 
   private long round;
 
-  /** When what {@link #since} counts began. */
+  /** When {@link #progress} was last reset. */
   private double countedFrom;
 
   /** Pushes since the last merge. */
@@ -64,11 +65,11 @@ public final class RegionServer implements ServerWorker {
   private long stepsAtMerge;
 
   /**
-   * How a region exchanges with the server above.
+   * How a region exchanges with the global server.
    *
-   * @param pushes K, those of workers after which the region pushes
-   * @param merge α in [0, 1], the share of the model from above in the merged one
-   * @param shards numbers, in the whole run, of the shards in the region's {@link ServerPlan}
+   * @param pushes K, the number of worker pushes after which the region pushes
+   * @param merge α in [0, 1], the share of the global model in the merged one
+   * @param shards run-wide numbers of the shards in the region's {@link ServerPlan}
    */
   public record Plan(int pushes, double merge, int[] shards) {
     /** Checks the numbers. */
@@ -82,12 +83,12 @@ public final class RegionServer implements ServerWorker {
   }
 
   /**
-   * The local steps that the server above gives out to a region: half of its part of what is left,
-   * because nobody knows beforehand how many its workers take while a push is under way. What they
-   * do not take goes back.
+   * Local steps that the global server assigns to a region: half of the region's share of the
+   * remaining budget, since the number taken while a push is in flight is not known in advance.
+   * Unused steps return to the budget.
    *
    * @param budget of the run
-   * @param least K·H, those of a region's round without the way
+   * @param least K·H, the steps of a region's round, excluding those taken in transit
    */
   public record Steps(long budget, int regions, int least) implements LocalSteps {
     @Override
@@ -111,8 +112,8 @@ public final class RegionServer implements ServerWorker {
     }
   }
 
-  /** What workers have done since the last push to the server above. */
-  private static final class Since {
+  /** The workers' progress since the last push to the global server. */
+  private static final class Progress {
     long steps;
     long tokens;
     double loss;
@@ -125,10 +126,11 @@ public final class RegionServer implements ServerWorker {
       lastLoss = report.meanLoss();
     }
 
-    /** All of it as one round, which cannot have more steps than were given out. */
-    TrainedRound taken(int most) {
+    /** Returns the progress as one round of at most the assigned steps, and resets it. */
+    TrainedRound drain(int maxSteps) {
       TrainedRound all =
-          new TrainedRound((int) Math.min(steps, most), tokens, loss / steps, lastLoss, Double.NaN);
+          new TrainedRound(
+              (int) Math.min(steps, maxSteps), tokens, loss / steps, lastLoss, Double.NaN);
       steps = 0;
       tokens = 0;
       loss = 0;
@@ -139,12 +141,12 @@ public final class RegionServer implements ServerWorker {
   /**
    * A server of a region.
    *
-   * @param above the worker that it is to the server above; wrap it in an {@link EncodingWorker} to
-   *     compress what crosses the slow link
+   * @param upstream its role as a worker of the global server; wrap it in an {@link EncodingWorker}
+   *     to compress what crosses the slow link
    * @param region for its own workers. Its parameters are overwritten, and its budget should have
    *     no limit
    */
-  public RegionServer(ServerWorker above, ParameterServer region, Plan plan) {
+  public RegionServer(ServerWorker upstream, ParameterServer region, Plan plan) {
     if (plan.shards().length != region.plan.shardSizes().length) {
       throw new IllegalArgumentException(
           "region: shards="
@@ -153,7 +155,7 @@ public final class RegionServer implements ServerWorker {
               + region.plan.shardSizes().length
               + ", as its server's plan has)");
     }
-    this.above = above;
+    this.upstream = upstream;
     this.region = region;
     this.plan = plan;
     this.base = region.parameters().precision().zeros(region.parameters().length());
@@ -166,19 +168,19 @@ public final class RegionServer implements ServerWorker {
 
   @Override
   public void on(Event event, Effects effects) {
-    Effects toWorkers = new Below(effects);
+    Effects toWorkers = new RegionEffects(effects);
     switch (event) {
       case Event.Started e -> {
         epoch = e.view().epoch();
         region.on(e, toWorkers);
-        above(e, effects);
+        toUpstream(e, effects);
       }
       case Event.PeersChanged e -> {
         boolean newServer = e.view().epoch() > epoch;
         epoch = e.view().epoch();
-        // The region's workers are told, too, and will pull again.
+        // The region's workers see the new epoch too, and will pull again.
         region.on(newServer ? new Event.Started(e.view(), e.at()) : e, toWorkers);
-        above(e, effects);
+        toUpstream(e, effects);
       }
       case Event.Received e -> received(e, effects, toWorkers);
       case Event.TimerFired e -> {
@@ -186,7 +188,7 @@ public final class RegionServer implements ServerWorker {
           String own = e.timer().substring(TIMER.length());
           region.on(new Event.TimerFired(own, e.at()), toWorkers);
         } else {
-          above(e, effects);
+          toUpstream(e, effects);
         }
       }
       case Event.Rejected e -> region.on(e, toWorkers);
@@ -198,7 +200,7 @@ public final class RegionServer implements ServerWorker {
 
   private void received(Event.Received e, Effects effects, Effects toWorkers) {
     if (e.message() instanceof GlobalModel) {
-      above(e, effects);
+      toUpstream(e, effects);
     } else if (begun) {
       region.on(e, toWorkers);
     } else {
@@ -206,21 +208,21 @@ public final class RegionServer implements ServerWorker {
     }
   }
 
-  private void above(Event event, Effects effects) {
-    Above own = new Above(effects, event.at());
-    above.on(event, own);
+  private void toUpstream(Event event, Effects effects) {
+    UpstreamEffects own = new UpstreamEffects(effects, event.at());
+    upstream.on(event, own);
     if (!own.loaded) {
       return;
     }
     if (order == null) {
-      region.work.end(); // The run's budget is given out.
-    } else if (!region.work.available()) {
+      region.scheduler.end(); // The whole budget is assigned.
+    } else if (!region.scheduler.available()) {
       region.budget(Long.MAX_VALUE);
       region.finished = false;
     }
     boolean first = !begun;
     begun = true;
-    Effects toWorkers = new Below(effects);
+    Effects toWorkers = new RegionEffects(effects);
     if (first) {
       early.forEach(m -> region.on(new Event.Received(m, event.at()), toWorkers));
       early.clear();
@@ -229,12 +231,12 @@ public final class RegionServer implements ServerWorker {
     }
   }
 
-  /** Pushes to the server above when its round is done. */
+  /** Pushes to the global server when its round is done. */
   private void push(double at, Effects effects) {
-    TrainOrder given = order;
-    if (given == null
-        || since.steps == 0
-        || pushes < plan.pushes() && since.steps < given.steps()) {
+    TrainOrder assigned = order;
+    if (assigned == null
+        || progress.steps == 0
+        || pushes < plan.pushes() && progress.steps < assigned.steps()) {
       return;
     }
     order = null;
@@ -242,28 +244,30 @@ public final class RegionServer implements ServerWorker {
     update.vector().difference(base, region.parameters());
     double seconds = at - countedFrom;
     countedFrom = at;
-    above(new Event.RoundTrained(round, since.taken(given.steps()), seconds, update, at), effects);
+    toUpstream(
+        new Event.RoundTrained(round, progress.drain(assigned.steps()), seconds, update, at),
+        effects);
   }
 
-  private void merge(FlatVector fromAbove) {
+  private void merge(FlatVector global) {
     FlatVector x = region.parameters();
     if (begun && x.isFinite()) {
       x.scale(1 - plan.merge());
-      x.axpy(plan.merge(), fromAbove);
+      x.axpy(plan.merge(), global);
     } else {
-      x.copyFrom(fromAbove);
+      x.copyFrom(global);
     }
     base.copyFrom(x);
     region.snapshots.dropNewest();
     pushes = 0;
   }
 
-  /** What the worker of the server above asks for. */
-  private final class Above extends ForwardingEffects {
+  /** Intercepts the effects of the upstream worker. */
+  private final class UpstreamEffects extends ForwardingEffects {
     private final double now;
     private boolean loaded;
 
-    Above(Effects to, double now) {
+    UpstreamEffects(Effects to, double now) {
       super(to);
       this.now = now;
     }
@@ -275,43 +279,43 @@ public final class RegionServer implements ServerWorker {
     }
 
     @Override
-    public void train(long number, TrainOrder given) {
+    public void train(long number, TrainOrder assigned) {
       round = number;
-      order = given;
-      if (since.steps == 0) {
+      order = assigned;
+      if (progress.steps == 0) {
         countedFrom = now;
       }
-      scheduleStep = given.scheduleStep();
-      scheduleStride = given.scheduleStride();
-      stepsAtMerge = region.work.localSteps();
+      scheduleStep = assigned.scheduleStep();
+      scheduleStride = assigned.scheduleStride();
+      stepsAtMerge = region.scheduler.localSteps();
     }
 
-    /** A region goes on in any case while its push is under way. */
+    /** A region always keeps training while its push is in flight. */
     @Override
-    public void train(long number, TrainOrder given, TrainOrder ahead) {
-      train(number, given);
+    public void train(long number, TrainOrder assigned, TrainOrder ahead) {
+      train(number, assigned);
     }
 
     @Override
     public void giveUp(String why) {}
   }
 
-  /** What the region's server asks for. */
-  private final class Below extends ForwardingEffects {
-    Below(Effects to) {
+  /** Intercepts the effects of the region's server. */
+  private final class RegionEffects extends ForwardingEffects {
+    RegionEffects(Effects to) {
       super(to);
     }
 
     @Override
     public void send(PeerId to, Message message) {
-      super.send(to, message instanceof GlobalModel model ? inTheWholeRun(model) : message);
+      super.send(to, message instanceof GlobalModel model ? toGlobal(model) : message);
     }
 
     @Override
     public void decided(Decision decision) {
       if (decision instanceof Decision.Applied a) {
         pushes++;
-        since.add(a.report());
+        progress.add(a.report());
       }
       super.decided(decision);
     }
@@ -328,26 +332,26 @@ public final class RegionServer implements ServerWorker {
   }
 
   /** The region's server counts only its own steps and shards. */
-  private GlobalModel inTheWholeRun(GlobalModel model) {
-    Assignment given = model.assignment();
-    if (given == null) {
+  private GlobalModel toGlobal(GlobalModel model) {
+    Assignment assigned = model.assignment();
+    if (assigned == null) {
       return model;
     }
-    TrainOrder ahead = given.ahead();
+    TrainOrder ahead = assigned.ahead();
     return new GlobalModel(
         model.header(),
         model.parameters(),
         model.answers(),
         model.outcome(),
         new Assignment(
-            given.round(),
-            inTheWholeRun(given.order()),
-            given.reason(),
-            ahead == null ? null : inTheWholeRun(ahead)),
+            assigned.round(),
+            toGlobal(assigned.order()),
+            assigned.reason(),
+            ahead == null ? null : toGlobal(ahead)),
         model.base());
   }
 
-  private TrainOrder inTheWholeRun(TrainOrder own) {
+  private TrainOrder toGlobal(TrainOrder own) {
     boolean perShard = region.plan.schedule() == ServerPlan.ScheduleScope.SHARD;
     return new TrainOrder(
         own.steps(),
@@ -360,18 +364,18 @@ public final class RegionServer implements ServerWorker {
         own.stage());
   }
 
-  /** That of the worker above; the region's own parameters are not part of it. */
+  /** The upstream worker's state; the region's own parameters are not part of it. */
   @Override
   public WorkerState state() {
-    return above.state();
+    return upstream.state();
   }
 
   @Override
   public void restore(WorkerState state) {
-    above.restore(state);
+    upstream.restore(state);
   }
 
-  /** Never: the region's workers are always under way. */
+  /** Never: the region's workers always have rounds in progress. */
   @Override
   public boolean atRest() {
     return false;
@@ -385,7 +389,7 @@ public final class RegionServer implements ServerWorker {
       }
     }
     early.clear();
-    above.close();
+    upstream.close();
     region.close();
   }
 }

@@ -13,7 +13,7 @@ public final class RegionWorker extends ForwardingWorker {
   /**
    * Wraps a worker.
    *
-   * @param region the server of its region, which is a worker of the server above
+   * @param region the server of its region, which is a worker of the global server
    */
   public RegionWorker(ServerWorker worker, PeerId region) {
     super(worker);

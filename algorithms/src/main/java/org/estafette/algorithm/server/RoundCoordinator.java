@@ -62,11 +62,11 @@ public final class RoundCoordinator extends ModelServer {
   /** Outcome of each worker's latest message, sent with its next round. */
   private final Map<PeerId, Outcome> outcomes = new HashMap<>();
 
-  /** Who answered the latest exchange: only they know what a later stage of its round is about. */
-  private final TreeSet<PeerId> conversing = new TreeSet<>();
+  /** Workers that answered the latest exchange: only they can take part in later stages. */
+  private final TreeSet<PeerId> stageParticipants = new TreeSet<>();
 
   private boolean running;
-  private boolean collection = true;
+  private boolean awaitingQuorum = true;
 
   /** A coordinator that averages the pushes. */
   public RoundCoordinator(
@@ -99,12 +99,12 @@ public final class RoundCoordinator extends ModelServer {
     super(plan, parameters, outer, false);
     if (plan.ahead()) {
       throw new IllegalArgumentException(
-          "rounds given out ahead (expected none: a synchronous round begins when all have"
+          "rounds assigned ahead (expected none: a synchronous round begins when all have"
               + " pushed)");
     }
-    work.inRounds = true;
+    scheduler.synchronous = true;
     if (staged != null) {
-      work.part = staged::steps;
+      scheduler.stageSteps = staged::steps;
     }
     this.mean = parameters.precision().zeros(parameters.length());
     this.averaging = averaging;
@@ -133,7 +133,7 @@ public final class RoundCoordinator extends ModelServer {
     running = false;
     restartStages();
     // All workers will pull soon; a round with only the first one would make the others wait.
-    collection = true;
+    awaitingQuorum = true;
   }
 
   @Override
@@ -144,7 +144,7 @@ public final class RoundCoordinator extends ModelServer {
       // The round continues without this worker; it learns the outcome with the next one.
       Outcome.Refused why = AdmissionGuard.diverged(h);
       effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
-      work.lost(member);
+      scheduler.reclaim(member);
       outcomes.put(member.id, why);
       member.waiting = true;
       advance(at, effects);
@@ -186,9 +186,13 @@ public final class RoundCoordinator extends ModelServer {
     if (refused != null || member == null) {
       Outcome.Refused why = refuse(push, refused, effects);
       if (why.reason() == Refusal.DUPLICATE && member != null && member.live()) {
-        // The answer is to the worker's newest message, of which an older copy says nothing.
+        // The answer is to the worker's newest message, not to this older copy.
         boolean older = h.sequence() < member.lastSequence;
-        askedAgain(member, older ? member.lastOutcome() : member.told(h, why, epoch), at, effects);
+        askedAgain(
+            member,
+            older ? member.lastOutcome() : member.outcomeOfRefusal(h, why, epoch),
+            at,
+            effects);
       } else if (why.reason() != Refusal.WRONG_RUN && why.reason() != Refusal.OLD_INCARNATION) {
         onRefused(h, why, at, effects);
       }
@@ -198,8 +202,8 @@ public final class RoundCoordinator extends ModelServer {
     member.lastSequence = h.sequence();
     member.waiting = true;
     knownWorkers.measured(member, push.report().secondsPerStep());
-    exchanged(member, Math.max(0, at - member.assignedAt - push.report().seconds()));
-    work.took(member, push.report().steps());
+    recordOverhead(member, Math.max(0, at - member.assignedAt - push.report().seconds()));
+    scheduler.recordPush(member, push.report().steps());
     tokens += push.report().tokens();
     expected.remove(member.id);
     arrived.put(member.id, push);
@@ -216,8 +220,8 @@ public final class RoundCoordinator extends ModelServer {
     }
     member = join(h, effects);
     member.lastSequence = Math.max(member.lastSequence, h.sequence());
-    work.lost(member);
-    outcomes.put(member.id, member.told(h, why, epoch));
+    scheduler.reclaim(member);
+    outcomes.put(member.id, member.outcomeOfRefusal(h, why, epoch));
     member.waiting = true;
     expected.remove(member.id);
     advance(at, effects);
@@ -226,9 +230,8 @@ public final class RoundCoordinator extends ModelServer {
   /** Answers a repeated push if its round is over, which means that the answer was lost. */
   private void askedAgain(KnownWorkers.Member member, Outcome why, double at, Effects effects) {
     if (finished || (running && expected.contains(member.id))) {
-      send(
-          member, at, effects,
-          why); // After the run's end this has no work, but stops the worker from asking.
+      // After the run's end this has no work, but stops the worker from asking.
+      send(member, at, effects, why);
     }
   }
 
@@ -243,7 +246,7 @@ public final class RoundCoordinator extends ModelServer {
     if (running && expected.isEmpty()) {
       close(effects);
     }
-    int needed = collection ? Math.max(1, workers) : 1;
+    int needed = awaitingQuorum ? Math.max(1, workers) : 1;
     if (running || finished || knownWorkers.all().size() < needed) {
       return;
     }
@@ -257,14 +260,14 @@ public final class RoundCoordinator extends ModelServer {
   }
 
   /**
-   * Never gives a round to one worker alone as long as there are others, as secure aggregation
-   * needs: the last steps of the budget are shared.
+   * Splits the last steps of the budget so that no worker trains a round alone while others are
+   * live, as secure aggregation requires.
    */
   public void requireSeveralWorkers() {
-    work.evenly = true;
+    scheduler.splitsEvenly = true;
   }
 
-  /** Gives up a round of several exchanges that cannot go on. */
+  /** Aborts a multi-exchange round that cannot continue. */
   private void restartStages() {
     if (staged != null) {
       staged.restart();
@@ -274,7 +277,7 @@ public final class RoundCoordinator extends ModelServer {
 
   /** Whether a worker can take part in the next exchange. */
   private boolean takesPart(KnownWorkers.Member m) {
-    return waits(m) && (staged == null || staged.stage() == 0 || conversing.contains(m.id));
+    return waits(m) && (staged == null || staged.stage() == 0 || stageParticipants.contains(m.id));
   }
 
   private void begin(double at, Effects effects) {
@@ -282,18 +285,18 @@ public final class RoundCoordinator extends ModelServer {
     expected.clear();
     boolean ends = !aggregation.allows(version);
     if (ends) {
-      work.end();
+      scheduler.end();
     }
     if (staged != null && knownWorkers.all().stream().noneMatch(this::takesPart)) {
       restartStages();
     }
-    work.sharers = (int) knownWorkers.all().stream().filter(this::takesPart).count();
-    if (work.evenly && work.left() < 2) {
-      work.end();
+    scheduler.unassignedWorkers = (int) knownWorkers.all().stream().filter(this::takesPart).count();
+    if (scheduler.splitsEvenly && scheduler.unassigned() < 2) {
+      scheduler.end();
     }
     boolean anyone = false;
     for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (!takesPart(m) || !ends && !aggregation.invites(version, m.id.slot())) {
+      if (!takesPart(m) || !ends && !aggregation.selects(version, m.id.slot())) {
         continue;
       }
       anyone = true;
@@ -303,10 +306,10 @@ public final class RoundCoordinator extends ModelServer {
       }
     }
     running = !expected.isEmpty();
-    collection &= !running;
+    awaitingQuorum &= !running;
     if (!running
         && !anyone
-        && aggregation.countsAbsence()
+        && aggregation.aggregatesEmptyRounds()
         && knownWorkers.all().stream().anyMatch(this::waits)) {
       close(effects);
       begin(at, effects);
@@ -329,10 +332,10 @@ public final class RoundCoordinator extends ModelServer {
     int n = arrived.size();
     running = false;
     if (staged != null) {
-      conversing.clear();
-      conversing.addAll(arrived.keySet());
+      stageParticipants.clear();
+      stageParticipants.addAll(arrived.keySet());
     }
-    if (n == 0 && !aggregation.countsAbsence()) {
+    if (n == 0 && !aggregation.aggregatesEmptyRounds()) {
       return;
     }
     FlatVector[] deltas = new FlatVector[n];
@@ -352,7 +355,7 @@ public final class RoundCoordinator extends ModelServer {
       KnownWorkers.Member member = knownWorkers.find(h.sender());
       if (member != null) {
         member.applied(h);
-        // A worker that has pulled since, as its successor does, is told what the model includes.
+        // A worker that has pulled in the meantime, such as a replacement, gets a welcome instead.
         if (member.incarnation == h.incarnation() && member.lastSequence == h.sequence()) {
           outcomes.put(h.sender(), new Outcome.Applied(version, 0, weights[j]));
         }
@@ -369,10 +372,10 @@ public final class RoundCoordinator extends ModelServer {
   private void weigh(double[] weights) {
     int j = 0;
     double total = 0;
-    double most = 0;
+    double maxSteps = 0;
     for (PseudoGradient push : arrived.values()) {
       RoundReport report = push.report();
-      most = Math.max(most, report.steps());
+      maxSteps = Math.max(maxSteps, report.steps());
       weights[j] =
           plan.weighsBySpeed() || plan.localSteps().updates() > 0
               ? report.steps()
@@ -380,11 +383,12 @@ public final class RoundCoordinator extends ModelServer {
       total += weights[j++];
     }
     for (j = 0; j < weights.length; j++) {
-      // A push grows with its steps, so that equal factors weigh each step alike, unless all
-      // take as many. If no tokens were reported, all pushes count equally.
+      // A push grows with its steps, so equal factors weight all steps equally, unless all workers
+      // take the same number of optimizer steps. If no tokens were reported, all pushes count
+      // equally.
       weights[j] =
           plan.weighsBySpeed() && plan.localSteps().updates() == 0
-              ? most / total
+              ? maxSteps / total
               : total > 0 ? weights[j] / total : 1.0 / weights.length;
     }
   }
@@ -431,11 +435,11 @@ public final class RoundCoordinator extends ModelServer {
     for (KnownWorkers.Member m : knownWorkers.all()) {
       if (m.live() && m.busySteps > 0) {
         expected.add(m.id);
-        conversing.add(m.id);
+        stageParticipants.add(m.id);
       }
     }
     running = !expected.isEmpty();
-    aggregation.allows(version); // It may need to know which round goes on.
-    collection = version == 0 && !running;
+    aggregation.allows(version); // It may need to know the current round.
+    awaitingQuorum = version == 0 && !running;
   }
 }

@@ -19,17 +19,17 @@ final class RoundScheduler {
   private long outstanding;
   private long budget;
 
-  /** Of the steps that a round would have, those that the next assignment has. */
-  IntUnaryOperator part = steps -> steps;
+  /** Maps a round's steps to those of its current stage. */
+  IntUnaryOperator stageSteps = steps -> steps;
 
-  /** Workers that have yet to be assigned the current round; 0 where there are no rounds. */
-  int sharers;
+  /** Workers that have yet to be assigned the current round; 0 in asynchronous runs. */
+  int unassignedWorkers;
 
-  /** Whether they are to share what is left of the budget, instead of one after another. */
-  boolean evenly;
+  /** Whether they split the remaining budget evenly instead of first come, first served. */
+  boolean splitsEvenly;
 
   /** Whether a round ends when the slowest worker has pushed. */
-  boolean inRounds;
+  boolean synchronous;
 
   RoundScheduler(ServerPlan plan, KnownWorkers knownWorkers) {
     this.knownWorkers = knownWorkers;
@@ -47,36 +47,37 @@ final class RoundScheduler {
     budget = localSteps;
   }
 
-  /** Local steps that nobody has been given. */
-  long left() {
+  /** Local steps of the budget that are neither done nor assigned. */
+  long unassigned() {
     return budget - done - outstanding;
   }
 
-  /** Gives out no more rounds. */
+  /** Stops assigning rounds. */
   void end() {
     budget = done + outstanding;
   }
 
   /** The member's next round; null if the whole budget is assigned. */
   @Nullable Assignment next(KnownWorkers.Member member, double at) {
-    TrainOrder told = member.ahead;
-    if (told != null) {
+    TrainOrder prefetched = member.ahead;
+    if (prefetched != null) {
       // Its steps are already deducted from the budget and the shard.
       member.ahead = null;
-      return given(member, at, ++member.round, told, "as told with the round before");
+      return assign(member, at, ++member.round, prefetched, "as told with the round before");
     }
-    long left = left();
+    long left = unassigned();
     if (left <= 0) {
       return null;
     }
     long round = ++member.round;
     TrainOrder first = firstStep(member, round, 0);
-    int wanted = wanted(member, first);
-    long share = evenly && sharers > 1 ? Math.ceilDiv(left, sharers) : left;
-    sharers = Math.max(0, sharers - 1);
+    int wanted = scheduledSteps(member, first);
+    long share =
+        splitsEvenly && unassignedWorkers > 1 ? Math.ceilDiv(left, unassignedWorkers) : left;
+    unassignedWorkers = Math.max(0, unassignedWorkers - 1);
     int steps = (int) Math.min(wanted, share);
-    TrainOrder order = take(first, steps);
-    return given(member, at, round, order, reason(member, steps < wanted));
+    TrainOrder order = reserve(first, steps);
+    return assign(member, at, round, order, reason(member, steps < wanted));
   }
 
   /**
@@ -84,32 +85,35 @@ final class RoundScheduler {
    *
    * @param first the round's first step
    */
-  private int wanted(KnownWorkers.Member member, TrainOrder first) {
-    long left = Math.max(0, left());
-    double given = Math.min(1.0, (double) (done + outstanding) / budget);
-    return part.applyAsInt(
+  private int scheduledSteps(KnownWorkers.Member member, TrainOrder first) {
+    long left = Math.max(0, unassigned());
+    double assigned = Math.min(1.0, (double) (done + outstanding) / budget);
+    return stageSteps.applyAsInt(
         plan.localSteps()
             .steps(
                 new LocalSteps.Situation(
                     member.speed(),
                     knownWorkers.fastestSpeed(),
-                    inRounds ? knownWorkers.slowestSpeed() : Double.NaN,
-                    given,
-                    hides(member, plan.localSteps().fastest())
+                    synchronous ? knownWorkers.slowestSpeed() : Double.NaN,
+                    assigned,
+                    shouldOverlap(member, plan.localSteps().fastest())
                         ? member.hidden.cost()
                         : member.overhead,
                     () -> knownWorkers.shareOf(member),
                     step -> plan.rate().at(first.scheduleStep() + step * first.scheduleStride()),
-                    Math.ceilDiv(left, Math.max(1, sharers > 0 ? sharers : knownWorkers.live())))));
+                    Math.ceilDiv(
+                        left,
+                        Math.max(
+                            1, unassignedWorkers > 0 ? unassignedWorkers : knownWorkers.live())))));
   }
 
-  private Assignment given(
+  private Assignment assign(
       KnownWorkers.Member member, double at, long round, TrainOrder order, String reason) {
     member.busySteps = order.steps();
     member.busyShard = order.shard();
     member.assignedAt = at;
     member.waiting = false;
-    member.overlaps = hides(member, member.busySteps);
+    member.overlaps = shouldOverlap(member, member.busySteps);
     if (!member.overlaps) {
       return new Assignment(round, order, reason);
     }
@@ -122,7 +126,7 @@ final class RoundScheduler {
    * Whether the member should overlap its exchanges with rounds of {@code steps} steps. Once it
    * does, the hidden wait is no longer measured, so it never switches back.
    */
-  private boolean hides(KnownWorkers.Member member, int steps) {
+  private boolean shouldOverlap(KnownWorkers.Member member, int steps) {
     return member.overlaps
         || plan.hiding() == 0
         || member.overhead > plan.hiding() * steps * member.secondsPerStep();
@@ -135,12 +139,12 @@ final class RoundScheduler {
    */
   private @Nullable TrainOrder ahead(KnownWorkers.Member member) {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
-    int steps = wanted(member, first);
-    long left = left();
+    int steps = scheduledSteps(member, first);
+    long left = unassigned();
     if (member.standing.quarantined() || left < (long) steps * knownWorkers.live()) {
       return null;
     }
-    return take(first, steps);
+    return reserve(first, steps);
   }
 
   /**
@@ -156,7 +160,7 @@ final class RoundScheduler {
   }
 
   /** Takes a round's steps from the budget and the shard. */
-  private TrainOrder take(TrainOrder first, int steps) {
+  private TrainOrder reserve(TrainOrder first, int steps) {
     shardProgress[first.shard()] += steps;
     outstanding += steps;
     return new TrainOrder(
@@ -172,7 +176,7 @@ final class RoundScheduler {
    * Assigns the member's current round again because the answer may have been lost: same number,
    * steps and shard, so that the budget stays exact whichever answer arrives.
    */
-  Assignment again(KnownWorkers.Member member, double at) {
+  Assignment reassign(KnownWorkers.Member member, double at) {
     member.assignedAt = at;
     member.waiting = false;
     if (member.order != null) {
@@ -198,11 +202,11 @@ final class RoundScheduler {
 
   /** Whether unassigned steps are left. */
   boolean available() {
-    return left() > 0;
+    return unassigned() > 0;
   }
 
   /** Records an accepted push of {@code steps} steps. */
-  void took(KnownWorkers.Member member, int steps) {
+  void recordPush(KnownWorkers.Member member, int steps) {
     outstanding -= member.busySteps;
     shardProgress[member.busyShard] += steps - member.busySteps;
     member.busySteps = 0;
@@ -215,7 +219,7 @@ final class RoundScheduler {
    *
    * @return steps of the current round
    */
-  int lost(KnownWorkers.Member member) {
+  int reclaim(KnownWorkers.Member member) {
     int steps = member.busySteps;
     outstanding -= steps;
     shardProgress[member.busyShard] -= steps;
@@ -236,9 +240,9 @@ final class RoundScheduler {
    * not count.
    */
   void flagQuarantinedRound(KnownWorkers.Member member) {
-    member.lent = member.standing.quarantined();
-    if (member.lent) {
-      lost(member);
+    member.quarantinedRound = member.standing.quarantined();
+    if (member.quarantinedRound) {
+      reclaim(member);
     }
   }
 
@@ -252,7 +256,7 @@ final class RoundScheduler {
 
   /**
    * Steps taken or assigned on each shard, without rounds assigned ahead: a restored server assigns
-   * those anew.
+   * those again.
    */
   long[] shardProgress() {
     long[] progress = shardProgress.clone();

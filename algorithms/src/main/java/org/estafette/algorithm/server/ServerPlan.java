@@ -23,9 +23,9 @@ import org.estafette.algorithm.train.LearningRate;
  * @param schedule what the learning-rate schedule counts
  * @param seed of shard choices
  * @param guard how pushes are validated
- * @param hiding from what share of a round on an exchange is worth hiding: each round is then
- *     assigned together with the one before it, so that the worker can start it before its push is
- *     answered; 0 for always, infinite for never
+ * @param hiding exchanges that take more than this share of a round are overlapped: each round is
+ *     then assigned together with the one before it, so that the worker can start it before its
+ *     push is answered; 0 for always, infinite for never
  * @param rate the workers' learning rate, for schedules of local steps that follow it
  */
 public record ServerPlan(
@@ -46,7 +46,8 @@ public record ServerPlan(
 
   /**
    * The weight at which all pushes of a round together move the model as far as the fastest worker
-   * alone would, with each local step counting alike: the fastest worker's share of all speeds.
+   * alone would, with each local step counting equally: the fastest worker's share of the total
+   * speed.
    */
   public static final double BY_SPEED = Double.NaN;
 
@@ -145,7 +146,7 @@ public record ServerPlan(
     return withAhead(given ? 0 : Double.POSITIVE_INFINITY);
   }
 
-  /** This plan with rounds assigned ahead where exchanges take more than this share of a round. */
+  /** This plan with rounds assigned ahead if exchanges take more than this share of a round. */
   public ServerPlan withAhead(double share) {
     return with(guard, share, rate);
   }

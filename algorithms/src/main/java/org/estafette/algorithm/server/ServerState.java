@@ -24,8 +24,7 @@ import org.estafette.memory.FlatVector;
  * @param held answers held until the grace window ends
  * @param windowEnds end of the grace window; NaN if none is open
  * @param vectors {@code parameters}, the outer optimizer's vectors and, with delay compensation,
- *     what each worker pulled. {@link Server#state} does not copy them; whoever saves the state
- *     does
+ *     what each worker pulled. {@link Server#state} does not copy them; the caller does
  * @param guard the guard's statistics
  */
 public record ServerState(
@@ -106,8 +105,8 @@ public record ServerState(
   }
 
   /**
-   * This state for data that is dealt to another number of shards, as when a run is resumed with
-   * more workers. The steps done count for all shards alike; rounds under way are given up.
+   * This state for data that is split into another number of shards, as when a run is resumed with
+   * more workers. The steps done count for all shards equally; rounds in progress are dropped.
    */
   public ServerState dealtTo(int shards) {
     if (shards == shardProgress.length) {

@@ -8,8 +8,8 @@
  *
  * <h2>Overlap</h2>
  *
- * A worker that overlaps trains on while its push travels. Round r starts from the server's
- * parameters x(r) and ends at the worker's own y(r); S(r) is the sum of its steps.
+ * A worker that overlaps keeps training while its push is in flight. Round r starts from the
+ * server's parameters x(r) and ends at the worker's own y(r); S(r) is the sum of its steps.
  *
  * <ul>
  *   <li>When the steps are done, it pushes Δ(r) = x(r) − y(r) = −S(r), as without overlap.
@@ -20,8 +20,8 @@
  *
  * Only the first gradients of a round differ: they are off by what the server and the other workers
  * changed. With one worker and outer SGD of rate 1 that is zero, and the run equals a plain
- * training loop. Further ahead than one round, staleness would grow by a round each and nothing
- * more be hidden once an exchange takes less than a round.
+ * training loop. Each further round of look-ahead would add a round of staleness, and hide nothing
+ * more if an exchange takes less than a round.
  *
  * <p>Streaming DiLoCo (arXiv 2501.18512) instead mixes the late outer update with the local
  * parameters, which counts part of the steps twice or not at all; eager updates (arXiv 2502.12996)
@@ -35,8 +35,8 @@
  * answer assigns exactly the round in progress, the worker drops that round at the next step:
  *
  * <ul>
- *   <li>An answer or push was lost: it asks again while it trains on; "the same round again" counts
- *       as the lost answer.
+ *   <li>An answer or push was lost: it asks again while it keeps training; "the same round again"
+ *       counts as the lost answer.
  *   <li>A push was refused: neither round's number is assigned again.
  *   <li>NaN in its own training: it stops and reports {@code diverged}.
  *   <li>A node that is asked to stop submits a round that has its parameters; otherwise it drops it

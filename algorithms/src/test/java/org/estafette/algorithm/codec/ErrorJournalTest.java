@@ -18,18 +18,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a worker's process leaves when it dies at any moment. */
+/** Recovery after a worker's process dies at any moment. */
 class ErrorJournalTest {
   private static final int LENGTH = 64;
 
-  /** Memory of which copies are kept: what a successor would find at that moment. */
-  private static final class Photographed implements LastingMemory {
+  /** Memory that records snapshots: what a successor would find at that moment. */
+  private static final class SnapshotMemory implements LastingMemory {
     final List<MemorySegment> copies = new ArrayList<>();
     private final @Nullable MemorySegment left;
     private @Nullable MemorySegment made;
     private boolean published;
 
-    Photographed(@Nullable MemorySegment left) {
+    SnapshotMemory(@Nullable MemorySegment left) {
       this.left = left;
     }
 
@@ -61,8 +61,9 @@ class ErrorJournalTest {
     }
   }
 
-  /** Photographs the memory while the codec is at work, with errors that are half changed. */
-  private record Watched(CodecProvider codec, Photographed memory) implements CodecProvider {
+  /** Takes a snapshot during encoding, while the errors are half updated. */
+  private record SnapshottingCodec(CodecProvider codec, SnapshotMemory memory)
+      implements CodecProvider {
     @Override
     public MethodInfo methodInfo() {
       return codec.methodInfo();
@@ -130,11 +131,11 @@ class ErrorJournalTest {
   @ValueSource(strings = {"2-bit", "top-k", "fragments", "8-bit"})
   void aSuccessorShouldHaveTheErrorsAndTheLastPush(String name) {
     CodecProvider codec = Methods.of(CodecProvider.class).get(name);
-    Photographed memory = new Photographed(null);
+    SnapshotMemory memory = new SnapshotMemory(null);
     PushEncoder encoder = encoder(codec, memory);
     encoder.applied(settled(encoder, send(encoder, 1)));
     SentPush open = send(encoder, 2);
-    PushEncoder next = encoder(codec, new Photographed(memory.now()));
+    PushEncoder next = encoder(codec, new SnapshotMemory(memory.now()));
     assertSame(error(next), error(encoder));
     assertThat(next.unanswered()).hasSize(1);
     SentPush found = next.unanswered().getFirst();
@@ -144,7 +145,7 @@ class ErrorJournalTest {
     encoder.returned(settled(encoder, open), PushReturn.LOST);
     next.returned(settled(next, found), PushReturn.LOST);
     assertSame(error(next), error(encoder));
-    assertThat(encoder(codec, new Photographed(memory.now())).unanswered()).isEmpty();
+    assertThat(encoder(codec, new SnapshotMemory(memory.now())).unanswered()).isEmpty();
   }
 
   private static SentPush settled(PushEncoder encoder, SentPush push) {
@@ -153,19 +154,20 @@ class ErrorJournalTest {
   }
 
   @Test
-  void aWorkerThatDiesWhileItEncodesShouldLeaveWhatWasBefore() {
-    Photographed memory = new Photographed(null);
-    Watched codec = new Watched(Methods.of(CodecProvider.class).get("2-bit"), memory);
+  void aWorkerThatDiesWhileItEncodesShouldLeaveThePreviousState() {
+    SnapshotMemory memory = new SnapshotMemory(null);
+    SnapshottingCodec codec =
+        new SnapshottingCodec(Methods.of(CodecProvider.class).get("2-bit"), memory);
     PushEncoder encoder = encoder(codec, memory);
     encoder.applied(settled(encoder, send(encoder, 1)));
     Float32Vector before = error(encoder);
     for (boolean rested : new boolean[] {false, true}) {
       memory.copies.clear();
       if (rested) {
-        encoder.rest();
+        encoder.idle();
       }
       SentPush second = send(encoder, 2);
-      PushEncoder next = encoder(codec.codec(), new Photographed(memory.copies.getFirst()));
+      PushEncoder next = encoder(codec.codec(), new SnapshotMemory(memory.copies.getFirst()));
       assertSame(error(next), before);
       assertThat(next.unanswered()).isEmpty();
       encoder.applied(settled(encoder, second));
@@ -176,12 +178,12 @@ class ErrorJournalTest {
   @Test
   void aSuccessorThatDiesAtOnceShouldLeaveWhatItHasFound() {
     CodecProvider codec = Methods.of(CodecProvider.class).get("top-k");
-    Photographed memory = new Photographed(null);
+    SnapshotMemory memory = new SnapshotMemory(null);
     PushEncoder first = encoder(codec, memory);
     send(first, 1);
-    Photographed second = new Photographed(memory.now());
+    SnapshotMemory second = new SnapshotMemory(memory.now());
     encoder(codec, second);
-    PushEncoder third = encoder(codec, new Photographed(second.now()));
+    PushEncoder third = encoder(codec, new SnapshotMemory(second.now()));
     assertSame(error(third), error(first));
     assertThat(third.unanswered()).hasSize(1);
   }
@@ -190,7 +192,7 @@ class ErrorJournalTest {
   void memoryOfAnotherModelShouldBeLeftAlone() {
     MemorySegment other = Float32Vector.allocate(1000).segment();
     other.fill((byte) 7);
-    ErrorJournal journal = new ErrorJournal(new Photographed(other), LENGTH);
-    assertThat(journal.left()).isEqualTo(Optional.empty());
+    ErrorJournal journal = new ErrorJournal(new SnapshotMemory(other), LENGTH);
+    assertThat(journal.recover()).isEqualTo(Optional.empty());
   }
 }

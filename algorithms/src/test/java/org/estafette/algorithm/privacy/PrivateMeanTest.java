@@ -66,7 +66,7 @@ class PrivateMeanTest {
     PrivateMean mean = mean(1, 5, 0.3);
     int invited = 0;
     for (int round = 0; round < 1000; round++) {
-      invited += mean.invites(round, round % 7) ? 1 : 0;
+      invited += mean.selects(round, round % 7) ? 1 : 0;
     }
     assertThat(invited).isBetween(250, 350);
   }

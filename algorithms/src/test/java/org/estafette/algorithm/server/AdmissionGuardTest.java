@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a server remembers of pushes and of those who sent them. */
+/** A server's norm limits, quarantine and outlier marks. */
 class AdmissionGuardTest {
   private final long[] sequence = {1, 1, 1, 1};
 
@@ -78,7 +78,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldRefuseAPushThatIsFarLongerThanIsUsualAndSayBothNumbers() {
+  void shouldRefuseAPushThatIsFarLongerThanIsUsualAndReportBothNumbers() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 16);
       double[] before = rig.parameters();
@@ -110,7 +110,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldRefuseTheAbsurdBeforeThereIsAHistory() {
+  void shouldRefuseHugeNormsBeforeThereIsAHistory() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       assertThat(reason(push(rig, 0, 1e30))).isEqualTo(Refusal.NORM_TOO_LARGE);
       assertThat(reason(push(rig, 1, 1e200))).isEqualTo(Refusal.NORM_TOO_LARGE);
@@ -144,7 +144,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldNotRefuseByTheNormWhereThatIsOff() {
+  void shouldNotRefuseByTheNormWhenThatIsOff() {
     try (ServerRig rig = asynchronous(GuardPlan.LENIENT)) {
       history(rig, 40);
       assertThat(push(rig, 0, 1e30)).isInstanceOf(Decision.Applied.class);
@@ -153,7 +153,7 @@ class AdmissionGuardTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NOT_FINITE", "WRONG_SHAPE", "NORM_TOO_LARGE", "UNKNOWN_VERSION"})
-  void shouldQuarantineAfterThreePushesThatNobodyCouldUse(Refusal why) {
+  void shouldQuarantineAfterThreeInvalidPushes(Refusal why) {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 40);
       double[] before = rig.parameters();
@@ -223,7 +223,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldLetAWorkerOutByHandFromItsNextRoundOn() {
+  void shouldReleaseAWorkerManuallyFromItsNextRoundOn() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 40);
       for (int i = 0; i < 3; i++) {
@@ -268,7 +268,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldLetOutNobodyWhoIsUnknownOrNotInQuarantine() {
+  void shouldReleaseNobodyWhoIsUnknownOrNotInQuarantine() {
     for (ServerRig rig : List.of(asynchronous(GuardPlan.STANDARD), rounds())) {
       try (rig) {
         assertThat(rig.server.release(PeerId.worker(9), "ada", rig.effects))
@@ -281,7 +281,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void roundsShouldWaitAgainForAWorkerThatIsLetOutByHand() {
+  void roundsShouldWaitAgainForAWorkerThatIsReleasedManually() {
     try (ServerRig rig = rounds()) {
       for (int round = 0; round < 3; round++) {
         push(rig, 3, Double.NaN);
@@ -305,7 +305,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldTellOfAnOutlierRememberItAndApplyItsPushesAsEver() {
+  void shouldReportAnOutlierRememberItAndApplyItsPushesAsUsual() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       for (int i = 0; i < 80; i++) {
         double value = i / 4 % 2 == 0 ? 1 : -1;
@@ -409,7 +409,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldGoOnWithWhatItRemembered() {
+  void shouldResumeWithItsSavedStatistics() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 200);
       for (int i = 0; i < 3; i++) {
@@ -428,7 +428,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldTakeUpAStateOfAReleaseWithoutAGuard() {
+  void shouldRestoreAStateOfAReleaseWithoutAGuard() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 20);
       ServerState s = rig.server.state();
@@ -492,7 +492,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void aRoundThatDivergedShouldBeCountedAndItsStepsGiveBack() {
+  void aRoundThatDivergedShouldBeCountedAndItsStepsReturned() {
     for (ServerRig rig : List.of(asynchronous(GuardPlan.STANDARD), rounds())) {
       try (rig) {
         long round = rig.effects.lastTo(3).assignment().round();
@@ -510,7 +510,7 @@ class AdmissionGuardTest {
         assertThat(rig.effects.lastTo(3).model().outcome())
             .isInstanceOfSatisfying(
                 Outcome.Refused.class, o -> assertThat(o.reason()).isEqualTo(Refusal.DIVERGED));
-        // Asked again with the same name: told again, counted once.
+        // Repeated with the same sequence number: answered again, counted once.
         rig.give(new Pull(rig.header(3, 1, 2, 0, round), Double.NaN, true));
         assertThat(rig.effects.decisions(Decision.Refused.class)).hasSize(1);
       }

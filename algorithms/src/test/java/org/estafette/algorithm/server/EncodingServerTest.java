@@ -155,7 +155,7 @@ class EncodingServerTest {
     return fromServer.sent.getLast().model();
   }
 
-  /** The worker gets an answer as a network brings it: where it is encoded, as a difference. */
+  /** The worker gets an answer as from the network: as a difference if it is encoded. */
   private void arrive(GlobalModel sent) {
     fromServer.sent.removeIf(s -> s.message() == sent);
     EncodedVector.Payload payload = EncodedVector.payload(sent.parameters());

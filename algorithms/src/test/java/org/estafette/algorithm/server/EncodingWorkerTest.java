@@ -159,7 +159,7 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void aPushThatSomebodyHasChangedShouldTravelAsItIsWheneverItIsSent() {
+  void aPushThatSomebodyHasChangedShouldBeSentUnencodedWheneverItIsSent() {
     PseudoGradient push = trained(3, -5);
     push.delta().vector().set(0, 100);
     EncodedVector.changed(push.delta());
@@ -171,7 +171,7 @@ class EncodingWorkerTest {
     assertThat(error()).as("what the codec had sent").containsExactly(3.0, -5.0);
   }
 
-  /** What was left out may be what is too large: it would be refused again and again. */
+  /** The accumulated error may be the cause: it would be refused again and again. */
   @Test
   void afterADamagedPushOrRoundTheCodecShouldForget() {
     trained(3, -5);
@@ -205,7 +205,7 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void theNextLifeOfAWorkerShouldLearnWhatBecameOfTheLastPushOfTheFormerOne() {
+  void theNextIncarnationOfAWorkerShouldLearnWhatBecameOfTheLastPushOfTheFormerOne() {
     trained(3, -5);
     worker.close();
     assertThat(codec.fates).isEmpty();
@@ -223,7 +223,7 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void whatCannotBeEncodedShouldTravelAsItIsAndLeaveTheCodecAlone() {
+  void whatCannotBeEncodedShouldBeSentUnencodedAndLeaveTheCodecAlone() {
     trained(3, -5);
     answer(1, new Outcome.Applied(6, 0, 1));
     codec.fates.clear();
@@ -328,7 +328,7 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void aStateThatWasSavedWithoutACodecShouldBeTakenUp() {
+  void aStateThatWasSavedWithoutACodecShouldBeRestored() {
     WorkerState old = new WorkerState(0, 1, 1, 5, 9, false, null, new ArrayList<>());
     worker.restore(old);
     assertThat(worker.state().sequence()).isEqualTo(9);

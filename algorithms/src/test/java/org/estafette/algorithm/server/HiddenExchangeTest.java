@@ -9,7 +9,7 @@ class HiddenExchangeTest {
   private final HiddenExchange exchange = new HiddenExchange();
   private final LocalSteps schedule = new LocalSteps.ByCost(3, 0.3);
 
-  /** Of a second each. */
+  /** Steps take one second each. */
   private int steps() {
     return schedule.steps(
         new LocalSteps.Situation(

@@ -99,7 +99,7 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void shouldAskForWorkAgainWhereItWasGivenNone() {
+  void shouldAskForWorkAgainWhenItWasGivenNone() {
     answer(7, 1, 1, 0, false);
     assertThat(effects.timers).containsEntry("answer", 3.0);
     timeoutEnds();
@@ -123,7 +123,7 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void shouldPullAnewUnderANewEpochAndDropTheFormerServersRound() {
+  void shouldPullAgainUnderANewEpochAndDropTheFormerServersRound() {
     answer(7, 1, 1, 1, true);
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     assertThat(effects.sent.getLast().message()).isInstanceOf(Pull.class);
@@ -171,7 +171,7 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void shouldAskForWorkUnderANewNameWhereThereWasNone() {
+  void shouldAskForWorkWithANewSequenceNumberWhenThereWasNone() {
     answer(7, 1, 1, 1, true);
     trained(1, 4);
     long push = last().sequence();
@@ -232,7 +232,7 @@ class LocalSgdWorkerTest {
         effects);
   }
 
-  /** The round's steps are done, and the driver has gone on. */
+  /** The round's steps are done, and the driver has started the next round. */
   private void wentOn(long round, double delta) {
     var lease = pool.lease();
     lease.vector().fill(delta);
@@ -242,7 +242,7 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void shouldGoOnAndTakeUpTheAnswerAsTheBaseOfTheRoundThatHasBegun() {
+  void shouldContinueAndUseTheAnswerAsTheBaseOfTheRoundThatHasBegun() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
     assertThat(effects.aheads).containsEntry(1L, SECOND);
     wentOn(1, 0);
@@ -269,7 +269,7 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void anyOtherAnswerShouldMakeItBeginAnewAndCountWhatItHadBegun() {
+  void anyOtherAnswerShouldMakeItRestartAndCountWhatItHadBegun() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
     wentOn(1, 0);
     answerAhead(last().sequence(), 3, 0, new Outcome.Refused(Refusal.TOO_STALE, "staleness=9"));
@@ -302,14 +302,14 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void aNewServerShouldKeepARoundFromBeingGoneOnFrom() {
+  void aNewServerShouldCancelThePrefetchedRound() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     assertThat(effects.givenUp).hasSize(1);
   }
 
   @Test
-  void aRoundThatDivergedShouldTakeWhatFollowedWithIt() {
+  void aRoundThatDivergedShouldAbortTheProvisionalRound() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
     wentOn(1, Double.NaN);
     assertThat(effects.givenUp).hasSize(1);

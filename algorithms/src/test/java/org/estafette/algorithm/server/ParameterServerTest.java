@@ -231,7 +231,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void aHigherIncarnationShouldLoseItsFormerLifesRoundOnly() {
+  void aHigherIncarnationShouldLoseItsFormerIncarnationsRoundOnly() {
     try (ServerRig rig = rig(ServerRig.plan(20), 1)) {
       rig.give(new org.estafette.algorithm.Pull(rig.header(0, 2, 1, 0, 0), 1));
       assertThat(rig.effects.decisions(Decision.Joined.class)).hasSize(2);
@@ -329,7 +329,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void aQuorumShouldGoOnTogetherWhileTheOthersTrain() {
+  void aQuorumShouldContinueTogetherWhileTheOthersTrain() {
     GraceWindow first2 = new GraceWindow(0, false).after(2, 0);
     try (ServerRig rig = rig(ServerRig.plan(1000, ALL, 0, TEN, first2), 3)) {
       rig.give(rig.push(0, 2, 1));
@@ -405,7 +405,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void pushesShouldWeighByTheSpeedsOfThoseWhoAreThere() {
+  void pushesShouldWeighByTheSpeedsOfLiveWorkers() {
     ServerPlan plan = ServerRig.bySpeed(1000, new LocalSteps.ByCost(4, 0.05), GraceWindow.NONE);
     ParameterServer server =
         new ParameterServer(
@@ -443,7 +443,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void aWindowByTheRoundShouldWaitForWhoIsNearlyDone() {
+  void aWindowByTheRoundShouldWaitForAWorkerThatIsNearlyDone() {
     LocalSteps ten = new LocalSteps.Fixed(10);
     ServerPlan plan = ServerRig.plan(1000, ALL, 0, ten, GraceWindow.ofRound(0.25));
     try (ServerRig rig = rig(plan, 2)) {
@@ -497,7 +497,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void aLongerBudgetShouldWakeWhoWaitsAndAShorterOneShouldEndTheRun() {
+  void aLongerBudgetShouldWakeWaitingWorkersAndAShorterOneShouldEndTheRun() {
     try (ServerRig rig = rig(ServerRig.plan(15), 3)) {
       assertThat(rig.effects.lastTo(2).assignment()).isNull();
       rig.server.budget(40);
@@ -536,7 +536,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void aRestoredServerShouldGoOnBitForBit() {
+  void aRestoredServerShouldResumeBitForBit() {
     try (ServerRig one = rig(ServerRig.plan(1000), 2);
         ServerRig other = new ServerRig(server(ServerRig.plan(1000)))) {
       for (int i = 0; i < 3; i++) {

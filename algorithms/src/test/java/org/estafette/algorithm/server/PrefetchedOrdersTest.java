@@ -14,7 +14,7 @@ import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 
-/** Rounds that are given out together with the one before them. */
+/** Rounds that are assigned together with the one before them. */
 class PrefetchedOrdersTest {
   private static LinearOuter outer() {
     return new LinearOuter(new Rules.Sgd(1), ServerRig.DIMENSION, Precision.FLOAT64);
@@ -38,7 +38,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void theAnswerShouldAssignWhatWasSaidAhead() {
+  void theAnswerShouldAssignWhatWasPrefetched() {
     try (ServerRig rig = rig(1000, 2)) {
       assertThat(of(rig, 1).order()).isEqualTo(order(10, 1, 0));
       assertThat(of(rig, 1).ahead()).isEqualTo(order(10, 1, 10));
@@ -54,7 +54,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void aWorkerShouldTrainOnOnceItsExchangeTakesTooLargeAShareOfARound() {
+  void aWorkerShouldOverlapOnceItsExchangeTakesTooLargeAShareOfARound() {
     ServerRig rig =
         new ServerRig(
             new ParameterServer(
@@ -91,7 +91,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void aRefusedRoundShouldTakeTheOneSaidAheadWithItAndLeaveItsNumberUnused() {
+  void aRefusedRoundShouldTakeTheOnePrefetchedWithItAndLeaveItsNumberUnused() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, Double.NaN));
       assertThat(of(rig, 0).round()).as("1 is lost, 2 was prefetched").isEqualTo(3);
@@ -101,7 +101,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void noMoreThanTheBudgetShouldBeGivenOutAndAllOfItTaken() {
+  void noMoreThanTheBudgetShouldBeAssignedAndAllOfItTaken() {
     try (ServerRig rig = rig(75, 2)) {
       int[] sequence = {1, 1};
       for (int i = 0; !rig.server.finished(); i++) {
@@ -128,7 +128,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void whoLeavesShouldGiveBothRoundsBack() {
+  void aWorkerThatLeavesShouldGiveBothRoundsBack() {
     try (ServerRig rig = rig(40, 1)) {
       rig.pull(1, 1);
       rig.live(1);
@@ -140,7 +140,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void aSavedStateShouldNotCountWhatWasOnlySaidAhead() {
+  void aSavedStateShouldNotCountWhatWasOnlyPrefetched() {
     try (ServerRig rig = rig(1000, 1)) {
       rig.give(rig.push(0, 2, 0.1));
       ServerState state = rig.server.state();
@@ -163,7 +163,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void synchronousRoundsShouldSayThatNothingIsGivenOutAhead() {
+  void synchronousRoundsShouldRefusePrefetching() {
     assertThatThrownBy(() ->
             new RoundCoordinator(
                 ServerRig.plan(10).withAhead(true),

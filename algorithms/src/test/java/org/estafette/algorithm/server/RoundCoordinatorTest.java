@@ -57,7 +57,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void shouldDivideByTheParticipantsWhereOneIsMissing() {
+  void shouldDivideByTheParticipantsWhenOneIsMissing() {
     try (ServerRig rig = rig(1000, 3)) {
       rig.give(rig.push(0, 2, 1));
       rig.give(rig.push(1, 2, 3));
@@ -108,7 +108,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void shouldWeighByTokensAndAllAlikeWhereThereAreNone() {
+  void shouldWeighByTokensAndAllAlikeWhenThereAreNone() {
     try (ServerRig rig =
         new ServerRig(server(1000, 2, RoundCoordinator.Averaging.TOKENS)).start(2)) {
       PseudoGradient a = rig.push(0, 2, 4);
@@ -125,7 +125,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void shouldWeighEachStepAlikeWherePushesWeighBySpeed() {
+  void shouldWeighEachStepAlikeWhenPushesWeighBySpeed() {
     RoundCoordinator server =
         new RoundCoordinator(
             ServerRig.bySpeed(1000, new LocalSteps.Fixed(10), GraceWindow.NONE),
@@ -175,7 +175,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void shouldRefuseBadPushesAndGoOnWithoutThem() {
+  void shouldRefuseBadPushesAndContinueWithoutThem() {
     try (ServerRig rig = rig(1000, 3)) {
       rig.give(rig.push(0, 2, Double.NaN));
       rig.give(rig.push(1, 2, 1));
@@ -227,7 +227,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void aRoundInWhichNobodyIsLeftButARefusedOneShouldBeginAnew() {
+  void aRoundInWhichNobodyIsLeftButARefusedOneShouldRestart() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, Double.NaN));
       rig.live(0);
@@ -254,7 +254,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void aRestoredCoordinatorShouldGoOnBitForBit() {
+  void aRestoredCoordinatorShouldResumeBitForBit() {
     try (ServerRig one = rig(1000, 2);
         ServerRig other = new ServerRig(server(1000, 2, RoundCoordinator.Averaging.UNIFORM))) {
       one.give(one.push(0, 2, 0.1));
