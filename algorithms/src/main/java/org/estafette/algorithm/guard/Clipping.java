@@ -1,8 +1,8 @@
 package org.estafette.algorithm.guard;
 
 /**
- * Norm clipping: a push that is longer than a limit counts as if it were as long as the limit; its
- * direction stays. The push itself is not touched: its weight is what becomes smaller.
+ * Norm clipping: a push whose norm exceeds the limit is scaled down to it. This reduces the push's
+ * weight; the vector is not modified.
  *
  * @param median the limit as a multiple of the median norm; infinite for none
  * @param norm the limit as an L2 norm; infinite for none

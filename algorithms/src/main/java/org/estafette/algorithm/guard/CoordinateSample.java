@@ -4,8 +4,8 @@ import java.util.SplittableRandom;
 import org.estafette.memory.FlatVector;
 
 /**
- * Some coordinates of a vector, always the same ones. The cosine of two vectors is about that of
- * their samples; the standard error is about one by the root of the number of coordinates.
+ * A fixed random sample of n coordinates. The cosine of two samples estimates that of the vectors,
+ * with a standard error of about 1/√n.
  */
 final class CoordinateSample {
   private final long[] coordinates;
@@ -13,20 +13,19 @@ final class CoordinateSample {
   /**
    * A sample of vectors of {@code length} numbers.
    *
-   * @param most coordinates; all where there are no more
+   * @param maxSize number of coordinates; shorter vectors are read in full
    */
-  CoordinateSample(long length, int most, long seed) {
-    coordinates = new long[(int) Math.min(length, most)];
+  CoordinateSample(long length, int maxSize, long seed) {
+    coordinates = new long[(int) Math.min(length, maxSize)];
     SplittableRandom random = new SplittableRandom(seed);
-    // One of each of as many stretches of like length: ascending, as memory likes it, and no two
-    // are the same.
+    // Stratified sampling: the coordinates are distinct, and ascending for memory locality.
     for (int i = 0; i < coordinates.length; i++) {
-      long from = place(length, i);
-      coordinates[i] = random.nextLong(from, place(length, i + 1));
+      long from = stratumStart(length, i);
+      coordinates[i] = random.nextLong(from, stratumStart(length, i + 1));
     }
   }
 
-  private long place(long length, int i) {
+  private long stratumStart(long length, int i) {
     return (long) ((double) length * i / coordinates.length);
   }
 

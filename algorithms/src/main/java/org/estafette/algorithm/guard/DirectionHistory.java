@@ -5,36 +5,34 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each worker's pushes have pointed lately, and how that lies to the others.
+ * Tracks the recent direction of each worker's pushes and compares it with the others'.
  *
- * <p>A single push is mostly noise, so that one tells little of another. Of each worker there is
- * therefore a mean of its pushes, each taken as a unit vector, in which the newest count most: what
- * its pushes have in common stays, noise does not. Two numbers are read from the means, again as
- * unit vectors e_j, of a worker k and the n others:
+ * <p>A single push is mostly noise, so each worker has an exponential moving average of its
+ * normalized pushes. With these averages normalized to e_j, two numbers describe a worker k and the
+ * n others:
  *
  * <ul>
- *   <li>the cosine of e_k with Σ_j e_j: below 0 where k goes against the others;
- *   <li>the agreement of the others, which is the mean of the cosines of each two of them.
+ *   <li>the cosine of e_k with Σ_j e_j: negative if k opposes the others;
+ *   <li>the agreement of the others, their mean pairwise cosine.
  * </ul>
  *
- * <p>The second keeps an honest worker from being told to be wrong. Where the pushes' own sum is
- * about 0, as at the end of a run, the one that goes against it may be anybody, and the others
- * agree in nothing. An honest worker that goes against a sum in which a wrong one is has others who
- * do not agree either: the wrong one is among them.
+ * <p>The agreement prevents false alarms. When the pushes sum to about 0, as at the end of a run,
+ * any worker may oppose the sum, but the others do not agree. Nor do they if an honest worker
+ * opposes a sum that includes a faulty one.
  *
- * <p>One sum of the e_j is kept, so that the cost of a push is a few passes over the sample,
- * however many workers there are. Only where a worker goes against the others it is compared with
- * each of them ({@link #nearest}): one that has a companion may have data like its companion's.
+ * <p>The sum of the e_j is maintained incrementally, so a push costs a few passes over the sample
+ * regardless of the number of workers. Only a worker that opposes the others is compared with each
+ * of them ({@link #nearest}): two aligned workers may simply have similar data.
  */
 final class DirectionHistory {
   /** Number of coordinates sampled. */
   private static final int SAMPLE = 4096;
 
   /** Weight of the newest push. */
-  private static final double NEWEST = 1.0 / 16;
+  private static final double NEWEST_WEIGHT = 1.0 / 16;
 
   /** Pushes needed before a worker's mean is meaningful. */
-  static final int FEW = 8;
+  static final int MIN_PUSHES = 8;
 
   private final CoordinateSample sample;
   private final double[] push;
@@ -43,7 +41,7 @@ final class DirectionHistory {
   /** By slot; null for one that has not pushed. */
   private @Nullable Mean[] means = new Mean[8];
 
-  private int heard;
+  private int summed;
   private double cosine = Double.NaN;
   private double agreement = Double.NaN;
 
@@ -57,12 +55,12 @@ final class DirectionHistory {
       values = new float[size];
     }
 
-    boolean heard() {
-      return pushes >= FEW && length > 0;
+    boolean ready() {
+      return pushes >= MIN_PUSHES && length > 0;
     }
   }
 
-  /** Of vectors of {@code length} numbers. */
+  /** For vectors of {@code length} elements. */
   DirectionHistory(long length, long seed) {
     sample = new CoordinateSample(length, SAMPLE, seed);
     push = new double[sample.size()];
@@ -70,7 +68,7 @@ final class DirectionHistory {
   }
 
   /**
-   * A worker's push, of finite numbers.
+   * Records a worker's push, which must be finite.
    *
    * @return whether {@link #cosine} and {@link #agreement} are known now
    */
@@ -79,7 +77,7 @@ final class DirectionHistory {
     agreement = Double.NaN;
     double norm = sample.read(delta, push);
     if (!(norm > 0) || !Double.isFinite(norm)) {
-      return false; // It points nowhere.
+      return false; // It has no direction.
     }
     Mean mean = find(slot);
     if (mean == null) {
@@ -89,8 +87,8 @@ final class DirectionHistory {
       }
       means[slot] = mean;
     }
-    take(mean);
-    double rate = Math.max(NEWEST, 1.0 / ++mean.pushes);
+    removeFromSum(mean);
+    double rate = Math.max(NEWEST_WEIGHT, 1.0 / ++mean.pushes);
     double unit = rate / norm;
     double squared = 0;
     float[] values = mean.values;
@@ -99,10 +97,10 @@ final class DirectionHistory {
       squared += (double) values[i] * values[i];
     }
     mean.length = Math.sqrt(squared);
-    if (!mean.heard()) {
+    if (!mean.ready()) {
       return false;
     }
-    read(mean);
+    addToSum(mean);
     return !Double.isNaN(cosine);
   }
 
@@ -111,7 +109,7 @@ final class DirectionHistory {
   }
 
   /** Adds a mean to the sum and measures its alignment with the rest. */
-  private void read(Mean mean) {
+  private void addToSum(Mean mean) {
     double along = 0;
     double squared = 0;
     for (int i = 0; i < sum.length; i++) {
@@ -120,20 +118,19 @@ final class DirectionHistory {
       squared += sum[i] * sum[i];
       sum[i] += e;
     }
-    heard++;
+    summed++;
     if (others() >= 2) {
       cosine = squared > 0 ? along / Math.sqrt(squared) : 0;
       agreement = (squared - others()) / (2 * pairs());
     }
   }
 
-  /** Takes a mean out of the sum. */
-  private void take(Mean mean) {
-    if (mean.heard()) {
+  private void removeFromSum(Mean mean) {
+    if (mean.ready()) {
       for (int i = 0; i < sum.length; i++) {
         sum[i] -= mean.values[i] / mean.length;
       }
-      heard--;
+      summed--;
     }
   }
 
@@ -141,20 +138,20 @@ final class DirectionHistory {
   void forget(int slot) {
     Mean mean = find(slot);
     if (mean != null) {
-      take(mean);
+      removeFromSum(mean);
       means[slot] = null;
     }
   }
 
   /**
-   * The cosine of a worker with the one that is nearest to it; −1 where there is none. A pass over
-   * the sample for each other worker: for when there is reason to ask.
+   * The largest cosine between a worker and any other; −1 if there is none. Expensive: one pass
+   * over the sample per worker.
    */
   double nearest(int slot) {
     Mean own = find(slot);
     double nearest = -1;
     for (Mean other : means) {
-      if (own != null && other != null && other != own && own.heard() && other.heard()) {
+      if (own != null && other != null && other != own && own.ready() && other.ready()) {
         double product = 0;
         for (int i = 0; i < sum.length; i++) {
           product += (double) own.values[i] * other.values[i];
@@ -167,7 +164,7 @@ final class DirectionHistory {
 
   /** Workers besides the one that pushed last. */
   int others() {
-    return heard - 1;
+    return summed - 1;
   }
 
   /** Standard error of the cosine of two unrelated directions. */

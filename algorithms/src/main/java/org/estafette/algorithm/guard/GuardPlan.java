@@ -1,17 +1,17 @@
 package org.estafette.algorithm.guard;
 
 /**
- * How closely a server looks at pushes.
+ * Settings for a server's validation of pushes.
  *
- * @param normFactor a push whose norm is more than this many times what is usual is refused;
+ * @param normFactor a push whose norm exceeds this multiple of the typical norm is refused;
  *     infinite for never
- * @param window accepted pushes that say what is usual
- * @param warmup accepted pushes before that counts
- * @param clip how much of a large push counts
- * @param refusals pushes with bad content that bring a worker into quarantine; 0 for never
- * @param within among so many of its newest pushes, at most 64
- * @param probation good pushes in a row that bring it out again
- * @param outliers whether workers are marked whose pushes lie apart from the others'
+ * @param window number of accepted pushes that define the typical norm
+ * @param warmup accepted pushes needed before the limit applies
+ * @param clip norm clipping
+ * @param refusals pushes with bad content after which a worker is quarantined; 0 for never
+ * @param within number of recent pushes in which they are counted, at most 64
+ * @param probation consecutive good pushes after which it is released
+ * @param outliers whether to mark workers whose pushes differ from the others'
  */
 public record GuardPlan(
     double normFactor,
@@ -26,7 +26,7 @@ public record GuardPlan(
   public static final GuardPlan STANDARD =
       new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true);
 
-  /** Refuses only what cannot be applied, puts nobody in quarantine, and marks outliers. */
+  /** Refuses only what cannot be applied, never quarantines, and marks outliers. */
   public static final GuardPlan LENIENT =
       new GuardPlan(Double.POSITIVE_INFINITY, 128, 16, Clipping.NONE, 0, 20, 5, true);
 
@@ -52,7 +52,7 @@ public record GuardPlan(
     }
   }
 
-  /** The same with other clipping. */
+  /** This plan with other clipping. */
   public GuardPlan with(Clipping other) {
     return new GuardPlan(normFactor, window, warmup, other, refusals, within, probation, outliers);
   }

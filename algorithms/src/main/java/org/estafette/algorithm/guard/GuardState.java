@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a guard remembers.
+ * The saved statistics of a guard.
  *
  * @param norms of accepted pushes, oldest first
  * @param refusedInARow pushes refused for their norm since one was accepted
- * @param suspects workers with something against them
+ * @param suspects workers with recent bad pushes or in quarantine
  * @param outliers workers that are marked
  */
 public record GuardState(
     List<Norm> norms, int refusedInARow, List<Suspect> suspects, List<Outlier> outliers) {
-  /** Of a server that has seen nothing, and of checkpoints of earlier releases. */
+  /** The empty state, for new servers and checkpoints of earlier releases. */
   public static final GuardState NONE = new GuardState(List.of(), 0, List.of(), List.of());
 
   /** Copies the lists. States saved by older releases have no outliers. */
@@ -29,12 +29,12 @@ public record GuardState(
   public record Norm(double norm, int steps) {}
 
   /**
-   * A worker.
+   * A worker with recent bad pushes or in quarantine.
    *
    * @param slot its slot
-   * @param newest its newest pushes, the lowest bit last: 1 for bad content
+   * @param newest a bit per recent push, the newest lowest: 1 for bad content
    * @param quarantined whether it is in quarantine
-   * @param good pushes in a row that were good since
+   * @param good consecutive good pushes in quarantine
    */
   public record Suspect(int slot, long newest, boolean quarantined, int good) {}
 
@@ -42,8 +42,8 @@ public record GuardState(
    * A worker that is marked.
    *
    * @param slot its slot
-   * @param against whether its pushes go against the others'
-   * @param tooLong whether they are far longer
+   * @param against whether its pushes oppose the others'
+   * @param tooLong whether their norms are far larger
    */
   public record Outlier(int slot, boolean against, boolean tooLong) {}
 

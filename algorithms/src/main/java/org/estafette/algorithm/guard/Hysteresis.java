@@ -22,14 +22,14 @@ final class Hysteresis {
   }
 
   /**
-   * Another push.
+   * Records a push.
    *
-   * @param shows whether it shows what the mark is for
-   * @param denies whether it shows that there is nothing to it any more; neither is possible
-   * @return whether the mark has begun or ended with it
+   * @param raises whether it is evidence for the flag
+   * @param clears whether it is evidence against the flag; both may be false
+   * @return whether the flag changed
    */
-  boolean next(boolean shows, boolean denies) {
-    inARow = (on ? denies : shows) ? inARow + 1 : 0;
+  boolean next(boolean raises, boolean clears) {
+    inARow = (on ? clears : raises) ? inARow + 1 : 0;
     if (inARow < required) {
       return false;
     }

@@ -7,16 +7,16 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The norms of the newest accepted pushes, and what follows for the next one. A median is what
- * fewer than half of the pushes cannot move.
+ * Limits the norm of a push by the median of recent accepted ones, which a minority of pushes
+ * cannot distort.
  *
- * <p>Rounds have different lengths. The way of H local steps is about as long as H where they go in
- * one direction, and as √H where they are mostly noise: what is usual for H steps is the larger of
- * the two guesses, each from the median of the pushes divided by their own H or √H.
+ * <p>Rounds differ in length. The norm after H local steps grows like H if they are aligned, and
+ * like √H if they are mostly noise. The typical norm is the larger of the two estimates, each from
+ * the median of the norms divided by their own H or √H.
  *
- * <p>Where the whole run changes its pace (another learning rate, say), all workers' pushes are
- * refused one after the other. Each refusal in a row therefore doubles the bound, until a push is
- * accepted; one worker among others cannot do that, since theirs are accepted in between.
+ * <p>If all norms grow at once, for example with a new learning rate, every push would be refused.
+ * Each consecutive refusal therefore doubles the limit until a push is accepted. A single worker
+ * cannot exploit this, since the others' pushes are accepted in between.
  */
 public final class NormHistory {
   /** Pushes below this fraction of the parameters' norm always pass. */
@@ -26,10 +26,10 @@ public final class NormHistory {
    * Without a history, a push is refused if its norm exceeds this multiple of that of the
    * parameters (or of a vector of ones).
    */
-  private static final double ABSURD = 1e6;
+  private static final double INITIAL_LIMIT = 1e6;
 
   /** Pushes needed before the median is reliable enough for clipping. */
-  private static final int FEW = 4;
+  private static final int MIN_PUSHES = 4;
 
   private final GuardPlan plan;
   private final RunningMedian perStep;
@@ -70,7 +70,7 @@ public final class NormHistory {
 
   /** The typical norm of a push of that many steps; NaN if there have been too few pushes. */
   public double typical(int steps) {
-    return window.size() < FEW ? Double.NaN : median(steps);
+    return window.size() < MIN_PUSHES ? Double.NaN : median(steps);
   }
 
   private double median(int steps) {
@@ -78,33 +78,33 @@ public final class NormHistory {
   }
 
   /**
-   * What is wrong with a push of this norm, in words; null if nothing is.
+   * Why a push of this norm is too large; null if it is acceptable.
    *
    * @param norm not NaN
    * @param steps its local steps, >= 1
-   * @param parameters x, as they are now
+   * @param parameters the current x
    */
   public @Nullable String tooLarge(double norm, int steps, FlatVector parameters) {
     if (Double.isInfinite(plan.normFactor())) {
       return null;
     }
-    double usual = window.size() < plan.warmup() ? Double.NaN : median(steps);
-    if (norm <= plan.normFactor() * usual) {
+    double typical = window.size() < plan.warmup() ? Double.NaN : median(steps);
+    if (norm <= plan.normFactor() * typical) {
       return null; // The common case; the parameters' norm costs a pass over memory.
     }
     double x = Math.sqrt(parameters.squaredNorm());
     double relaxed = Math.scalb(1, Math.min(inARow, 900));
-    if (!(usual > 0)) {
-      double most = ABSURD * Math.max(x, Math.sqrt(parameters.length())) * relaxed;
-      return norm <= most
+    if (!(typical > 0)) {
+      double limit = INITIAL_LIMIT * Math.max(x, Math.sqrt(parameters.length())) * relaxed;
+      return norm <= limit
           ? null
           : String.format(
               Locale.ROOT,
               "norm=%.4g (expected at most %.4g before there is a history)",
               norm,
-              most);
+              limit);
     }
-    double bound = Math.max(plan.normFactor() * usual * relaxed, HARMLESS * x);
+    double bound = Math.max(plan.normFactor() * typical * relaxed, HARMLESS * x);
     return norm <= bound
         ? null
         : String.format(
@@ -114,7 +114,7 @@ public final class NormHistory {
             norm,
             steps,
             bound,
-            usual,
+            typical,
             window.size());
   }
 

@@ -8,18 +8,18 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whose accepted pushes lie apart from the others'. It only tells: what is applied, and how
- * much of it, is the same with and without it.
+ * Detects workers whose accepted pushes differ from the others'. It only reports them and does not
+ * affect training.
  *
- * <p>A worker is marked where its pushes go against the others', who agree with each other, and
- * nobody goes along with it ({@link DirectionHistory}); or where they are far longer than is usual
- * ({@link NormHistory}). Four pushes in a row show it, and four that deny it end it.
+ * <p>A worker is marked if it alone opposes the others while they agree with each other ({@link
+ * DirectionHistory}), or if its norms are far above the typical one ({@link NormHistory}). Four
+ * consecutive pushes set or clear the mark.
  *
- * <p>Nobody is marked of fewer than three workers: of two that contradict each other either may be
- * wrong, against one of three there are two that agree. Several that are wrong in the same way are
- * not marked for their direction: workers whose data differ from the others' look just so.
+ * <p>Marking needs at least three workers: if two disagree, either may be wrong. Several workers
+ * that deviate in the same direction are not marked for it, since workers with different data look
+ * the same.
  *
- * <p>The bounds are from measurements: the package's documentation has them.
+ * <p>The thresholds come from the measurements in the package documentation.
  */
 public final class Outliers {
   /** A worker opposes the others if its cosine is significantly below this. */
@@ -35,7 +35,7 @@ public final class Outliers {
   private static final double ALONG = 0.1;
 
   /** Standard errors needed for significance: in few dimensions, directions align by chance. */
-  private static final double ERRORS = 2;
+  private static final double STANDARD_ERRORS = 2;
 
   /** Multiples of the typical norm at which a push starts and stops counting as long. */
   private static final double LONG = 5;
@@ -43,7 +43,7 @@ public final class Outliers {
   private static final double ORDINARY = 2.5;
 
   private static final int CONSECUTIVE_PUSHES = 4;
-  private static final int LEAST = 3;
+  private static final int MIN_WORKERS = 3;
 
   private final DirectionHistory directions;
 
@@ -53,7 +53,7 @@ public final class Outliers {
   /** Number of live workers that have pushed. */
   private int present;
 
-  /** Those of them whose newest push was long. */
+  /** Number of those whose newest push was long. */
   private int longNow;
 
   private static final class Worker {
@@ -73,18 +73,18 @@ public final class Outliers {
   }
 
   /**
-   * A mark has begun, has another reason now, or has ended.
+   * A mark was set or cleared, or its reason changed.
    *
    * @param marked whether the worker is marked now
-   * @param reason numbers that were seen and that are expected
+   * @param reason the observed and the expected values
    */
   public record Finding(boolean marked, String reason) {}
 
   /**
-   * Of a run that has just begun.
+   * Creates a detector without history.
    *
    * @param length of the pushes
-   * @param seed of the coordinates that are looked at
+   * @param seed selects the sampled coordinates
    */
   public Outliers(long length, long seed) {
     directions = new DirectionHistory(length, seed);
@@ -93,8 +93,9 @@ public final class Outliers {
   /**
    * A push was accepted.
    *
-   * @param delta of finite numbers
-   * @param ratio its length over what is usual for its number of steps; NaN if that is not known
+   * @param delta must be finite
+   * @param ratio its norm divided by the typical norm for its number of steps; NaN if that is not
+   *     known
    * @return null if nothing has changed
    */
   public @Nullable Finding accepted(int slot, FlatVector delta, double ratio) {
@@ -126,7 +127,7 @@ public final class Outliers {
 
   private boolean direction(int slot, Worker worker) {
     double cosine = directions.cosine();
-    double error = ERRORS * directions.error();
+    double error = STANDARD_ERRORS * directions.error();
     boolean agreed = directions.agreement() > AGREED + error / Math.sqrt(directions.pairs());
     boolean against = agreed && cosine < AGAINST - error;
     boolean with = cosine > WITH;
@@ -139,8 +140,8 @@ public final class Outliers {
   }
 
   private boolean length(Worker worker, double ratio) {
-    // Where half of the workers are long, it is the run that has changed its pace.
-    boolean apart = present >= LEAST && 2 * longNow < present;
+    // If half of the workers have large norms, the whole run has changed.
+    boolean apart = present >= MIN_WORKERS && 2 * longNow < present;
     return worker.length.next(worker.isLong && apart, ratio < ORDINARY);
   }
 
@@ -160,7 +161,7 @@ public final class Outliers {
               directions.cosine(),
               directions.others(),
               directions.agreement(),
-              AGAINST - ERRORS * directions.error()));
+              AGAINST - STANDARD_ERRORS * directions.error()));
     }
     if (worker.length.on() || ended && !Double.isNaN(ratio)) {
       seen.add(

@@ -1,16 +1,15 @@
 /**
- * What a server knows about the pushes that it gets: the sizes that are usual, and which worker has
- * sent what nobody could use. Decides whether a push is beyond measure, how much of it counts, who
- * is in quarantine, and who is marked as an outlier.
+ * A server's statistics on pushes: typical norms and each worker's invalid pushes. They decide
+ * which pushes are refused or clipped, and which workers are quarantined or marked as outliers.
  *
- * <p>Allowed here: numbers and vectors. Not allowed: messages, time, the servers that ask.
+ * <p>Allowed here: numbers and vectors. Not allowed: messages, time, servers.
  *
  * <h2>Outliers</h2>
  *
  * Cosines are between running means of each worker's pushes as unit vectors (the newest weighs
  * 1/16) at 4096 coordinates drawn from the run's seed, or all of a smaller model. Each bound has a
  * margin of two standard errors, 0.03 at 4096 coordinates. The lowest cosines measured, with the
- * number of the push at which a wrong worker was marked:
+ * number of the push at which a faulty worker was marked:
  *
  * <ul>
  *   <li>conf/sim/mixture.conf, equal data, all honest: −0.02 with 4 workers, 0.02 with 8 in rounds.

@@ -16,7 +16,7 @@ class OutliersTest {
   private final SplittableRandom random = new SplittableRandom(7);
   private final Outliers outliers = new Outliers(LENGTH, 1);
 
-  /** What all have in common, times {@code share}, and noise of norm 1. */
+  /** The common direction times {@code share}, plus noise of norm 1. */
   private FlatVector push(double share) {
     Float64Vector v = Float64Vector.zeros(LENGTH);
     double scale = 1 / Math.sqrt(LENGTH);
@@ -26,7 +26,7 @@ class OutliersTest {
     return v;
   }
 
-  /** A push of each of {@code shares.length} workers; what was found. */
+  /** A push of each of {@code shares.length} workers; returns the findings. */
   private List<String> round(double... shares) {
     List<String> found = new ArrayList<>();
     for (int slot = 0; slot < shares.length; slot++) {
@@ -48,24 +48,24 @@ class OutliersTest {
 
   @Test
   void shouldFindTheOneThatGoesAgainstTheOthersBelowTheNoise() {
-    // Single pushes of two workers have a cosine of 0.08: it is their means that tell.
+    // Single pushes of two workers have a cosine of 0.08: only their means reveal the outlier.
     assertThat(rounds(20, 0.3, 0.3, 0.3, -0.3, 0.3)).containsExactly("3 true");
     assertThat(outliers.state()).containsExactly(new GuardState.Outlier(3, true, false));
-    // What it was is in its mean for a while.
+    // Its old direction lingers in its mean.
     assertThat(rounds(60, 0.3, 0.3, 0.3, 0.3, 0.3)).containsExactly("3 false");
     assertThat(outliers.state()).isEmpty();
   }
 
   @Test
-  void shouldTakeTwoThatGoTogetherForWorkersWithDataOfTheirOwn() {
+  void shouldNotMarkTwoAlignedWorkers() {
     assertThat(rounds(40, 1, 1, -1, 1, 1, -1, 1, 1)).isEmpty();
-    // Where one of them turns to the others, the other one is alone.
+    // If one of them aligns with the others, the other one is alone.
     assertThat(rounds(40, 1, 1, -1, 1, 1, 1, 1, 1)).containsExactly("2 true");
     assertThat(rounds(40, 1, 1, -1, 1, 1, -1, 1, 1)).containsExactly("2 false");
   }
 
   @Test
-  void shouldFindNobodyWhereNobodyAgreesOrHalfAreAgainstTheOthers() {
+  void shouldFindNobodyWhenNobodyAgreesOrHalfAreAgainstTheOthers() {
     assertThat(rounds(60, 0, 0, 0, 0)).isEmpty();
     assertThat(rounds(60, 1, -1, 1, -1)).isEmpty();
   }
@@ -77,7 +77,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldFindTheOneThatIsFarTooLongAndSayBothNumbers() {
+  void shouldFindTheOneThatIsFarTooLongAndReportBothNumbers() {
     List<Outliers.Finding> found = new ArrayList<>();
     for (int round = 0; round < 4; round++) {
       for (int slot = 0; slot < 4; slot++) {
@@ -103,7 +103,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldFindNobodyWhereTheWholeRunBecomesLong() {
+  void shouldFindNobodyWhenTheWholeRunBecomesLong() {
     for (int round = 0; round < 20; round++) {
       for (int slot = 0; slot < 4; slot++) {
         assertThat(outliers.accepted(slot, push(0), 9)).isNull();
@@ -112,7 +112,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldForgetTheDirectionOfWhoHasLeftButNotItsMark() {
+  void shouldForgetTheDirectionOfADepartedWorkerButNotItsMark() {
     rounds(20, 0.5, 0.5, 0.5, -0.5);
     outliers.gone(3);
     outliers.gone(3);
@@ -123,7 +123,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldGoOnWithSavedMarksUntilPushesDenyThem() {
+  void shouldContinueWithSavedMarksUntilPushesDenyThem() {
     outliers.restore(
         List.of(new GuardState.Outlier(1, true, false), new GuardState.Outlier(2, true, false)));
     assertThat(rounds(20, 0.5, 0.5, -0.5, 0.5, 0.5)).containsExactly("1 false");
@@ -131,7 +131,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldTakePushesOfZerosForNoDirection() {
+  void shouldIgnorePushesOfZeros() {
     for (int i = 0; i < 20; i++) {
       round(1, 1, 1);
       assertThat(outliers.accepted(3, Float64Vector.zeros(LENGTH), 0)).isNull();
@@ -139,7 +139,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldNotBeUpsetByNumbersThatHaveNoSquare() {
+  void shouldTolerateNumbersWhoseSquaresOverflow() {
     Float64Vector huge = Float64Vector.zeros(LENGTH);
     huge.fill(1e200);
     rounds(10, 1, 1, 1, 1);
@@ -150,9 +150,9 @@ class OutliersTest {
   }
 
   @Test
-  void aSampleShouldTellTheCosine() {
+  void aSampleShouldEstimateTheCosine() {
     DirectionHistory directions = new DirectionHistory(LENGTH, 3);
-    for (int i = 0; i < DirectionHistory.FEW; i++) {
+    for (int i = 0; i < DirectionHistory.MIN_PUSHES; i++) {
       Float64Vector v = Float64Vector.zeros(LENGTH);
       v.copyFrom(push(1));
       for (int slot = 0; slot < 4; slot++) {
@@ -171,7 +171,7 @@ class OutliersTest {
   }
 
   @Test
-  void aSampleShouldBeOfAsManyDifferentCoordinates() {
+  void aSampleShouldHaveDistinctCoordinates() {
     Float64Vector v = Float64Vector.zeros(10_000);
     for (int i = 0; i < 10_000; i++) {
       v.set(i, i);
