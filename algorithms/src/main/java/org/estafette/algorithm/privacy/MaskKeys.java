@@ -17,8 +17,8 @@ import javax.crypto.KeyAgreement;
 import javax.crypto.spec.HKDFParameterSpec;
 
 /**
- * A worker's X25519 key and the seeds of masks that follow from it (HKDF-SHA256), all by the JDK.
- * Two workers derive the same seed from each other's public key; nobody else can.
+ * A worker's X25519 key and the mask seeds derived from it (HKDF-SHA256), using the JDK. Two
+ * workers derive the same seed from each other's public key; nobody else can.
  */
 final class MaskKeys {
   /** Bytes of a key and of a seed. */
@@ -42,7 +42,7 @@ final class MaskKeys {
       // A public key is the agreement with the curve's base point.
       this.publicKey = agree(BASE);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + CURVE, e);
+      throw new IllegalStateException("the JDK lacks " + CURVE, e);
     }
   }
 
@@ -69,7 +69,7 @@ final class MaskKeys {
    * The seed that this worker shares with another in a round.
    *
    * @param other its public key
-   * @throws IllegalArgumentException if that is no key
+   * @throws IllegalArgumentException if the key is invalid
    */
   byte[] shared(byte[] other, long epoch, long round) {
     byte[] known =
@@ -102,7 +102,7 @@ final class MaskKeys {
       return KDF.getInstance("HKDF-SHA256")
           .deriveData(HKDFParameterSpec.ofExtract().addIKM(from).thenExpand(info, BYTES));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK from 25 on has HKDF-SHA256", e);
+      throw new IllegalStateException("the JDK lacks HKDF-SHA256", e);
     }
   }
 }

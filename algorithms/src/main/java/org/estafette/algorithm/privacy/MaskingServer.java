@@ -31,19 +31,18 @@ import org.estafette.memory.Lease;
 
 /**
  * Secure aggregation (after Bonawitz et al., CCS 2017) around a server of synchronous rounds, which
- * learns the mean of a round's pushes, and of none by itself.
+ * learns the mean of a round's pushes, but no individual push.
  *
  * <pre>
  * yᵢ = round(Δᵢ) + own maskᵢ + Σ_{j > i} maskᵢⱼ − Σ_{j < i} maskᵢⱼ    modulo 2²⁴
  * </pre>
  *
- * <p>The masks of two workers cancel in the sum. When all pushes are there, or those of workers
- * that are gone will not come, the others tell the seeds of their own masks and of those that they
- * share with the missing. The inner server then gets the mean as everybody's push.
+ * <p>The masks of two workers cancel in the sum. Once all remaining workers have pushed, they
+ * reveal the seeds of their own masks and of those shared with workers that dropped out. The inner
+ * server then receives the mean as every worker's push.
  *
- * <p>It differs from the paper in that seeds are not shared out in parts: a worker that leaves
- * between its push and its seeds is left out of the sum, and workers believe the server about who
- * is gone.
+ * <p>Unlike in the paper, seeds are not secret-shared: a worker that leaves between its push and
+ * its seeds is left out of the sum, and workers trust the server about who dropped out.
  */
 public final class MaskingServer extends ForwardingServer {
   private final Masks masks;
@@ -56,18 +55,18 @@ public final class MaskingServer extends ForwardingServer {
   private final SortedSet<Integer> gone = new TreeSet<>();
   private final Map<Integer, SortedMap<Integer, byte[]>> seeds = new HashMap<>();
 
-  /** Whose seeds the server waits for; empty while it waits for pushes. */
+  /** Workers whose seeds the server waits for; empty while it waits for pushes. */
   private SortedSet<Integer> asked = new TreeSet<>();
 
-  /** Its epoch and version, and as round a number that is never used twice. */
+  /** Identifies the current round: epoch, version, and a round number that is never reused. */
   private Header round = new Header(0, PeerId.SERVER, 0, 0, 0, -1, 0);
 
-  private long questions;
+  private long seedRequests;
 
   /**
    * Wraps a server whose rule averages the pushes of a round equally.
    *
-   * @param range as the workers have it
+   * @param range largest magnitude of an element; must match the workers'
    */
   public MaskingServer(Server server, double range) {
     super(server);
@@ -98,7 +97,7 @@ public final class MaskingServer extends ForwardingServer {
         int slot = m.header().sender().slot();
         if (m.topic() == Topic.PUBLIC_KEY && m.values().containsKey(slot)) {
           publicKeys.put(slot, m.values().get(slot));
-        } else if (m.topic() == Topic.SEEDS && m.header().sequence() == questions) {
+        } else if (m.topic() == Topic.SEEDS && m.header().sequence() == seedRequests) {
           seeds.put(slot, m.values());
         }
       }
@@ -112,7 +111,7 @@ public final class MaskingServer extends ForwardingServer {
       case Pull pull -> {
         int slot = pull.header().sender().slot();
         if (participants.contains(slot)) {
-          gone.add(slot); // It begins anew, or its round diverged.
+          gone.add(slot); // It restarted, or its round diverged.
         }
         super.on(e, tracker);
       }
@@ -138,9 +137,9 @@ public final class MaskingServer extends ForwardingServer {
     }
   }
 
-  /** Notices who is given a round. */
+  /** Records which workers are assigned a round. */
   private final class AssignmentTracker extends ForwardingEffects {
-    final SortedSet<Integer> given = new TreeSet<>();
+    final SortedSet<Integer> assigned = new TreeSet<>();
     Header latest = round;
 
     AssignmentTracker(Effects to) {
@@ -150,55 +149,55 @@ public final class MaskingServer extends ForwardingServer {
     @Override
     public void send(PeerId to, Message message) {
       if (message instanceof GlobalModel model && model.assignment() != null) {
-        given.add(to.slot());
+        assigned.add(to.slot());
         latest = model.header();
       }
       super.send(to, message);
     }
   }
 
-  /** Takes the round's next step, until it has to wait for workers. */
+  /** Advances the round until it has to wait for workers. */
   private void advance(double at, AssignmentTracker tracker) {
     do {
       announce(tracker);
-    } while (summed(at, tracker));
+    } while (trySum(at, tracker));
   }
 
   private void announce(AssignmentTracker tracker) {
-    if (tracker.given.isEmpty()) {
+    if (tracker.assigned.isEmpty()) {
       return;
     }
     Header h = tracker.latest;
     if (participants.isEmpty() || h.version() != round.version() || h.epoch() != round.epoch()) {
       clear();
-      participants.addAll(tracker.given);
+      participants.addAll(tracker.assigned);
       round =
           new Header(
               h.run(), PeerId.SERVER, 0, h.sequence(), h.epoch(), h.version(), round.round() + 1);
     }
     SortedMap<Integer, byte[]> keys = new TreeMap<>();
     participants.forEach(slot -> keys.put(slot, publicKeys.get(slot)));
-    for (int slot : tracker.given) {
+    for (int slot : tracker.assigned) {
       tracker.send(PeerId.worker(slot), new KeyMessage(round, Topic.PARTICIPANTS, keys));
     }
-    tracker.given.clear();
+    tracker.assigned.clear();
   }
 
-  /** Whether something has changed for the inner server. */
-  private boolean summed(double at, AssignmentTracker tracker) {
+  /** Tries to complete the sum; returns whether the inner server received any events. */
+  private boolean trySum(double at, AssignmentTracker tracker) {
     SortedSet<Integer> present = new TreeSet<>(participants);
     present.removeAll(gone);
     if (pushes.isEmpty() || !pushes.keySet().containsAll(present)) {
       return false;
     }
-    if (present.size() < MaskingWorker.LEAST) {
+    if (present.size() < MaskingWorker.MIN_PARTICIPANTS) {
       refuse(present, at, tracker);
       return !present.isEmpty();
     }
     if (!present.equals(asked)) {
       asked = present;
       seeds.clear();
-      questions++;
+      seedRequests++;
       SortedMap<Integer, byte[]> names = new TreeMap<>();
       present.forEach(slot -> names.put(slot, new byte[0]));
       Header h =
@@ -206,7 +205,7 @@ public final class MaskingServer extends ForwardingServer {
               round.run(),
               PeerId.SERVER,
               0,
-              questions,
+              seedRequests,
               round.epoch(),
               round.version(),
               round.round());
@@ -236,8 +235,8 @@ public final class MaskingServer extends ForwardingServer {
     sum.fill(0);
     for (int slot : present) {
       masks.add(sum, push(slot).delta().vector());
-      SortedMap<Integer, byte[]> told = Objects.requireNonNull(seeds.get(slot));
-      told.forEach((other, seed) -> masks.mask(sum, seed, other != slot && slot > other));
+      SortedMap<Integer, byte[]> revealed = Objects.requireNonNull(seeds.get(slot));
+      revealed.forEach((other, seed) -> masks.mask(sum, seed, other != slot && slot > other));
     }
     masks.decode(sum, participants.size(), present.size());
     return lease;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MaskingWorker extends ForwardingWorker {
   /** Fewer pushes than that would not hide each other. */
-  static final int LEAST = 2;
+  static final int MIN_PARTICIPANTS = 2;
 
   private final MaskKeys keys;
   private final Masks masks;
@@ -38,27 +38,27 @@ public final class MaskingWorker extends ForwardingWorker {
 
   private long version = -1;
 
-  /** Those of the latest participants, and the round's number, which is never used twice. */
-  private Header met = new Header(0, PeerId.SERVER, 0, 0, 0, -1, 0);
+  /** Header of the latest list of participants; its round number is never reused. */
+  private Header announced = new Header(0, PeerId.SERVER, 0, 0, 0, -1, 0);
 
   /** The number of the latest round that was pushed. */
   private long pushed;
 
-  /** Public keys of those who take part in a round. */
+  /** Public keys of the round's participants. */
   private SortedMap<Integer, byte[]> participants = new TreeMap<>();
 
-  /** Whose pushes the server says it has; it may only become fewer. */
+  /** Workers whose pushes the server claims to have; the set may only shrink. */
   private SortedSet<Integer> present = new TreeSet<>();
 
   /** A round that was done before the participants were known. */
-  private Event.@Nullable RoundTrained done;
+  private Event.@Nullable RoundTrained pending;
 
   /**
    * Wraps a worker.
    *
    * @param secret 32 random bytes, new for each incarnation
-   * @param range largest magnitude of a push's element; more is cut off
-   * @param clip largest norm of a push; infinite for any
+   * @param range largest magnitude of a push's element; larger ones are clamped
+   * @param clip largest norm of a push; infinite for no limit
    */
   public MaskingWorker(ServerWorker worker, byte[] secret, double range, double clip) {
     super(worker);
@@ -73,14 +73,14 @@ public final class MaskingWorker extends ForwardingWorker {
     switch (event) {
       case Event.Received e when e.message() instanceof KeyMessage m -> {
         if (m.topic() == Topic.PARTICIPANTS) {
-          met(m, sending);
+          onParticipants(m, sending);
         } else if (m.topic() == Topic.PRESENT) {
           unmask(m, effects);
         }
       }
       case Event.RoundTrained e when e.result().steps() > 0 && !e.diverged() -> {
-        dropDone();
-        done = e;
+        dropPending();
+        pending = e;
         push(sending);
       }
       default -> {
@@ -111,29 +111,30 @@ public final class MaskingWorker extends ForwardingWorker {
     }
   }
 
-  private void met(KeyMessage m, Effects effects) {
+  private void onParticipants(KeyMessage m, Effects effects) {
     Header h = m.header();
-    if (h.epoch() < met.epoch() || h.epoch() == met.epoch() && h.round() <= met.round()) {
+    if (h.epoch() < announced.epoch()
+        || h.epoch() == announced.epoch() && h.round() <= announced.round()) {
       return;
     }
-    pushed = h.epoch() == met.epoch() ? pushed : 0;
+    pushed = h.epoch() == announced.epoch() ? pushed : 0;
     participants = m.values();
     present = new TreeSet<>(participants.keySet());
-    met = h;
+    announced = h;
     push(effects);
   }
 
-  /** Masks the round's push once it and the participants are there. */
+  /** Masks the round's push once it is ready and the participants are known. */
   private void push(Effects effects) {
-    Event.RoundTrained trained = done;
+    Event.RoundTrained trained = pending;
     if (trained == null
-        || met.epoch() != epoch
-        || met.version() != version
-        || met.round() <= pushed) {
+        || announced.epoch() != epoch
+        || announced.version() != version
+        || announced.round() <= pushed) {
       return;
     }
-    done = null;
-    pushed = met.round();
+    pending = null;
+    pushed = announced.round();
     FlatVector delta = trained.delta().vector();
     double norm = Math.sqrt(delta.squaredNorm());
     if (norm > clip) {
@@ -146,35 +147,35 @@ public final class MaskingWorker extends ForwardingWorker {
     masks.mask(delta, own, true);
     participants.forEach((other, key) -> {
       if (other != slot) {
-        masks.mask(delta, keys.shared(key, epoch, met.round()), slot < other);
+        masks.mask(delta, keys.shared(key, epoch, announced.round()), slot < other);
       }
     });
     super.on(trained, effects);
   }
 
   /**
-   * Tells the seeds of its own mask and of those shared with missing workers: never both of one
-   * worker, and nothing where too few are left to hide each other.
+   * Reveals the seeds of its own mask and of those shared with missing workers: never both for one
+   * worker, and none if too few are left to hide each other.
    */
   private void unmask(KeyMessage m, Effects effects) {
     Header h = m.header();
-    SortedSet<Integer> said = new TreeSet<>(m.values().keySet());
-    if (h.epoch() != met.epoch()
-        || h.round() != met.round()
+    SortedSet<Integer> claimed = new TreeSet<>(m.values().keySet());
+    if (h.epoch() != announced.epoch()
+        || h.round() != announced.round()
         || h.round() != pushed
-        || !present.containsAll(said)
-        || !said.contains(slot)
-        || said.size() < LEAST) {
+        || !present.containsAll(claimed)
+        || !claimed.contains(slot)
+        || claimed.size() < MIN_PARTICIPANTS) {
       return;
     }
-    present = said;
+    present = claimed;
     SortedMap<Integer, byte[]> seeds = new TreeMap<>();
     participants.forEach((other, key) -> {
-      if (!said.contains(other)) {
-        seeds.put(other, keys.shared(key, met.epoch(), met.round()));
+      if (!claimed.contains(other)) {
+        seeds.put(other, keys.shared(key, announced.epoch(), announced.round()));
       }
     });
-    seeds.put(slot, keys.own(met.epoch(), met.round()));
+    seeds.put(slot, keys.own(announced.epoch(), announced.round()));
     effects.send(
         PeerId.SERVER,
         new KeyMessage(
@@ -184,14 +185,14 @@ public final class MaskingWorker extends ForwardingWorker {
             seeds));
   }
 
-  private void dropDone() {
-    if (done != null) {
-      done.delta().close();
-      done = null;
+  private void dropPending() {
+    if (pending != null) {
+      pending.delta().close();
+      pending = null;
     }
   }
 
-  /** A simulation with masks runs in one go. */
+  /** Never: a simulation with masks cannot be saved and resumed. */
   @Override
   public boolean atRest() {
     return false;
@@ -199,7 +200,7 @@ public final class MaskingWorker extends ForwardingWorker {
 
   @Override
   public void close() {
-    dropDone();
+    dropPending();
     super.close();
   }
 }

@@ -5,8 +5,8 @@ import org.estafette.memory.Elementwise;
 import org.estafette.memory.FlatVector;
 
 /**
- * Numbers modulo 2²⁴, which float32 holds exactly: pushes are rounded to them, and masks of
- * ChaCha20's stream are added and taken off without a trace.
+ * Arithmetic modulo 2²⁴, which is exact in float32: pushes are quantized to such integers, so that
+ * ChaCha20 masks can be added and removed without error.
  */
 final class Masks {
   private static final int MODULUS = 1 << 24;
@@ -23,12 +23,12 @@ final class Masks {
     this.range = range;
   }
 
-  /** Largest whole number of a worker, so that the sum of all does not run over. */
+  /** Largest integer per worker for which the sum cannot overflow. */
   private static double steps(int workers) {
     return (MODULUS / 2 - 1) / workers;
   }
 
-  /** Rounds a push at random, without bias. */
+  /** Quantizes a push with unbiased stochastic rounding. */
   void encode(FlatVector push, int workers, byte[] seed) {
     double unit = range / steps(workers);
     run(
@@ -56,7 +56,7 @@ final class Masks {
         sum);
   }
 
-  /** Adds a mask, or takes it off. */
+  /** Adds or subtracts a mask. */
   void mask(FlatVector vector, byte[] seed, boolean add) {
     run(
         seed,
@@ -84,7 +84,7 @@ final class Masks {
     return x - MODULUS * Math.floor(x / MODULUS);
   }
 
-  /** A function of an element and 32 random bits, as a number without sign. */
+  /** A function of an element and 32 random bits, as an unsigned number. */
   private interface WithBits {
     double of(double x, long bits);
   }

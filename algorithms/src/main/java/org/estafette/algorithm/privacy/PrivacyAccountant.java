@@ -4,9 +4,9 @@ import java.util.Locale;
 import java.util.function.IntToDoubleFunction;
 
 /**
- * Adds up what rounds with Gaussian noise reveal: Rényi differential privacy of the sampled
- * Gaussian mechanism (Mironov, Talwar and Zhang, arXiv 1908.10530), converted to (ε, δ) as by
- * Canonne, Kamath and Steinke (arXiv 2004.00010). Neighbouring runs differ by all data of one
+ * Accounts for the privacy loss of rounds with Gaussian noise: Rényi differential privacy of the
+ * sampled Gaussian mechanism (Mironov, Talwar and Zhang, arXiv 1908.10530), converted to (ε, δ) as
+ * by Canonne, Kamath and Steinke (arXiv 2004.00010). Neighbouring runs differ by all data of one
  * worker.
  */
 public final class PrivacyAccountant {
@@ -27,7 +27,7 @@ public final class PrivacyAccountant {
   private final double[] perRound = new double[ORDERS.length];
 
   /**
-   * For rounds of one kind.
+   * For rounds with constant noise and sampling.
    *
    * @param noise standard deviation of the noise on the sum, relative to the largest contribution
    * @param sampling probability with which a worker takes part in a round
@@ -54,18 +54,18 @@ public final class PrivacyAccountant {
     double from = -WIDTH * noise;
     double step = (order + 2 * WIDTH * noise) / POINTS;
     double[] logarithms = new double[POINTS + 1];
-    double most = Double.NEGATIVE_INFINITY;
+    double max = Double.NEGATIVE_INFINITY;
     for (int i = 0; i <= POINTS; i++) {
       double z = from + i * step;
       double ratio = mixture((2 * z - 1) / (2 * variance), sampling);
       logarithms[i] = order * ratio - z * z / (2 * variance);
-      most = Math.max(most, logarithms[i]);
+      max = Math.max(max, logarithms[i]);
     }
     double sum = 0;
     for (double logarithm : logarithms) {
-      sum += Math.exp(logarithm - most);
+      sum += Math.exp(logarithm - max);
     }
-    double moment = most + Math.log(sum * step) - Math.log(noise * Math.sqrt(2 * Math.PI));
+    double moment = max + Math.log(sum * step) - Math.log(noise * Math.sqrt(2 * Math.PI));
     return Math.max(0, moment) / (order - 1);
   }
 
@@ -76,7 +76,7 @@ public final class PrivacyAccountant {
         : t + Math.log(q) + Math.log1p((1 - q) / q * Math.exp(-t));
   }
 
-  /** ε for a probability δ that it does not hold, after that many rounds. */
+  /** ε after that many rounds, for failure probability δ. */
   public double epsilon(long rounds, double delta) {
     return rounds == 0 ? 0 : epsilon(i -> rounds * perRound[i], delta);
   }
@@ -87,28 +87,28 @@ public final class PrivacyAccountant {
    * @param divergence by the index of the order
    */
   private static double epsilon(IntToDoubleFunction divergence, double delta) {
-    double least = Double.POSITIVE_INFINITY;
+    double min = Double.POSITIVE_INFINITY;
     for (int i = 0; i < ORDERS.length; i++) {
       double a = ORDERS[i];
       double epsilon =
           divergence.applyAsDouble(i)
               + Math.log((a - 1) / a)
               - (Math.log(delta) + Math.log(a)) / (a - 1);
-      least = Math.min(least, epsilon);
+      min = Math.min(min, epsilon);
     }
-    return Math.max(0, least);
+    return Math.max(0, min);
   }
 
-  /** The least ε that can be promised: with a smaller one, no noise is enough for a round. */
+  /** The smallest achievable ε: below it, no amount of noise suffices for even one round. */
   public static double leastEpsilon(double delta) {
-    // A little above what noise without end would give.
+    // Slightly above the limit for infinite noise.
     return 1.01 * epsilon(i -> 0, delta);
   }
 
   /**
    * The least noise with which that many rounds stay within ε.
    *
-   * @throws IllegalArgumentException if no noise is enough
+   * @throws IllegalArgumentException if no amount of noise suffices
    */
   public static double noiseFor(double epsilon, double delta, long rounds, double sampling) {
     if (!(epsilon >= leastEpsilon(delta))) {
@@ -120,20 +120,20 @@ public final class PrivacyAccountant {
               delta,
               leastEpsilon(delta)));
     }
-    double little = 0;
-    double enough = 1;
-    while (new PrivacyAccountant(enough, sampling).epsilon(rounds, delta) > epsilon) {
-      little = enough;
-      enough *= 2;
+    double low = 0;
+    double high = 1;
+    while (new PrivacyAccountant(high, sampling).epsilon(rounds, delta) > epsilon) {
+      low = high;
+      high *= 2;
     }
-    while (enough - little > 1e-4 * enough) {
-      double noise = (little + enough) / 2;
+    while (high - low > 1e-4 * high) {
+      double noise = (low + high) / 2;
       if (new PrivacyAccountant(noise, sampling).epsilon(rounds, delta) > epsilon) {
-        little = noise;
+        low = noise;
       } else {
-        enough = noise;
+        high = noise;
       }
     }
-    return enough;
+    return high;
   }
 }

@@ -1,8 +1,7 @@
 /**
- * Privacy of those whose data a worker trains on: differential privacy for whole workers, and
- * pushes that only their sum reveals.
+ * Privacy of the workers' data: worker-level differential privacy and secure aggregation.
  *
- * <p>Allowed here: vectors, numbers, keys that are passed in. Not allowed: keys that are made here.
+ * <p>Allowed here: vectors, numbers, keys that are passed in. Not allowed: generating secrets.
  */
 @NullMarked
 package org.estafette.algorithm.privacy;
