@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compresses as much as a worker's link needs: the first of float32, 8 bits, 2 bits and fragments
- * with which a push and its answer take at most a tenth of the round. So nothing is compressed
- * where it does not pay. The driver measures the link.
+ * with which a push and its answer take at most a tenth of the round. Fast links therefore carry
+ * uncompressed pushes. The driver measures the link.
  */
 @AutoService(CodecProvider.class)
 public final class AutoProvider implements CodecProvider {
@@ -51,12 +51,12 @@ public final class AutoProvider implements CodecProvider {
     private final List<PushCodec> codecs;
     private final int flushEvery;
 
-    /** The same error for all of them; null until a push has been compressed. */
+    /** One error buffer shared by all codecs; null until a push has been compressed. */
     private @Nullable ErrorFeedback feedback;
 
     private @Nullable CodecProvider writer;
 
-    /** Whether the next push has all that was left out, which the first codec sees to. */
+    /** Whether the next push flushes the accumulated error, using the first codec. */
     private boolean flushes;
 
     private double seconds = Double.NaN;
@@ -96,26 +96,26 @@ public final class AutoProvider implements CodecProvider {
       bytesPerSecond = measured;
     }
 
-    /** Whether that many bytes, there and back, take a small part of the round. */
-    private boolean pays(long bytes) {
+    /** Whether a round trip of that many bytes takes a small part of the round. */
+    private boolean fitsLink(long bytes) {
       return 2 * bytes / bytesPerSecond <= SHARE_OF_ROUND * seconds;
     }
 
     @Override
     public long encode(Float32Vector push, long key, MemorySegment to) {
-      // Once something was left out it must still be sent, so 8 bits are the least then.
-      if (feedback == null && pays(Float.BYTES * layout.length())) {
+      // An accumulated error must still be sent, so there is no way back to float32.
+      if (feedback == null && fitsLink(Float.BYTES * layout.length())) {
         return AS_IS;
       }
       int chosen = 0;
-      while (!flushes && chosen < codecs.size() - 1 && !pays(codecs.get(chosen).mostBytes())) {
+      while (!flushes && chosen < codecs.size() - 1 && !fitsLink(codecs.get(chosen).mostBytes())) {
         chosen++;
       }
       writer = CODECS.get(chosen);
-      return started().with(codecs.get(chosen)).encode(push, key, to);
+      return ensureFeedback().with(codecs.get(chosen)).encode(push, key, to);
     }
 
-    private ErrorFeedback started() {
+    private ErrorFeedback ensureFeedback() {
       ErrorFeedback started = feedback;
       if (started == null) {
         started = new ErrorFeedback(codecs.getFirst(), errors.get(), 0);
@@ -137,7 +137,7 @@ public final class AutoProvider implements CodecProvider {
     @Override
     public void restore(SequencedMap<String, FlatVector> saved) {
       if (saved.containsKey(ErrorFeedback.ERROR)) {
-        started().restore(saved);
+        ensureFeedback().restore(saved);
       }
     }
 
@@ -157,7 +157,7 @@ public final class AutoProvider implements CodecProvider {
 
     @Override
     public void returned(PushReturn why, Float32Vector push) {
-      started().returned(why, push);
+      ensureFeedback().returned(why, push);
     }
   }
 

@@ -48,7 +48,7 @@ public interface CodecProvider extends MethodProvider {
 
   /**
    * Whether what the codec leaves out of a push is added to the next one: {@link ErrorFeedback}. By
-   * default it is not, and the codec may keep an account of its own.
+   * default it is not, and the codec may track its error itself.
    */
   default FeedbackUse feedback() {
     return FeedbackUse.OWN;
@@ -78,12 +78,10 @@ public interface CodecProvider extends MethodProvider {
    * @param layout the tensors of every push
    * @param seed the run's seed
    * @param values of the options that {@link #methodInfo} declares
-   * @param feedback whether the codec's errors are remembered: they should be small then, and need
-   *     not be right on average
-   * @param flushEvery rounds after which all that was left out is sent, by {@link ErrorFeedback}; 0
-   *     for never
-   * @param errors makes the vector of zeros for what is left out of a worker's pushes, in memory
-   *     that outlives the worker's process if there is some
+   * @param feedback whether error feedback is on: errors should then be small, but may be biased
+   * @param flushEvery rounds between flushes of the {@link ErrorFeedback} buffer; 0 for never
+   * @param errors allocates the zeroed error buffer, if possible in memory that outlives the
+   *     worker's process
    * @param kernels of the device that compresses
    */
   record Request(
@@ -94,7 +92,7 @@ public interface CodecProvider extends MethodProvider {
       int flushEvery,
       Supplier<Float32Vector> errors,
       CodecOps kernels) {
-    /** For a codec whose errors last as long as the process. */
+    /** For a codec whose error buffer is not persistent. */
     public Request(Layout layout, long seed, OptionValues values, boolean feedback) {
       this(
           layout,
@@ -106,27 +104,27 @@ public interface CodecProvider extends MethodProvider {
           CodecOps.host());
     }
 
-    /** For a codec whose errors nobody remembers. */
+    /** For a codec without error feedback. */
     public Request(Layout layout, long seed, OptionValues values) {
       this(layout, seed, values, false);
     }
 
-    /** The same with or without error feedback. */
+    /** This request with or without error feedback. */
     public Request with(boolean errorFeedback) {
       return new Request(layout, seed, values, errorFeedback, flushEvery, errors, kernels);
     }
 
-    /** The same with errors that are sent every so many rounds. */
+    /** This request with another flush interval, in rounds. */
     public Request flushing(int every) {
       return new Request(layout, seed, values, feedback, every, errors, kernels);
     }
 
-    /** The same with another device's kernels. */
+    /** This request with another device's kernels. */
     public Request on(CodecOps device) {
       return new Request(layout, seed, values, feedback, flushEvery, errors, device);
     }
 
-    /** The same with other memory for the errors. */
+    /** This request with other memory for the errors. */
     Request with(Supplier<Float32Vector> memory) {
       return new Request(layout, seed, values, feedback, flushEvery, memory, kernels);
     }

@@ -16,37 +16,37 @@ import org.jspecify.annotations.Nullable;
  * w = e + Δ;  sent: C(w);  e ← w − C(w)
  * </pre>
  *
- * The worker starts its next round from the server's parameters x and what it has not sent yet, x −
- * e, so that gradients are taken where the worker has got to (step-ahead error feedback, arXiv
- * 2008.05823). Of a codec that sends one part of the model after the other, this makes Streaming
+ * The worker starts its next round from the server's parameters minus its unsent error, x − e, so
+ * that gradients are evaluated at the point it has actually reached (step-ahead error feedback,
+ * arXiv 2008.05823). With a codec that sends the parts of the model in turn, this is Streaming
  * DiLoCo: a part that is not exchanged stays as the worker left it.
  *
- * <p>Once in a while a push can have all that was left out, in 8 bits. So workers have the mean of
- * their errors in the model instead of errors of their own, which matters where their data differ
- * (error averaging in the same paper).
+ * <p>The whole error can be flushed periodically, in 8 bits. The workers' individual errors are
+ * then replaced by their mean in the model, which matters if their data differ (error averaging in
+ * the same paper).
  *
  * <p>A push that had no effect goes back into e. So the parameters x and the weighted errors of all
- * workers together are at any time what they would be without the codec.
+ * workers always add up to what they would be without the codec.
  */
 final class ErrorFeedback implements PushCodec {
-  /** Name of what was left out so far, among the codec's vectors. */
+  /** Name of the error buffer among the codec's vectors. */
   static final String ERROR = "error";
 
-  private static final CodecProvider WHOLE = new EightBitProvider();
+  private static final CodecProvider FLUSH_CODEC = new EightBitProvider();
 
   private PushCodec codec;
   private final Float32Vector error;
   private final KernelCodec whole;
   private final int flushEvery;
 
-  /** Whether the next push has all that was left out. */
+  /** Whether the next push flushes the error. */
   private boolean flushes;
 
   /**
    * Feedback around a codec.
    *
-   * @param error of zeros, for what is left out
-   * @param flushEvery rounds after which all that was left out is sent; 0 for never
+   * @param error the zeroed error buffer
+   * @param flushEvery rounds between flushes of the error; 0 for never
    */
   ErrorFeedback(PushCodec codec, Float32Vector error, int flushEvery) {
     this.codec = codec;
@@ -55,18 +55,18 @@ final class ErrorFeedback implements PushCodec {
     this.flushEvery = flushEvery;
   }
 
-  /** Whether all that was left out is sent after a round. */
+  /** Whether the error is flushed after this round. */
   static boolean flushes(long round, int every) {
     return every > 0 && round > 0 && round % every == 0;
   }
 
-  /** Upper limit of the bytes of a push of so many elements. */
+  /** Upper limit of the bytes of a push of {@code length} elements. */
   static long mostBytes(PushCodec codec, long length, int flushEvery) {
     long whole = flushEvery == 0 ? 0 : CodecOps.bytes(8, length);
     return Math.max(codec.mostBytes(), whole);
   }
 
-  /** The same errors, with another codec from now on. */
+  /** Switches to another codec and keeps the error. */
   ErrorFeedback with(PushCodec other) {
     codec = other;
     return this;
@@ -113,7 +113,7 @@ final class ErrorFeedback implements PushCodec {
 
   @Override
   public @Nullable CodecProvider writer() {
-    return flushes ? WHOLE : codec.writer();
+    return flushes ? FLUSH_CODEC : codec.writer();
   }
 
   @Override

@@ -20,11 +20,11 @@ import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streaming DiLoCo (arXiv 2501.18512) as a codec: each push has one fragment of the model, in turn,
- * and the answer has what the others changed in it. The blocks of all tensors are dealt out to the
- * fragments, so that each has something of every layer. With {@link ErrorFeedback} a worker keeps
- * its own steps in the fragments that are not exchanged. Where rounds take equally long, all
- * workers exchange the same fragment at about the same time.
+ * Streaming DiLoCo (arXiv 2501.18512) as a codec: each push carries one fragment of the model, in
+ * turn, and the answer carries the others' changes to it. Blocks are assigned to fragments
+ * round-robin, so each fragment covers every layer. With {@link ErrorFeedback} a worker keeps its
+ * own steps in the fragments that are not exchanged. If rounds take equally long, all workers
+ * exchange the same fragment at about the same time.
  */
 @AutoService(CodecProvider.class)
 public final class FragmentsProvider implements CodecProvider {
@@ -34,7 +34,7 @@ public final class FragmentsProvider implements CodecProvider {
   private static final Option<Integer> BITS =
       Option.whole("fragment-bits", 1, Range.within(1, 8), "Bits per element: 1, 2, 4 or 8.");
 
-  private static final int HEAD = 2 * Integer.BYTES + 1;
+  private static final int HEADER_BYTES = 2 * Integer.BYTES + 1;
 
   @Override
   public MethodInfo methodInfo() {
@@ -62,7 +62,7 @@ public final class FragmentsProvider implements CodecProvider {
     return Optional.of(create(request));
   }
 
-  /** Does something with each block of a layout. */
+  /** Visits each block of a layout. */
   @FunctionalInterface
   private interface BlockAction {
     /**
@@ -87,7 +87,7 @@ public final class FragmentsProvider implements CodecProvider {
     private final Layout layout;
     private final int count;
     private final int bits;
-    private final long most;
+    private final long maxBytes;
     private int turn;
 
     Codec(CodecOps kernels, Layout layout, int count, int bits) {
@@ -98,12 +98,12 @@ public final class FragmentsProvider implements CodecProvider {
       long[] bytes = new long[count];
       eachBlock(
           layout, (number, offset, n) -> bytes[(int) (number % count)] += CodecOps.bytes(bits, n));
-      this.most = HEAD + Arrays.stream(bytes).max().orElseThrow();
+      this.maxBytes = HEADER_BYTES + Arrays.stream(bytes).max().orElseThrow();
     }
 
     @Override
     public long mostBytes() {
-      return most;
+      return maxBytes;
     }
 
     @Override
@@ -113,11 +113,11 @@ public final class FragmentsProvider implements CodecProvider {
 
     @Override
     long write(@Nullable Float32Vector error, Float32Vector push, long to) {
-      MemorySegment head = MemorySegment.ofAddress(to).reinterpret(HEAD);
+      MemorySegment head = MemorySegment.ofAddress(to).reinterpret(HEADER_BYTES);
       head.set(ValueLayout.JAVA_INT_UNALIGNED, 0, count);
       head.set(ValueLayout.JAVA_INT_UNALIGNED, 4, turn);
       head.set(ValueLayout.JAVA_BYTE, 8, (byte) bits);
-      long at = to + HEAD;
+      long at = to + HEADER_BYTES;
       long blocks = 0;
       for (TensorSpec t : layout.tensors()) {
         int first = Math.floorMod(turn - blocks, count);
@@ -146,7 +146,7 @@ public final class FragmentsProvider implements CodecProvider {
               bits));
     }
     into.fill(0);
-    long[] at = {HEAD};
+    long[] at = {HEADER_BYTES};
     eachBlock(
         layout,
         (number, offset, n) -> {

@@ -22,7 +22,7 @@ abstract class KernelCodec implements PushCodec {
     return push.isFinite() ? encode(null, push, to) : AS_IS;
   }
 
-  /** The same with what was left out of earlier pushes; null if that is not kept. */
+  /** Encodes with error feedback, unless {@code error} is null. */
   final long encode(@Nullable Float32Vector error, Float32Vector push, MemorySegment to) {
     try {
       return write(error, push, to.address());

@@ -4,11 +4,11 @@ import java.lang.foreign.MemorySegment;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Memory that outlives a worker's process. What a codec has left out of the worker's pushes is kept
- * there, so that the worker's successor can send it.
+ * Memory that outlives a worker's process. It holds the codec's error buffer, so that the next
+ * incarnation can send it.
  */
 public interface LastingMemory {
-  /** Lasts no longer than the process. */
+  /** Persists nothing. */
   LastingMemory NONE =
       new LastingMemory() {
         @Override
@@ -25,14 +25,14 @@ public interface LastingMemory {
         public void publish() {}
       };
 
-  /** What the worker's predecessor has left; null for nothing. */
+  /** The previous incarnation's memory; null if there is none. */
   @Nullable MemorySegment left();
 
   /**
-   * New memory of zeros, aligned to 64 bytes; null if there is none to be had. Called at most once.
+   * Allocates zeroed memory, aligned to 64 bytes; null if none is available. Called at most once.
    */
   @Nullable MemorySegment make(long bytes);
 
-  /** The next successor finds the new memory from now on, and no longer what was left before. */
+  /** Makes the new memory the one that the next incarnation finds. */
   void publish();
 }

@@ -14,7 +14,7 @@ public final class OneBitProvider extends BinProvider {
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("1-bit", "The mean of the element's part of its block, 1 bit per element.")
+    return MethodInfo.of("1-bit", "Rounded to bin means within each block, 1 bit per element.")
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 }

@@ -3,7 +3,7 @@ package org.estafette.algorithm.codec;
 import java.util.Arrays;
 
 /**
- * Levels for unbiased rounding, placed where the values are: ORQ (arXiv 2002.11082).
+ * Levels for unbiased rounding, fitted to the distribution of the values: ORQ (arXiv 2002.11082).
  *
  * <p>The first and the last level are the smallest and the largest value. Between levels a and b,
  * the error of values v that are rounded up or down at random is least with a level m for which
@@ -12,15 +12,15 @@ import java.util.Arrays;
  * number of v ≥ m  =  Σ (v − a)/(b − a),  both over a ≤ v ≤ b
  * </pre>
  *
- * which halves the intervals until there are enough.
+ * Intervals are split recursively until there are enough levels.
  */
 public final class OrqLevels {
   private final double[] levels;
 
   /**
-   * Levels that are to be {@linkplain #fit fitted}.
+   * Creates the levels; call {@link #fit} before use.
    *
-   * @param count 3, 5, 9 and so on: a power of two and one
+   * @param count 3, 5, 9 and so on: a power of two plus one
    */
   public OrqLevels(int count) {
     if (count < 3 || Integer.bitCount(count - 1) != 1) {
@@ -32,7 +32,7 @@ public final class OrqLevels {
   /**
    * Fits the levels to values.
    *
-   * @param values of which the first {@code n} count; they are sorted
+   * @param values the first {@code n} are used, and sorted in place
    */
   public void fit(double[] values, int n) {
     Arrays.sort(values, 0, n);
@@ -68,13 +68,13 @@ public final class OrqLevels {
     halve(sorted, first, to, middle, upper);
   }
 
-  /** The level with that number. */
+  /** The level with that index. */
   public double level(int number) {
     return levels[number];
   }
 
   /**
-   * The number of a level next to a value.
+   * The index of a level adjacent to a value.
    *
    * @param value between the first and the last level
    * @param uniform in [0, 1): at random for unbiased rounding, ½ for the nearest level

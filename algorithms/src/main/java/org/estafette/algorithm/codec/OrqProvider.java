@@ -15,12 +15,12 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * Few levels for each block of a tensor, placed where its values are: {@link OrqLevels}. Without
+ * Quantizes each block of a tensor to a few levels fitted to its values: {@link OrqLevels}. Without
  * error feedback rounding is stochastic and unbiased; with it, and in answers, to the nearest
  * level.
  *
- * <p>Encoded, there is a byte with the number of levels L, and for each block its L levels and the
- * elements' numbers: as many digits to the base L as 32 bits can hold, the first being the lowest.
+ * <p>Format: a byte with the number of levels L, then for each block its L levels and the elements'
+ * level indices, packed as base-L digits into 32-bit words, lowest digit first.
  */
 @AutoService(CodecProvider.class)
 public final class OrqProvider implements CodecProvider {
@@ -29,12 +29,12 @@ public final class OrqProvider implements CodecProvider {
 
   private static final int BLOCK = 2048;
 
-  /** Levels are fitted to every so many elements: sorting all would take most of the time. */
-  private static final int SAMPLED = 8;
+  /** Levels are fitted to every n-th element: sorting all would take most of the time. */
+  private static final int SAMPLE_STRIDE = 8;
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("orq", "Rounded to few levels, placed where the values are.", LEVELS)
+    return MethodInfo.of("orq", "Rounded to a few levels fitted to the values.", LEVELS)
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 
@@ -61,7 +61,7 @@ public final class OrqProvider implements CodecProvider {
     return levels;
   }
 
-  /** Elements whose numbers fit 32 bits; 0 for numbers of levels that are not used. */
+  /** Level indices per 32-bit word; 0 for an unsupported number of levels. */
   private static int digits(int levels) {
     return switch (levels) {
       case 3 -> 20;
@@ -89,14 +89,14 @@ public final class OrqProvider implements CodecProvider {
   private static final class Codec implements PushCodec {
     private final Layout layout;
     private final int count;
-    private final boolean atRandom;
+    private final boolean stochastic;
     private final OrqLevels levels;
     private final double[] sample = new double[BLOCK];
 
-    Codec(Layout layout, int count, boolean atRandom) {
+    Codec(Layout layout, int count, boolean stochastic) {
       this.layout = layout;
       this.count = count;
-      this.atRandom = atRandom;
+      this.stochastic = stochastic;
       this.levels = new OrqLevels(count);
     }
 
@@ -125,21 +125,21 @@ public final class OrqProvider implements CodecProvider {
 
     /** Fits the levels to some elements, among them the smallest and the largest. */
     private void fit(MemorySegment x, long from, int n) {
-      float least = Float.POSITIVE_INFINITY;
-      float most = Float.NEGATIVE_INFINITY;
+      float min = Float.POSITIVE_INFINITY;
+      float max = Float.NEGATIVE_INFINITY;
       for (int i = 0; i < n; i++) {
         float v = x.getAtIndex(ValueLayout.JAVA_FLOAT, from + i);
-        least = Math.min(least, v);
-        most = Math.max(most, v);
+        min = Math.min(min, v);
+        max = Math.max(max, v);
       }
       int taken = 0;
-      int every = n < BLOCK ? 1 : SAMPLED;
+      int every = n < BLOCK ? 1 : SAMPLE_STRIDE;
       for (int i = 0; i < n; i += every) {
         sample[taken++] = x.getAtIndex(ValueLayout.JAVA_FLOAT, from + i);
       }
       if (every > 1) {
-        sample[taken++] = least;
-        sample[taken++] = most;
+        sample[taken++] = min;
+        sample[taken++] = max;
       }
       levels.fit(sample, taken);
     }
@@ -155,7 +155,7 @@ public final class OrqProvider implements CodecProvider {
         long packed = 0;
         long unit = 1;
         for (int i = first; i < Math.min(n, first + digits); i++) {
-          double random = atRandom ? CounterRandom.uniform(key, from + i) : 0.5;
+          double random = stochastic ? CounterRandom.uniform(key, from + i) : 0.5;
           int level = levels.round(x.getAtIndex(ValueLayout.JAVA_FLOAT, from + i), random);
           x.setAtIndex(ValueLayout.JAVA_FLOAT, from + i, (float) levels.level(level));
           packed += unit * level;

@@ -25,29 +25,29 @@ import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PowerSGD (arXiv 1905.13727) for pushes to a server: of each matrix its approximation of low rank,
- * P·Qᵀ, found by one power iteration that starts from the last push's Q. Factors, and tensors that
- * are no matrices, are rounded to 8 bits. See {@link LowRank}.
+ * PowerSGD (arXiv 1905.13727) for pushes to a server: sends a low-rank approximation of each
+ * matrix, P·Qᵀ, found by one power iteration that starts from the last push's Q. Factors, and
+ * tensors that are not matrices, are rounded to 8 bits. See {@link LowRank}.
  *
  * <p>Answers have no memory of their own, so each starts from a random Q and takes two iterations.
  */
 @AutoService(CodecProvider.class)
 public final class PowerProvider implements CodecProvider {
-  private static final int MOST = 64;
+  private static final int MAX_RANK = 64;
 
   private static final Option<Integer> RANK =
-      Option.whole("rank", 2, Range.within(1, MOST), "Rank of what is sent of each matrix.");
+      Option.whole("rank", 2, Range.within(1, MAX_RANK), "Rank of the approximation.");
 
   private static final String BASIS = "basis";
   private static final long KEY = CounterRandom.key("first factors");
   private static final BlockQuantizer GRID = BlockQuantizer.of(8);
 
-  /** Room for the factors of one matrix while it is decoded. */
+  /** Scratch space for the factors of one matrix while it is decoded. */
   private volatile @Nullable VectorPool factors;
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("power", "Each matrix by factors of low rank.", RANK)
+    return MethodInfo.of("power", "Low-rank factors of each matrix.", RANK)
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 
@@ -67,7 +67,8 @@ public final class PowerProvider implements CodecProvider {
   }
 
   /**
-   * How a tensor is sent: its first dimension by the others as factors, or, with rank 0, all of it.
+   * How a tensor is sent: as factors of the matrix (first dimension × the rest), or in full if the
+   * rank is 0.
    */
   private record Part(long offset, long size, int rows, int columns, int rank) {
     static Part of(TensorSpec t, int rank) {
@@ -168,12 +169,12 @@ public final class PowerProvider implements CodecProvider {
       long p = left.address();
       int rows = part.rows();
       int columns = part.columns();
-      begin(part, q, key);
+      seedZeroColumns(part, q, key);
       for (int more = warm ? 0 : 1; more >= 0; more--) {
         LowRank.times(x, rows, columns, q, rank, p);
         LowRank.orthonormalize(p, rows, rank);
         if (more == 0) {
-          round(p, rows, to); // First, so that Q makes up for what that changes.
+          round(p, rows, to); // First, so that Q compensates for the rounding.
         }
         LowRank.transposedTimes(x, rows, columns, p, rank, q);
       }
@@ -181,8 +182,8 @@ public final class PowerProvider implements CodecProvider {
       LowRank.product(p, q, rank, rows, columns, x);
     }
 
-    /** Columns of zeros, as at the start or after a push of zeros, would stay so for ever. */
-    private void begin(Part part, long q, long key) {
+    /** Columns of zeros, as at the start or after a push of zeros, would stay zero forever. */
+    private void seedZeroColumns(Part part, long q, long key) {
       int n = part.columns();
       for (int k = 0; k < rank; k++) {
         long from = (q - right.address()) / Float.BYTES + (long) k * n;
@@ -224,8 +225,8 @@ public final class PowerProvider implements CodecProvider {
   @Override
   public void decode(MemorySegment from, Layout layout, Float32Vector into) {
     int rank = from.get(ValueLayout.JAVA_BYTE, 0);
-    if (rank < 1 || rank > MOST) {
-      throw new IllegalArgumentException("rank=" + rank + " (expected 1 … " + MOST + ")");
+    if (rank < 1 || rank > MAX_RANK) {
+      throw new IllegalArgumentException("rank=" + rank + " (expected 1 … " + MAX_RANK + ")");
     }
     Part[] parts = parts(layout, rank);
     if (from.byteSize() != bytes(parts)) {
@@ -238,7 +239,7 @@ public final class PowerProvider implements CodecProvider {
               bytes(parts)));
     }
     into.fill(0);
-    try (Lease lease = room(parts)) {
+    try (Lease lease = leaseScratch(parts)) {
       long factors = ((Float32Vector) lease.vector()).address();
       long at = from.address() + 1;
       for (Part part : parts) {
@@ -269,7 +270,7 @@ public final class PowerProvider implements CodecProvider {
     LowRank.product(factors, q, part.rank(), part.rows(), part.columns(), x);
   }
 
-  private Lease room(Part[] parts) {
+  private Lease leaseScratch(Part[] parts) {
     long needed = 1;
     for (Part part : parts) {
       needed = Math.max(needed, part.factors());

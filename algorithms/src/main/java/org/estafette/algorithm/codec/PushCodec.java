@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the pushes of one worker. It may keep vectors between pushes, as error feedback does, and
- * is told what became of each push.
+ * is notified of each push's outcome.
  *
  * <p>Per round: {@link #prepare} on the training thread, {@link #encode} when the push is sent, and
  * {@link #applied}, {@link #returned} or {@link #forget} when the outcome is known. A round may be
@@ -62,7 +62,7 @@ public interface PushCodec extends PushPreparation {
    */
   long encode(Float32Vector push, long key, MemorySegment to);
 
-  /** The codec that wrote the bytes, if it is another than the one that created this; else null. */
+  /** The codec that wrote the bytes, if it differs from the one that created this; else null. */
   default @Nullable CodecProvider writer() {
     return null;
   }
@@ -73,7 +73,7 @@ public interface PushCodec extends PushPreparation {
   }
 
   /**
-   * Takes over what {@link #memory} returned in an earlier incarnation of the worker. By default
+   * Restores what {@link #memory} returned in an earlier incarnation of the worker. By default
    * vectors of the same names are overwritten.
    */
   default void restore(SequencedMap<String, FlatVector> saved) {
@@ -87,8 +87,8 @@ public interface PushCodec extends PushPreparation {
   }
 
   /**
-   * Changes the parameters from which the worker is about to start a round: a codec that keeps what
-   * it did not send can put this share of it back here. Does nothing by default.
+   * Changes the parameters from which the worker is about to start a round: a codec that has an
+   * error buffer can apply this share of it here. Does nothing by default.
    */
   default void stepAhead(FlatVector parameters, double share) {}
 
@@ -104,8 +104,8 @@ public interface PushCodec extends PushPreparation {
   default void returned(PushReturn why, Float32Vector push) {}
 
   /**
-   * The server took a push for damaged, or the worker's training gave NaN or infinity. What was
-   * left out of earlier pushes may be the reason and must be dropped, with all pushes on their way.
+   * The server refused a push as corrupt, or training produced NaN or infinity. The accumulated
+   * error may be the cause and must be dropped, along with all pushes in flight.
    */
   default void forget() {}
 }

@@ -17,8 +17,8 @@ import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * SparseLoCo (arXiv 2508.15706): the largest elements of each tensor, in two bits and their places.
- * See {@link TopK}.
+ * SparseLoCo (arXiv 2508.15706): the largest elements of each tensor, as two-bit values with their
+ * indices. See {@link TopK}.
  */
 @AutoService(CodecProvider.class)
 public final class TopKProvider implements CodecProvider {
@@ -35,7 +35,7 @@ public final class TopKProvider implements CodecProvider {
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
-            "top-k", "The largest elements, in 2 bits and their places.", SHARE, LEVELS)
+            "top-k", "The largest elements, as 2-bit values with indices.", SHARE, LEVELS)
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 

@@ -14,8 +14,7 @@ public final class TwoBitProvider extends BinProvider {
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of(
-            "2-bit", "The mean of the element's part of its block, 2 bits per element.")
+    return MethodInfo.of("2-bit", "Rounded to bin means within each block, 2 bits per element.")
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 }

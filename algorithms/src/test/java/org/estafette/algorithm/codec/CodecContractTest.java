@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What every codec promises. */
+/** The contract of every codec. */
 class CodecContractTest {
   private static final Methods<CodecProvider> CODECS = Methods.of(CodecProvider.class);
   private static final long KEY = 7;
@@ -75,7 +75,7 @@ class CodecContractTest {
 
   @ParameterizedTest
   @MethodSource("encoding")
-  void theReceiverShouldHaveToTheBitWhatTheSenderCountsAsSent(CodecProvider provider) {
+  void theReceiverShouldDecodeExactlyWhatTheSenderCountsAsSent(CodecProvider provider) {
     Layout matrices =
         Layout.builder().add("w", 40, 24).add("b", 40).add("k", 8, 3, 3, 3).add("s", 2, 2).build();
     for (Layout layout : List.of(layout(1), layout(5, 300), layout(1000, 16, 31, 4096), matrices)) {
@@ -150,7 +150,7 @@ class CodecContractTest {
   }
 
   @Test
-  void quantizedPushesWithNaNShouldTravelAsTheyAre() {
+  void quantizedPushesWithNaNShouldBeSentUnencoded() {
     Layout layout = layout(300);
     Float32Vector push = random(layout, 1);
     push.set(299, Float.NaN);

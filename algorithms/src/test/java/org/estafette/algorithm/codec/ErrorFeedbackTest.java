@@ -18,7 +18,7 @@ class ErrorFeedbackTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"top-k", "1-bit", "fragments", "power", "auto"})
-  void allThatWasLeftOutShouldBeSentOnceInAWhile(String name) {
+  void theErrorShouldBeFlushedPeriodically(String name) {
     CodecProvider provider = Methods.of(CodecProvider.class).get(name);
     OptionValues values = OptionValues.of(provider.methodInfo().options(), Map.of());
     PushEncoder encoder =

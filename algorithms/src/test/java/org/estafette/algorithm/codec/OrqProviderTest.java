@@ -23,7 +23,7 @@ class OrqProviderTest {
   }
 
   @Test
-  void roundingShouldBeRightOnAverage() {
+  void roundingShouldBeUnbiased() {
     Random random = new Random(1);
     Float32Vector x = Float32Vector.allocate(LAYOUT.length());
     for (int i = 0; i < 3000; i++) {
@@ -40,7 +40,7 @@ class OrqProviderTest {
       mean.axpy(1.0 / rounds, push);
     }
     mean.axpy(-1, x);
-    // The variance of a push is 0.37 per element; of a mean it is that by the number of rounds.
+    // The variance of a push is 0.37 per element; for a mean, divide by the number of rounds.
     assertThat(mean.squaredNorm() / 3000).isCloseTo(0.37 / rounds, within(0.1 / rounds));
   }
 

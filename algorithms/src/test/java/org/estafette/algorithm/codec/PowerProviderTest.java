@@ -39,7 +39,7 @@ class PowerProviderTest {
     return x;
   }
 
-  /** How much of a matrix is left out, of 1. */
+  /** The relative error of an encoded matrix. */
   private double leftOut(PushCodec codec, Float32Vector x) {
     Float32Vector sent = Float32Vector.allocate(x.length());
     sent.copyFrom(x);
@@ -70,7 +70,7 @@ class PowerProviderTest {
   }
 
   @Test
-  void whatIsLeftOutShouldBeSentByAndBy() {
+  void theErrorShouldBeSentEventually() {
     PushCodec codec = new ErrorFeedback(codec(1), Float32Vector.allocate(LAYOUT.length()), 0);
     Float32Vector rest = matrix();
     double all = rest.squaredNorm();
