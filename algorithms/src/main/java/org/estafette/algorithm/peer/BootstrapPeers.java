@@ -43,7 +43,7 @@ final class BootstrapPeers {
    * Whether all live workers are joining and {@code self} has the lowest slot, so that it starts
    * with its own parameters.
    */
-  boolean nobodyKnows(PeerId self) {
+  boolean mustSeed(PeerId self) {
     return joining.containsAll(candidates)
         && candidates.stream().allMatch(c -> self.compareTo(c) < 0);
   }

@@ -6,7 +6,7 @@ import org.estafette.algorithm.Event;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Refusal;
 
-/** Handles NaN or infinity from a worker's own training: it neither spreads nor stays. */
+/** Keeps NaN or infinity from a worker's training out of its own and its neighbours' models. */
 public final class DivergenceCheck {
   private DivergenceCheck() {}
 
@@ -14,7 +14,7 @@ public final class DivergenceCheck {
    * Keeps the worker at the round's initial parameters by setting Δ to zero, and reports a refusal.
    * The exchange still takes place because neighbours wait for it.
    */
-  public static void stay(Event.RoundTrained e, Header header, Effects effects) {
+  public static void discardRound(Event.RoundTrained e, Header header, Effects effects) {
     e.delta().vector().fill(0);
     effects.decided(
         new Decision.Refused(

@@ -48,7 +48,7 @@ final class Inbox {
   /** Position of the messages that the next average uses. */
   private long need;
 
-  private long heardRound;
+  private long highestRound;
 
   Inbox(PeerPlan plan, PeerMethod method, GraphView graphView) {
     this.plan = plan;
@@ -172,12 +172,12 @@ final class Inbox {
     }
   }
 
-  /** Queues a message that {@link MessageValidator#place} has accepted. */
+  /** Queues a message that {@link MessageValidator#checkPosition} has accepted. */
   void keep(IncomingEdge.Waiting w, Effects effects) {
     Header h = w.header();
     int part = w.tag().part();
     IncomingEdge e = edge(h.sender());
-    boolean speaksFirst = !e.expected;
+    boolean firstMessage = !e.expected;
     if (h.incarnation() > e.incarnation) {
       while (!e.waiting.isEmpty()) {
         drop(
@@ -189,12 +189,12 @@ final class Inbox {
       }
       if (e.incarnation > 0) {
         e.forget();
-        speaksFirst = true;
+        firstMessage = true;
       }
       e.incarnation = h.incarnation();
     }
     if (h.epoch() == epoch) {
-      if (speaksFirst) {
+      if (firstMessage) {
         e.expected = true;
         e.since = w.position();
         newcomers.remove(e.id);
@@ -216,7 +216,7 @@ final class Inbox {
       }
     } else if (h.epoch() == epoch && w.position() < need && !async) {
       if (method.takesLate()) {
-        hand(e, w, effects);
+        deliver(e, w, effects);
       } else {
         // The first message of a new incarnation, but too late for its round.
         w.lease().close();
@@ -246,7 +246,7 @@ final class Inbox {
   /** Whether every message that the next average has to wait for has arrived. */
   boolean complete() {
     for (IncomingEdge e : edges.values()) {
-      if (awaited(e) && !heard(e) && !((plan.ordered() || e.overrun) && e.ahead(epoch, need))) {
+      if (awaited(e) && !arrived(e) && !((plan.ordered() || e.overrun) && e.ahead(epoch, need))) {
         return false;
       }
     }
@@ -269,7 +269,7 @@ final class Inbox {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  private boolean heard(IncomingEdge e) {
+  private boolean arrived(IncomingEdge e) {
     Neighbourhood here = around();
     for (int part = 0; part < method.parts(); part++) {
       if (here.carries(e.id, part) && e.find(epoch, need, part) == null) {
@@ -280,8 +280,8 @@ final class Inbox {
   }
 
   /** The highest absolute round among the messages delivered by the last {@link #take}. */
-  long heardRound() {
-    return heardRound;
+  long highestRound() {
+    return highestRound;
   }
 
   /**
@@ -291,7 +291,7 @@ final class Inbox {
    */
   int take(Effects effects) {
     int fresh = 0;
-    heardRound = 0;
+    highestRound = 0;
     for (IncomingEdge e : edges.values()) {
       boolean any = false;
       for (int i = 0; i < e.waiting.size(); ) {
@@ -309,7 +309,7 @@ final class Inbox {
         boolean now = async || e.source && w.position() == need && method.exchangesWith(e.id);
         if (now || method.takesLate() && e.source) {
           e.waiting.remove(i);
-          hand(e, w, effects);
+          deliver(e, w, effects);
           any |= now;
         } else {
           drop(
@@ -321,10 +321,10 @@ final class Inbox {
     return fresh;
   }
 
-  private void hand(IncomingEdge e, IncomingEdge.Waiting w, Effects effects) {
+  private void deliver(IncomingEdge e, IncomingEdge.Waiting w, Effects effects) {
     int part = w.tag().part();
     e.taken[part] = Math.max(e.taken[part], w.position());
-    heardRound = Math.max(heardRound, w.header().round());
+    highestRound = Math.max(highestRound, w.header().round());
     effects.ended(w.header(), Ending.AVERAGED);
     method.receive(e.id, part, w.tag().mass(), w.lease());
   }

@@ -35,7 +35,7 @@ final class MessageValidator {
   }
 
   /** Checks the message on its own; null if it is valid. */
-  Outcome.@Nullable Refused form(Update update, ExchangeTag tag, FlatVector values) {
+  Outcome.@Nullable Refused checkFormat(Update update, ExchangeTag tag, FlatVector values) {
     Header h = update.header();
     if (h.run() != run) {
       return refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
@@ -87,7 +87,7 @@ final class MessageValidator {
   }
 
   /** Checks for NaN and infinity; done last because it reads the whole vector. */
-  Outcome.@Nullable Refused numbers(Header h, FlatVector values) {
+  Outcome.@Nullable Refused checkFinite(Header h, FlatVector values) {
     return values.isFinite()
         ? null
         : refused(
@@ -96,12 +96,12 @@ final class MessageValidator {
   }
 
   /** Checks epoch, edge, incarnation and round; null if the message may be queued. */
-  Outcome.@Nullable Refused place(Header h, ExchangeTag p) {
+  Outcome.@Nullable Refused checkPosition(Header h, ExchangeTag p) {
     if (h.epoch() < inbox.epoch()) {
       return refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + inbox.epoch() + ")");
     }
     IncomingEdge e = inbox.known(h.sender());
-    if (h.epoch() == inbox.epoch() && !mayCome(e, h, p)) {
+    if (h.epoch() == inbox.epoch() && !hasEdge(e, h, p)) {
       return refused(
           Refusal.NOT_A_NEIGHBOUR,
           h.sender()
@@ -119,10 +119,10 @@ final class MessageValidator {
           Refusal.OLD_INCARNATION,
           "incarnation=" + h.incarnation() + " (expected " + e.incarnation + ")");
     }
-    return h.epoch() == inbox.epoch() ? again(e, h, p) : waits(e, h, p);
+    return h.epoch() == inbox.epoch() ? checkNotSeen(e, h, p) : checkNotQueued(e, h, p);
   }
 
-  private boolean mayCome(@Nullable IncomingEdge e, Header h, ExchangeTag p) {
+  private boolean hasEdge(@Nullable IncomingEdge e, Header h, ExchangeTag p) {
     if (e == null) {
       return false;
     }
@@ -137,12 +137,12 @@ final class MessageValidator {
     return then.from().contains(e.id) && then.carries(e.id, p.part());
   }
 
-  private Outcome.@Nullable Refused waits(IncomingEdge e, Header h, ExchangeTag p) {
+  private Outcome.@Nullable Refused checkNotQueued(IncomingEdge e, Header h, ExchangeTag p) {
     long position = IncomingEdge.position(h.version(), p.exchange());
     return e.find(h.epoch(), position, p.part()) == null ? null : duplicate(h);
   }
 
-  private Outcome.@Nullable Refused again(IncomingEdge e, Header h, ExchangeTag p) {
+  private Outcome.@Nullable Refused checkNotSeen(IncomingEdge e, Header h, ExchangeTag p) {
     int part = p.part();
     if (async) {
       if (e.wasReceived(part, h.version())) {
@@ -157,7 +157,7 @@ final class MessageValidator {
     if (position < inbox.need() && (position < e.taken[part] || !method.takesLate())) {
       return late(h);
     }
-    return waits(e, h, p);
+    return checkNotQueued(e, h, p);
   }
 
   private static Outcome.Refused duplicate(Header h) {

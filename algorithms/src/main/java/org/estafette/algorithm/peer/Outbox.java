@@ -17,41 +17,42 @@ final class Outbox {
   private final GraphView graphView;
   private final PeerMethod method;
   private final FlatVector x;
-  private final PeerContext here;
+  private final PeerContext context;
 
-  Outbox(GraphView graphView, PeerMethod method, FlatVector x, PeerContext here) {
+  Outbox(GraphView graphView, PeerMethod method, FlatVector x, PeerContext context) {
     this.graphView = graphView;
     this.method = method;
     this.x = x;
-    this.here = here;
+    this.context = context;
   }
 
   /** Sends one worker the parameters and the current round. */
   void parameters(PeerId to, Effects effects) {
     Lease copy = effects.lease();
     copy.vector().copyFrom(method.trainingPoint(x));
-    effects.send(to, new NeighbourModel(here.header(here.round), ExchangeTag.PARAMETERS, copy));
+    effects.send(
+        to, new NeighbourModel(context.header(context.round), ExchangeTag.PARAMETERS, copy));
   }
 
   /** Sends them to every worker that may be waiting for this one. */
   void parametersToAll(Effects effects) {
     // In a time-varying graph, any worker may be the next to wait.
-    for (PeerId other : graphView.varying() ? here.live : here.neighbourhood().to()) {
-      if (!other.equals(here.self)) {
+    for (PeerId other : graphView.varying() ? context.live : context.neighbourhood().to()) {
+      if (!other.equals(context.self)) {
         parameters(other, effects);
       }
     }
   }
 
   /** Sends every part to every neighbour. */
-  void exchange(long named, Effects effects) {
-    Neighbourhood around = here.neighbourhood();
+  void exchange(long absoluteRound, Effects effects) {
+    Neighbourhood around = context.neighbourhood();
     for (int part = 0; part < method.parts(); part++) {
-      exchange(around, part, named, effects);
+      exchange(around, part, absoluteRound, effects);
     }
   }
 
-  private void exchange(Neighbourhood around, int part, long named, Effects effects) {
+  private void exchange(Neighbourhood around, int part, long absoluteRound, Effects effects) {
     @Nullable Header header = null;
     @Nullable Lease shared = null;
     double mass = 0;
@@ -62,7 +63,7 @@ final class Outbox {
         continue;
       }
       if (header == null) {
-        header = here.header(named);
+        header = context.header(absoluteRound);
       }
       Lease lease;
       if (shared == null) {
@@ -75,7 +76,7 @@ final class Outbox {
       } else {
         lease = shared.retain();
       }
-      ExchangeTag tag = new ExchangeTag(here.exchange, part, mass);
+      ExchangeTag tag = new ExchangeTag(context.exchange, part, mass);
       effects.send(
           neighbour,
           method.conflatable()

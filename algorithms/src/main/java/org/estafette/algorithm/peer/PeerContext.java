@@ -64,19 +64,19 @@ final class PeerContext {
   }
 
   /** Its neighbours in a time-varying graph, for the current exchange of that round. */
-  Neighbourhood turn(long inRound) {
+  Neighbourhood neighbourhoodIn(long inRound) {
     Neighbourhood now = graphView.around(self, live, Math.max(inRound, 1), exchange);
     around = now;
     return now;
   }
 
   /** A header without a sequence number, for decisions about its own round. */
-  Header own(long named) {
-    return new Header(run, self, incarnation, 0, epoch, tick, named);
+  Header localHeader(long absoluteRound) {
+    return new Header(run, self, incarnation, 0, epoch, tick, absoluteRound);
   }
 
   /** The header of its next message. */
-  Header header(long named) {
-    return new Header(run, self, incarnation, ++sequence, epoch, tick, named);
+  Header header(long absoluteRound) {
+    return new Header(run, self, incarnation, ++sequence, epoch, tick, absoluteRound);
   }
 }

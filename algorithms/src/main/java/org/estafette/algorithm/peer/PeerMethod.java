@@ -122,7 +122,7 @@ public interface PeerMethod extends AutoCloseable {
   double compose(PeerId to, int part, FlatVector into);
 
   /**
-   * How many numbers of a message are used, from its front on; only these are sent. By default all,
+   * Number of leading elements of a message that are used; only these are sent. By default all,
    * which is what nodes of older releases expect.
    */
   default long numbers() {

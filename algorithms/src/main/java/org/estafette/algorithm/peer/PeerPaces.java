@@ -11,26 +11,27 @@ import org.estafette.algorithm.pace.LocalSteps;
  * Chooses how many local steps each worker without a server takes in a round, from the speeds that
  * all of them report.
  *
- * <p>Averages weigh workers alike. Where some take fewer steps, the mean model would move less than
- * the fastest worker's; so every worker lengthens its round by n·max(H)/ΣH. Then each local step
- * counts alike, and a round moves the model as far as the fastest worker alone would.
+ * <p>Averages weight all workers equally. If some take fewer steps, the mean model would move less
+ * than the fastest worker's; so every worker scales its pseudo-gradient by n·max(H)/ΣH. Then each
+ * local step counts equally, and a round moves the model as far as the fastest worker alone would.
  */
 public final class PeerPaces {
   private final LocalSteps schedule;
-  private final boolean ofRun;
+  private final boolean runWideSchedule;
   private final Map<PeerId, Reported> workers = new TreeMap<>();
-  private final Map<PeerId, RoundPace> given = new HashMap<>();
+  private final Map<PeerId, RoundPace> assigned = new HashMap<>();
 
-  /** A worker's latest round: seconds of a step, its end, and the seconds besides its steps. */
+  /** A worker's latest round: seconds per step, end time, and seconds spent outside steps. */
   private record Reported(double secondsPerStep, double at, double overhead) {}
 
   /**
    * @param schedule chooses the steps; the others wait for the slowest worker
-   * @param ofRun whether the learning-rate schedule counts the steps of all workers, not of each
+   * @param runWideSchedule whether the learning-rate schedule counts the steps of all workers, not
+   *     of each
    */
-  public PeerPaces(LocalSteps schedule, boolean ofRun) {
+  public PeerPaces(LocalSteps schedule, boolean runWideSchedule) {
     this.schedule = schedule;
-    this.ofRun = ofRun;
+    this.runWideSchedule = runWideSchedule;
   }
 
   /** Local steps of a round as long as no speed is known. */
@@ -43,19 +44,19 @@ public final class PeerPaces {
   /** Forgets a worker. */
   public void left(PeerId worker) {
     workers.remove(worker);
-    given.remove(worker);
+    assigned.remove(worker);
   }
 
   /**
-   * A worker has finished a round.
+   * Records a worker's finished round.
    *
    * @param live number of live workers
    * @param at seconds since the run began
-   * @return the paces that change by it; empty as long as not all workers have finished one
+   * @return the paces that changed; empty until every worker has finished a round
    */
   public Map<PeerId, RoundPace> finished(PeerId worker, RoundReport report, int live, double at) {
     Reported before = workers.get(worker);
-    // A first round has begun at an unknown time.
+    // The start time of a first round is unknown.
     double overhead = before == null ? 0 : Math.max(0, at - before.at - report.seconds());
     workers.put(worker, new Reported(report.secondsPerStep(), at, overhead));
     return workers.size() < live ? Map.of() : changes();
@@ -68,11 +69,11 @@ public final class PeerPaces {
     for (Reported r : workers.values()) {
       fastest = Math.max(fastest, 1 / r.secondsPerStep);
       slowest = Math.min(slowest, 1 / r.secondsPerStep);
-      // Whoever waits least waits for the messages only.
+      // The shortest wait is pure communication time.
       exchange = Math.min(exchange, r.overhead);
     }
     Map<PeerId, Integer> steps = new TreeMap<>();
-    int most = 0;
+    int max = 0;
     int sum = 0;
     for (Map.Entry<PeerId, Reported> e : workers.entrySet()) {
       int own =
@@ -85,14 +86,15 @@ public final class PeerPaces {
                   exchange,
                   () -> LocalSteps.Share.WHOLE));
       steps.put(e.getKey(), own);
-      most = Math.max(most, own);
+      max = Math.max(max, own);
       sum += own;
     }
-    double length = (double) steps.size() * most / sum;
+    double length = (double) steps.size() * max / sum;
     Map<PeerId, RoundPace> changed = new TreeMap<>();
     for (Map.Entry<PeerId, Integer> e : steps.entrySet()) {
-      RoundPace pace = new RoundPace(e.getValue(), length, ofRun ? (double) sum / e.getValue() : 1);
-      if (!pace.equals(given.put(e.getKey(), pace))) {
+      RoundPace pace =
+          new RoundPace(e.getValue(), length, runWideSchedule ? (double) sum / e.getValue() : 1);
+      if (!pace.equals(assigned.put(e.getKey(), pace))) {
         changed.put(e.getKey(), pace);
       }
     }

@@ -67,7 +67,7 @@ public record PeerPlan(
     return new PeerPlan(run, steps, rounds, pace, seconds, askAgain, ordered, scheduleStride);
   }
 
-  /** The pace of a worker that was not told another. */
+  /** A worker's initial pace. */
   RoundPace firstPace() {
     return new RoundPace(steps, 1, scheduleStride);
   }

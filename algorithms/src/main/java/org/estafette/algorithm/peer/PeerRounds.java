@@ -23,7 +23,7 @@ final class PeerRounds {
   private final GraphView graphView;
   private final PeerMethod method;
   private final FlatVector x;
-  private final PeerContext here;
+  private final PeerContext context;
   private final Inbox inbox;
   private final Outbox outbox;
   private final RoundOrders orders;
@@ -38,13 +38,12 @@ final class PeerRounds {
   private boolean busy;
 
   /** The result of the running training is outdated: train again when it is done. */
-  private boolean again;
+  private boolean retrain;
 
   /** The rest of this round is averaged without neighbours. */
   private boolean alone;
 
-  /** The timeout's timer is running. */
-  private boolean timing;
+  private boolean timerRunning;
 
   private @Nullable RoundReport report;
 
@@ -53,14 +52,14 @@ final class PeerRounds {
       GraphView graphView,
       PeerMethod method,
       FlatVector x,
-      PeerContext here,
+      PeerContext context,
       Inbox inbox,
       Outbox outbox) {
     this.plan = plan;
     this.graphView = graphView;
     this.method = method;
     this.x = x;
-    this.here = here;
+    this.context = context;
     this.inbox = inbox;
     this.outbox = outbox;
     this.orders = new RoundOrders(plan.firstPace());
@@ -88,17 +87,17 @@ final class PeerRounds {
 
   /** Sets which messages the next average will need, while the worker trains. */
   private void needNext() {
-    inbox.need(plan.pace() == Pace.OVERLAPPED ? here.tick : here.tick + 1, 0);
+    inbox.need(plan.pace() == Pace.OVERLAPPED ? context.tick : context.tick + 1, 0);
   }
 
   /** Starts training from x. */
   void startTraining(Effects effects) {
     method.begin(x);
-    if (here.round >= plan.rounds()) {
-      here.phase = Phase.DONE;
+    if (context.round >= plan.rounds()) {
+      context.phase = Phase.DONE;
       return;
     }
-    here.phase = Phase.TRAINING;
+    context.phase = Phase.TRAINING;
     greet(effects);
     needNext();
     train(effects);
@@ -107,13 +106,13 @@ final class PeerRounds {
   /** In overlapped rounds, sends the message for the first average if the method wants it. */
   void greet(Effects effects) {
     if (plan.pace() == Pace.OVERLAPPED && method.greets()) {
-      send(here.round, effects);
+      send(context.round, effects);
     }
   }
 
   private void train(Effects effects) {
     if (busy) {
-      again = true;
+      retrain = true;
       return;
     }
     List<FlatVector> moments = method.moments();
@@ -122,95 +121,94 @@ final class PeerRounds {
     }
     effects.load(method.trainingPoint(x));
     busy = true;
-    effects.train(here.round + 1, orders.order(here.self.slot(), here.round));
+    effects.train(context.round + 1, orders.order(context.self.slot(), context.round));
   }
 
   /** Handles the end of the local steps. */
   void trained(Event.RoundTrained e, Effects effects) {
     busy = false;
     try (Lease delta = e.delta()) {
-      if (here.phase != Phase.TRAINING) {
-        again = false;
+      if (context.phase != Phase.TRAINING) {
+        retrain = false;
         return;
       }
-      if (again || e.result().steps() == 0) {
-        again = false;
+      if (retrain || e.result().steps() == 0) {
+        retrain = false;
         train(effects);
         return;
       }
       if (e.diverged()) {
-        DivergenceCheck.stay(e, here.own(here.round + 1), effects);
+        DivergenceCheck.discardRound(e, context.localHeader(context.round + 1), effects);
       }
-      report = e.report(here.self.slot());
+      report = e.report(context.self.slot());
       double length = orders.length();
       if (length != 1) {
         delta.vector().scale(length);
       }
       method.trained(x, delta.vector(), length * e.result().rate());
     }
-    long next = inbox.next(here.tick, behind);
-    boolean skips = behind ? next > 1 : next > here.tick + 1;
+    long next = inbox.next(context.tick, behind);
+    boolean skips = behind ? next > 1 : next > context.tick + 1;
     behind = false;
-    here.tick = next;
+    context.tick = next;
     if (skips) {
       // Tells the others not to wait for the rounds that this worker skips.
       outbox.parametersToAll(effects);
     }
-    here.exchange = 0;
-    here.phase = Phase.WAITING;
+    context.exchange = 0;
+    context.phase = Phase.WAITING;
     if (plan.pace() == Pace.SYNCHRONOUS) {
-      send(here.round + 1, effects);
-      inbox.need(here.tick, 0);
+      send(context.round + 1, effects);
+      inbox.need(context.tick, 0);
     } else {
       if (skips) {
         // The messages of the previous round come from that round's neighbours.
-        place(here.tick - 1);
+        selectNeighbours(context.tick - 1);
       }
-      inbox.need(here.tick - 1, 0);
+      inbox.need(context.tick - 1, 0);
     }
     advance(false, effects);
   }
 
   /** Switches to the neighbours of that round, in a time-varying graph. */
-  private void place(long inRound) {
+  private void selectNeighbours(long inRound) {
     if (graphView.varying()) {
-      Neighbourhood around = here.turn(inRound);
-      method.rewire(around, here.epoch);
+      Neighbourhood around = context.neighbourhoodIn(inRound);
+      method.rewire(around, context.epoch);
       inbox.sources(around);
     }
   }
 
-  private void send(long named, Effects effects) {
-    place(here.tick);
-    outbox.exchange(named, effects);
+  private void send(long absoluteRound, Effects effects) {
+    selectNeighbours(context.tick);
+    outbox.exchange(absoluteRound, effects);
   }
 
   /** Repeats the exchange of the same local steps in a new graph, after a change while waiting. */
   void exchangeAgain(Effects effects) {
     stopWaiting(effects);
     if (plan.pace() == Pace.SYNCHRONOUS) {
-      if (here.exchange == 0) {
-        here.tick = 1;
-        send(here.round + 1, effects);
-        inbox.need(here.tick, 0);
+      if (context.exchange == 0) {
+        context.tick = 1;
+        send(context.round + 1, effects);
+        inbox.need(context.tick, 0);
       } else {
-        alone =
-            true; // This round is already partly averaged, while the others start from its first
-        // exchange.
-        inbox.need(0, here.exchange);
+        // This round is already partly averaged, while the others start from its first exchange.
+        alone = true;
+        inbox.need(0, context.exchange);
       }
     } else {
       greet(effects);
-      here.tick = 1;
+      context.tick = 1;
       inbox.need(0, 0);
     }
     advance(false, effects);
   }
 
-  /** Completes exchanges and rounds as long as all required messages are there. */
+  /** Completes exchanges and rounds as long as all required messages have arrived. */
   void advance(boolean timedOut, Effects effects) {
     boolean now = timedOut;
-    while (here.phase == Phase.WAITING && (now || alone || complete())) {
+    while (context.phase == Phase.WAITING && (now || alone || complete())) {
       now = false;
       stopWaiting(effects);
       int fresh = inbox.take(effects);
@@ -225,14 +223,14 @@ final class PeerRounds {
                 + plan.pace()
                 + ": the method averages more than once a round (expected synchronous rounds)");
       }
-      here.exchange++;
+      context.exchange++;
       if (!alone) {
-        send(here.round + 1, effects);
+        send(context.round + 1, effects);
       }
-      inbox.need(here.tick, here.exchange);
+      inbox.need(context.tick, context.exchange);
     }
-    if (here.phase == Phase.WAITING && !timing && Double.isFinite(plan.timeout())) {
-      timing = true;
+    if (context.phase == Phase.WAITING && !timerRunning && Double.isFinite(plan.timeout())) {
+      timerRunning = true;
       effects.setTimer(TIMEOUT, plan.timeout());
     }
   }
@@ -240,40 +238,40 @@ final class PeerRounds {
   private boolean complete() {
     return switch (plan.pace()) {
       case ASYNCHRONOUS -> true;
-      case OVERLAPPED -> here.tick == 1 && !method.greets() || inbox.complete();
+      case OVERLAPPED -> context.tick == 1 && !method.greets() || inbox.complete();
       case SYNCHRONOUS -> inbox.complete();
     };
   }
 
   private void endRound(int fresh, Effects effects) {
-    long counted = here.round + 1;
-    here.round = Math.min(plan.rounds(), Math.max(counted, othersRound()));
-    int sources = here.neighbourhood().from().size();
+    long counted = context.round + 1;
+    context.round = Math.min(plan.rounds(), Math.max(counted, othersRound()));
+    int sources = context.neighbourhood().from().size();
     effects.decided(
         new Decision.Mixed(
-            here.self,
+            context.self,
             Objects.requireNonNull(report),
-            here.round,
+            context.round,
             fresh,
             Math.max(0, sources - fresh),
             method.mass(),
             method.spread()));
-    here.exchange = 0;
+    context.exchange = 0;
     alone = false;
     if (plan.pace() != Pace.SYNCHRONOUS) {
-      send(here.round, effects);
+      send(context.round, effects);
     }
-    if (here.round >= plan.rounds()) {
-      here.phase = Phase.DONE;
+    if (context.round >= plan.rounds()) {
+      context.phase = Phase.DONE;
       inbox.end(effects);
-      boolean followed = here.round > counted && plan.pace() == Pace.SYNCHRONOUS;
+      boolean followed = context.round > counted && plan.pace() == Pace.SYNCHRONOUS;
       if (followed || graphView.varying() && changed) {
         // The last message did not announce the end, or did not reach everyone who may wait.
         outbox.parametersToAll(effects);
       }
       return;
     }
-    here.phase = Phase.TRAINING;
+    context.phase = Phase.TRAINING;
     needNext();
     train(effects);
   }
@@ -281,24 +279,24 @@ final class PeerRounds {
   /** The round just averaged, as counted by the neighbours. */
   private long othersRound() {
     return switch (plan.pace()) {
-      case SYNCHRONOUS -> inbox.heardRound();
-      case OVERLAPPED -> inbox.heardRound() + 1;
+      case SYNCHRONOUS -> inbox.highestRound();
+      case OVERLAPPED -> inbox.highestRound() + 1;
       case ASYNCHRONOUS -> 0;
     };
   }
 
   /** Cancels the timeout. */
   void stopWaiting(Effects effects) {
-    if (timing) {
-      timing = false;
+    if (timerRunning) {
+      timerRunning = false;
       effects.cancelTimer(TIMEOUT);
     }
   }
 
   /** A timer of this name fired. */
   void timer(String name, Effects effects) {
-    if (name.equals(TIMEOUT) && here.phase == Phase.WAITING && timing) {
-      timing = false;
+    if (name.equals(TIMEOUT) && context.phase == Phase.WAITING && timerRunning) {
+      timerRunning = false;
       advance(true, effects);
     }
   }

@@ -51,7 +51,7 @@ public final class PeerWorker implements Peer {
   private final PeerMethod method;
   private final FlatVector x;
   private final boolean joins;
-  private final PeerContext here;
+  private final PeerContext context;
   private final Inbox inbox;
   private final MessageValidator validator;
   private final Outbox outbox;
@@ -66,9 +66,9 @@ public final class PeerWorker implements Peer {
     this.joins = joins;
     this.inbox = new Inbox(plan, method, graphView);
     this.validator = new MessageValidator(plan, method, x, graphView, inbox);
-    this.here = new PeerContext(plan.run(), graphView);
-    this.outbox = new Outbox(graphView, method, x, here);
-    this.rounds = new PeerRounds(plan, graphView, method, x, here, inbox, outbox);
+    this.context = new PeerContext(plan.run(), graphView);
+    this.outbox = new Outbox(graphView, method, x, context);
+    this.rounds = new PeerRounds(plan, graphView, method, x, context, inbox, outbox);
   }
 
   /**
@@ -107,10 +107,10 @@ public final class PeerWorker implements Peer {
   }
 
   private void started(View view, Effects effects) {
-    here.self = view.self();
-    here.incarnation = view.incarnation();
+    context.self = view.self();
+    context.incarnation = view.incarnation();
     SortedSet<PeerId> all = new TreeSet<>(view.live());
-    all.add(here.self);
+    all.add(context.self);
     wire(view.epoch(), all, effects);
     if (joins) {
       join(effects);
@@ -120,58 +120,57 @@ public final class PeerWorker implements Peer {
   }
 
   private void changed(View view, Effects effects) {
-    if (view.epoch() <= here.epoch || here.phase == Phase.NEW) {
+    if (view.epoch() <= context.epoch || context.phase == Phase.NEW) {
       return;
     }
-    if (!view.live().contains(here.self)) {
+    if (!view.live().contains(context.self)) {
       // The new epoch does not include this worker, so its messages would be refused.
       rounds.stopWaiting(effects);
       effects.cancelTimer(ASK);
-      here.epoch = view.epoch();
-      here.live = new TreeSet<>();
-      inbox.leave(here.epoch, effects);
-      here.phase = here.phase == Phase.DONE ? Phase.DONE : Phase.OUT;
+      context.epoch = view.epoch();
+      context.live = new TreeSet<>();
+      inbox.leave(context.epoch, effects);
+      context.phase = context.phase == Phase.DONE ? Phase.DONE : Phase.OUT;
       return;
     }
     wire(view.epoch(), view.live(), effects);
-    switch (here.phase) {
+    switch (context.phase) {
       case OUT -> join(effects);
       case WAITING -> rounds.exchangeAgain(effects);
       case TRAINING -> rounds.greet(effects);
-      case DONE ->
-          outbox.parametersToAll(
-              effects); // Workers in the new graph do not know yet that this one has finished.
+      // Workers in the new graph do not know yet that this one has finished.
+      case DONE -> outbox.parametersToAll(effects);
       default -> {}
     }
   }
 
   /** Switches to the graph of a new epoch. */
   private void wire(long newEpoch, SortedSet<PeerId> nowLive, Effects effects) {
-    boolean first = !joins && here.epoch == Long.MIN_VALUE;
-    Neighbourhood now = here.enter(newEpoch, new TreeSet<>(nowLive));
-    method.rewire(now, here.epoch);
-    inbox.rewire(now, here.live, here.epoch, effects);
+    boolean first = !joins && context.epoch == Long.MIN_VALUE;
+    Neighbourhood now = context.enter(newEpoch, new TreeSet<>(nowLive));
+    method.rewire(now, context.epoch);
+    inbox.rewire(now, context.live, context.epoch, effects);
     rounds.rewired(first);
-    bootstrap.candidates(now, here.live);
+    bootstrap.candidates(now, context.live);
     TreeSet<PeerId> all = new TreeSet<>(now.from());
     all.addAll(now.to());
-    effects.decided(new Decision.Rewired(here.self, here.epoch, List.copyOf(all)));
+    effects.decided(new Decision.Rewired(context.self, context.epoch, List.copyOf(all)));
   }
 
   // Joining.
 
   private void join(Effects effects) {
-    here.phase = Phase.JOINING;
+    context.phase = Phase.JOINING;
     ask(effects);
   }
 
   private void ask(Effects effects) {
-    PeerId whom = bootstrap.ask();
-    if (whom == null) {
+    PeerId candidate = bootstrap.ask();
+    if (candidate == null) {
       rounds.startTraining(effects); // No other worker is live.
       return;
     }
-    effects.send(whom, new Pull(here.header(here.round), Double.NaN));
+    effects.send(candidate, new Pull(context.header(context.round), Double.NaN));
     effects.setTimer(ASK, plan.askAgain());
   }
 
@@ -179,15 +178,15 @@ public final class PeerWorker implements Peer {
     Header h = pull.header();
     if (h.run() != plan.run()) {
       refused(h, Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + plan.run() + ")", effects);
-    } else if (here.phase == Phase.JOINING) {
+    } else if (context.phase == Phase.JOINING) {
       bootstrap.markJoining(h.sender());
-      if (bootstrap.nobodyKnows(here.self)) {
+      if (bootstrap.mustSeed(context.self)) {
         effects.cancelTimer(ASK);
         rounds.startTraining(effects);
       }
-    } else if (here.phase == Phase.TRAINING
-        || here.phase == Phase.WAITING
-        || here.phase == Phase.DONE) {
+    } else if (context.phase == Phase.TRAINING
+        || context.phase == Phase.WAITING
+        || context.phase == Phase.DONE) {
       outbox.parameters(h.sender(), effects);
     }
   }
@@ -195,15 +194,15 @@ public final class PeerWorker implements Peer {
   private void answered(NeighbourModel answer, Effects effects) {
     Header h = answer.header();
     effects.ended(h, Ending.HEARD);
-    if (here.phase == Phase.JOINING) {
+    if (context.phase == Phase.JOINING) {
       x.copyFrom(answer.parameters().vector());
-      here.round = h.round();
-      if (h.epoch() == here.epoch) {
-        here.tick = h.version();
+      context.round = h.round();
+      if (h.epoch() == context.epoch) {
+        context.tick = h.version();
       }
       rounds.fallBehind();
       effects.cancelTimer(ASK);
-      effects.decided(new Decision.Joined(here.self, here.incarnation));
+      effects.decided(new Decision.Joined(context.self, context.incarnation));
       answer.discard();
       rounds.startTraining(effects);
       return;
@@ -217,7 +216,7 @@ public final class PeerWorker implements Peer {
   }
 
   private void timer(String name, Effects effects) {
-    if (name.equals(ASK) && here.phase == Phase.JOINING) {
+    if (name.equals(ASK) && context.phase == Phase.JOINING) {
       ask(effects);
     } else {
       rounds.timer(name, effects);
@@ -245,19 +244,19 @@ public final class PeerWorker implements Peer {
 
   private void update(Update update, ExchangeTag tag, Lease values, Effects effects) {
     Header h = update.header();
-    Outcome.Refused wrong = validator.form(update, tag, values.vector());
-    if (wrong == null && !tag.isAnswer()) {
-      wrong =
-          here.phase == Phase.DONE
+    Outcome.Refused refusal = validator.checkFormat(update, tag, values.vector());
+    if (refusal == null && !tag.isAnswer()) {
+      refusal =
+          context.phase == Phase.DONE
               ? MessageValidator.refused(
                   Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done")
-              : validator.place(h, tag);
+              : validator.checkPosition(h, tag);
     }
-    if (wrong == null) {
-      wrong = validator.numbers(h, values.vector());
+    if (refusal == null) {
+      refusal = validator.checkFinite(h, values.vector());
     }
-    if (wrong != null) {
-      refused(h, wrong.reason(), wrong.detail(), effects);
+    if (refusal != null) {
+      refused(h, refusal.reason(), refusal.detail(), effects);
       values.close();
     } else if (tag.isAnswer()) {
       answered((NeighbourModel) update, effects);
@@ -278,12 +277,12 @@ public final class PeerWorker implements Peer {
 
   @Override
   public long round() {
-    return here.round;
+    return context.round;
   }
 
   @Override
   public boolean finished() {
-    return here.phase == Phase.DONE;
+    return context.phase == Phase.DONE;
   }
 
   @Override
@@ -303,12 +302,12 @@ public final class PeerWorker implements Peer {
     return String.format(
         Locale.ROOT,
         "PeerWorker[%s, %s, epoch=%d, round=%d, tick=%d, exchange=%d, awaits %s]",
-        here.self,
-        here.phase,
-        here.epoch,
-        here.round,
-        here.tick,
-        here.exchange,
+        context.self,
+        context.phase,
+        context.epoch,
+        context.round,
+        context.tick,
+        context.exchange,
         inbox.awaited());
   }
 

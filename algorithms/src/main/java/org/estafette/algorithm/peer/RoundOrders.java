@@ -4,7 +4,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A worker's place in its data and in the learning-rate schedule. Both follow from the number of
+ * A worker's position in its data and in the learning-rate schedule. Both follow from the number of
  * finished rounds, since a worker that joins late or falls behind skips rounds.
  */
 final class RoundOrders {
@@ -55,7 +55,7 @@ final class RoundOrders {
     return position + (done - since) * pace.steps() * pace.stride();
   }
 
-  /** Factor on what the latest round has learnt. */
+  /** Factor on the latest round's pseudo-gradient. */
   double length() {
     return pace.length();
   }

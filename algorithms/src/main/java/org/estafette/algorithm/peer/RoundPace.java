@@ -6,7 +6,7 @@ import java.util.Locale;
  * What a worker without a server does in a round, so that workers of unequal speed finish together.
  *
  * @param steps local steps
- * @param length factor on what it learns in them
+ * @param length factor on the round's pseudo-gradient
  * @param stride how far one of its steps advances the learning-rate schedule
  */
 public record RoundPace(int steps, double length, double stride) {

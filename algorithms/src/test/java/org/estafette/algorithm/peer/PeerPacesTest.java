@@ -33,7 +33,7 @@ class PeerPacesTest {
   }
 
   @Test
-  void roundsShouldBeLongerWhereMessagesTakeLong() {
+  void roundsShouldBeLongerWhenMessagesTakeLong() {
     PeerPaces paces = new PeerPaces(new LocalSteps.ByCost(2, 0.3), true);
     paces.finished(FAST, report(2, 2), 2, 3);
     paces.finished(SLOW, report(2, 2), 2, 3);
@@ -53,7 +53,7 @@ class PeerPacesTest {
   }
 
   @Test
-  void dataAndScheduleShouldGoOnWhereTheyWereWhenThePaceChanges() {
+  void dataAndScheduleShouldContinueWhereTheyWereWhenThePaceChanges() {
     RoundOrders orders = new RoundOrders(new RoundPace(2, 1, 3));
     assertThat(orders.order(1, 5)).isEqualTo(new TrainOrder(2, 1, 10, 30, 3));
     orders.change(new RoundPace(4, 1.5, 2), 0);

@@ -32,7 +32,7 @@ import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever happens, who is live ends its rounds, with finite numbers and no lease left. */
+/** Whatever happens, live workers finish their rounds, with finite numbers and no lease left. */
 class PeerWorkerFuzzTest {
   private static final Layout LAYOUT = Layout.builder().add("matrix", 3, 3).build();
   private static final int DIMENSION = (int) LAYOUT.length();
@@ -42,7 +42,7 @@ class PeerWorkerFuzzTest {
   }
 
   /** One run's choices, all from the seed. */
-  private static final class Scene {
+  private static final class Scenario {
     final SplittableRandom random;
     final int workers;
     final GraphView graph;
@@ -50,7 +50,7 @@ class PeerWorkerFuzzTest {
     final PeerPlan plan;
     final Weather activeFaults;
 
-    Scene(long seed) {
+    Scenario(long seed) {
       random = new SplittableRandom(seed);
       workers = 2 + random.nextInt(7);
       int kind = random.nextInt(10);
@@ -112,7 +112,7 @@ class PeerWorkerFuzzTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldEndWhateverHappens(long seed) {
-    Scene scene = new Scene(seed);
+    Scenario scene = new Scenario(seed);
     int places = scene.workers + 2;
     try (PeerNet net =
         new PeerNet(seed, scene.activeFaults, PeerNet.centers(seed, places, DIMENSION), 0.02)) {

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Workers between which messages are late, come twice or never, and that die and join. */
+/** Workers that die and join, on a network that delays, duplicates and loses messages. */
 class PeerWorkerNetTest {
   private static final int DIMENSION = 3;
   private static final Weather ROUGH = new Weather(1.5, 0, 0.2);
@@ -168,7 +168,7 @@ class PeerWorkerNetTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldGoOnToItsOwnOptimumWhereAnInnerWorkerDies(long seed) {
+  void shouldContinueToItsOwnOptimumWhenAnInnerWorkerDies(long seed) {
     try (PeerNet net = net(seed, new Weather(0.3, 0, 0.1), 7)) {
       PeerPlan plan = PeerPlan.of(1, 1, 300);
       begin(net, 7, plan, tree("binary-tree", 7), PeerWorkerNetTest::hold);
@@ -189,7 +189,7 @@ class PeerWorkerNetTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldEndTogetherWhereAWorkerDiesInTheLastRounds(long seed) {
+  void shouldEndTogetherWhenAWorkerDiesInTheLastRounds(long seed) {
     try (PeerNet net = net(seed, new Weather(0.3, 0, 0), 6)) {
       begin(net, 6, PeerPlan.of(1, 1, 20), tree("chain", 6), PeerWorkerNetTest::hold);
       net.run(24 + seed);
@@ -204,7 +204,7 @@ class PeerWorkerNetTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldTakeInANewWorkerWithoutStoppingTheOthers(long seed) {
+  void shouldRegisterANewWorkerWithoutStoppingTheOthers(long seed) {
     try (PeerNet net = net(seed, new Weather(0.05, 0, 0), 5)) {
       PeerPlan plan = PeerPlan.of(1, 1, 500);
       GraphView graph = tree("chain", 4);
@@ -233,7 +233,7 @@ class PeerWorkerNetTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldNotWaitForANewcomerThatHasNotSpoken(long seed) {
+  void shouldNotWaitForANewcomerThatHasSentNothing(long seed) {
     try (PeerNet net = net(seed, new Weather(0.05, 0, 0), 5)) {
       PeerPlan plan = PeerPlan.of(1, 1, 200);
       GraphView graph = tree("chain", 4);
@@ -264,7 +264,7 @@ class PeerWorkerNetTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldNotBeBiasedByUnequalSpeedsWhereNobodyWaits(long seed) {
+  void shouldNotBeBiasedByUnequalSpeedsWhenNobodyWaits(long seed) {
     try (PeerNet net = net(seed, new Weather(0.5, 0.1, 0.1), 6)) {
       PeerPlan plan = PeerPlan.of(1, 1, Long.MAX_VALUE).withPace(Pace.ASYNCHRONOUS);
       GraphView graph = tree("binary-tree", 6);

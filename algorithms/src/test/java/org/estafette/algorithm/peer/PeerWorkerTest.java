@@ -96,7 +96,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldAverageWhenEachNeighboursMessageIsThere() {
+  void shouldAverageWhenEachNeighboursMessageHasArrived() {
     PeerWorker w = started(PeerPlan.of(1, 4, 10));
     train(w, -3);
     hear(w, model(0, 1, 1, 1, 6));
@@ -125,7 +125,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldCountWhatCameForRoundsThatItDoesNotTake() {
+  void shouldCountMessagesForRoundsThatItNeverRuns() {
     PeerWorker w = started(PeerPlan.of(1, 1, 1));
     hear(w, model(0, 1, 1, 1, 0));
     hear(w, model(0, 1, 1, 2, 0));
@@ -137,7 +137,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldCountWhatWaitsWhenTheOthersGoOnWithoutIt() {
+  void shouldCountWhatWaitsWhenTheOthersContinueWithoutIt() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
     hear(w, model(0, 1, 1, 1, 0));
     w.on(new Event.PeersChanged(view(2, 0, 2), 1), effects);
@@ -146,7 +146,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldNotUseTheFirstWordOfANewLifeInALaterRound() {
+  void shouldNotUseTheFirstMessageOfANewIncarnationInALaterRound() {
     PeerWorker w = overlapped(PeerPlan.of(1, 1, 10).withTimeout(5));
     w.on(new Event.Started(view(1, 0, 1, 2), 0), effects);
     for (int round = 0; round < 3; round++) {
@@ -190,7 +190,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldGoOnWithWhatItHoldsWhenItsTimeoutEndsAndTakeALateMessage() {
+  void shouldContinueWithWhatItHoldsWhenItsTimeoutEndsAndTakeALateMessage() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10).withTimeout(5));
     train(w, 0);
     hear(w, model(0, 1, 1, 1, 3));
@@ -265,7 +265,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldAnswerWhoAsksForParameters() {
+  void shouldAnswerRequestsForParameters() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
     w.on(
         new Event.Received(new Pull(new Header(1, PeerId.worker(5), 1, 1, 1, 0, 0), Double.NaN), 1),
@@ -275,7 +275,7 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldStopWhereTheOthersGoOnWithoutItAndAskForParametersWhenItIsBack() {
+  void shouldStopWhenTheOthersContinueWithoutItAndAskForParametersWhenItIsBack() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
     w.on(new Event.PeersChanged(view(2, 0, 2), 2), effects);
     train(w, 1);

@@ -9,7 +9,9 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 
-/** x ← W h in a given number of exchanges; who was not heard is replaced by itself. */
+/**
+ * x ← W h in a given number of exchanges; a missing message is replaced by the worker's own vector.
+ */
 final class PlainGossip implements PeerMethod {
   private final int exchanges;
   private final FlatVector half;

@@ -15,7 +15,7 @@ abstract class AbstractPushSum implements PeerMethod {
   double weight = 1;
   double arrivedWeight;
   double squares;
-  int heard;
+  int received;
   Neighbourhood around = Neighbourhood.NONE;
   private double spread = Double.NaN;
 
@@ -70,9 +70,9 @@ abstract class AbstractPushSum implements PeerMethod {
     weight += arrivedWeight;
     arrived.fill(0);
     arrivedWeight = 0;
-    spread = heard == 0 ? Double.NaN : Math.sqrt(squares / heard);
+    spread = received == 0 ? Double.NaN : Math.sqrt(squares / received);
     squares = 0;
-    heard = 0;
+    received = 0;
     x.copyFrom(own);
     return false;
   }

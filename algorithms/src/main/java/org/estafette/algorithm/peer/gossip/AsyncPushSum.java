@@ -16,17 +16,17 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Push-sum for workers of unequal speed on a network that loses, doubles and reorders. A message
- * holds the sum of all mass that was ever given over its edge, and the receiver takes what is new
- * in it: the next message makes up for a lost one, and an older or doubled one says nothing new.
- * Its mass only grows, which tells older from newer. The step should be the weighted one, x ← x −
- * w·Δ: the published x ← x − Δ blows up where workers differ in speed.
+ * Push-sum for workers of unequal speed on a network that loses, duplicates and reorders messages.
+ * A message holds the cumulative mass sent over its edge, and the receiver adds the increment: the
+ * next message makes up for a lost one, and an old or duplicate one adds nothing. The mass only
+ * grows, which orders the messages. The step should be the weighted one, x ← x − w·Δ: the published
+ * x ← x − Δ diverges if workers differ in speed.
  *
- * <p>A sum loses digits as it grows. What it could not take stays with the sender, so that no mass
- * is lost by rounding, however long the run.
+ * <p>A sum loses precision as it grows. The rounding remainder stays with the sender, so that no
+ * mass is lost by rounding, however long the run.
  *
- * <p>When the live workers change, every edge restarts at 0 on both ends; what was on the way is
- * lost, in x and w alike, and leaves z = x/w where it was.
+ * <p>When the live workers change, every edge restarts at 0 on both ends; mass in flight is lost
+ * from both x and w, which leaves z = x/w unchanged.
  */
 public final class AsyncPushSum extends AbstractPushSum {
   private static final long NONE = Long.MIN_VALUE;
@@ -43,8 +43,8 @@ public final class AsyncPushSum extends AbstractPushSum {
 
   private final long length;
   private final Precision precision;
-  private final Map<PeerId, Edge> given = new TreeMap<>();
-  private final Map<PeerId, Edge> taken = new TreeMap<>();
+  private final Map<PeerId, Edge> outgoing = new TreeMap<>();
+  private final Map<PeerId, Edge> incoming = new TreeMap<>();
 
   /** The shares sent since the last {@link #settle}, as rounded by the edges' sums. */
   private final FlatVector composed;
@@ -65,13 +65,13 @@ public final class AsyncPushSum extends AbstractPushSum {
     settle();
     around = to;
     if (epoch != NONE && newEpoch > epoch) {
-      restart(given);
-      restart(taken);
+      restart(outgoing);
+      restart(incoming);
     }
     epoch = newEpoch;
-    // Edges are made here, so that no vector is made in a round.
-    to.to().forEach(peer -> edge(given, peer));
-    to.from().forEach(peer -> edge(taken, peer));
+    // Edges are created here, so that rounds allocate no vectors.
+    to.to().forEach(peer -> edge(outgoing, peer));
+    to.from().forEach(peer -> edge(incoming, peer));
   }
 
   private static void restart(Map<PeerId, Edge> edges) {
@@ -108,7 +108,7 @@ public final class AsyncPushSum extends AbstractPushSum {
   @Override
   public double compose(PeerId to, int part, FlatVector into) {
     double share = share(to);
-    Edge edge = edge(given, to);
+    Edge edge = edge(outgoing, to);
     leaving += share;
     into.copyFrom(edge.total);
     edge.total.axpy(share, own);
@@ -122,9 +122,9 @@ public final class AsyncPushSum extends AbstractPushSum {
   @Override
   public void receive(PeerId from, int part, double mass, Lease values) {
     try (values) {
-      Edge edge = edge(taken, from);
+      Edge edge = edge(incoming, from);
       if (!(mass > edge.weight)) {
-        return; // Older than what was taken, or the same once more.
+        return; // Outdated or duplicate.
       }
       FlatVector message = values.vector();
       double fresh = mass - edge.weight;
@@ -136,7 +136,7 @@ public final class AsyncPushSum extends AbstractPushSum {
       point.scale(1 / fresh);
       point.axpy(-1 / weight, own);
       squares += point.squaredNorm();
-      heard++;
+      received++;
     }
   }
 
@@ -146,8 +146,7 @@ public final class AsyncPushSum extends AbstractPushSum {
     @Override
     public MethodInfo methodInfo() {
       return MethodInfo.of(
-              "async-push-sum",
-              "Push-sum whose messages hold all that was ever sent, for asynchronous workers.")
+              "async-push-sum", "Push-sum with cumulative messages, for asynchronous workers.")
           .only(StrategyKind.GOSSIP);
     }
 

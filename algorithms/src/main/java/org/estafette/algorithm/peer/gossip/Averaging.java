@@ -9,11 +9,11 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one exchange and their weighted mean, Σ_j W_ij m_j. Where a message is missing,
- * what its sender weighed goes to the others or to the worker itself.
+ * The messages of one exchange and their weighted mean, Σ_j W_ij m_j. The weight of a missing
+ * message goes to the others or to the worker itself.
  */
 final class Averaging implements AutoCloseable {
-  /** What becomes of the weight of a message that did not come. */
+  /** What becomes of the weight of a missing message. */
   enum Missing {
     /** The weights that are left are scaled up to sum 1. */
     RESCALE,
@@ -35,7 +35,7 @@ final class Averaging implements AutoCloseable {
     this.held = new Lease[parts][0];
   }
 
-  /** The neighbours of the exchanges to come. Messages that were not used are dropped. */
+  /** Sets the neighbours for the next exchanges. Messages that were not used are dropped. */
   void rewire(Neighbourhood to) {
     close();
     if (around == null || held[0].length != to.from().size()) {
@@ -52,7 +52,7 @@ final class Averaging implements AutoCloseable {
     return known;
   }
 
-  /** Keeps a message for the next mean; a newer one of the same neighbour takes its place. */
+  /** Keeps a message for the next mean; a newer one from the same neighbour replaces it. */
   void put(PeerId from, int part, Lease values) {
     int at = around().from().indexOf(from);
     if (at < 0 || part < 0 || part >= parts) {
@@ -60,7 +60,7 @@ final class Averaging implements AutoCloseable {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "message of %s, part=%d (expected one of %s, part below %d)",
+              "message from %s, part=%d (expected one of %s, part below %d)",
               from,
               part,
               around().from(),
@@ -74,20 +74,20 @@ final class Averaging implements AutoCloseable {
   }
 
   /**
-   * into ← the weighted mean of {@code own} and what was heard of {@code part}; the messages are
-   * given back.
+   * into ← the weighted mean of {@code own} and the messages received for {@code part}, which are
+   * released.
    *
    * <p>Computed as own + Σ_j w_j·(m_j − own). In float32, weights that do not add up to 1 would
-   * shrink or blow up the parameters round by round, and D²'s corrections would sum that up; here
-   * equal vectors stay what they are, bit for bit, and what one end of an edge gains the other
-   * loses.
+   * shrink or blow up the parameters round by round, and D²'s corrections would accumulate the
+   * error; this way equal vectors stay unchanged, bit for bit, and what one end of an edge gains
+   * the other loses.
    *
-   * @param into another vector than {@code own}
-   * @param measured whether {@link #spread} is to be that of these messages
+   * @param into must not be {@code own}
+   * @param measured whether to compute {@link #spread} from these messages
    */
   void mean(int part, FlatVector own, FlatVector into, boolean measured) {
     Neighbourhood n = around();
-    double sum = heardWeight(part);
+    double sum = normalizer(part);
     double squares = 0;
     int count = 0;
     moved.fill(0);
@@ -108,8 +108,8 @@ final class Averaging implements AutoCloseable {
     clear(part);
   }
 
-  /** What the weights are to be divided by. */
-  private double heardWeight(int part) {
+  /** The divisor of the weights. */
+  private double normalizer(int part) {
     Neighbourhood n = around();
     double sum = n.selfWeight();
     boolean all = true;

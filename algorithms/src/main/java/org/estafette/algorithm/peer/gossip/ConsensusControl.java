@@ -22,30 +22,29 @@ import org.estafette.memory.Precision;
 
 /**
  * Consensus control (Kong et al., 2021): after the local steps the exchange is repeated until the
- * workers are close enough. The mean model cannot be seen, so each worker judges by the distance to
- * the neighbours that it heard; enough is {@code fraction} times the running mean of its
+ * workers are close enough. The mean model is not observable, so each worker uses the distance to
+ * the neighbours it heard from; the target is {@code fraction} times the running mean of its
  * pseudo-gradients' norm (η times that of its gradients).
  *
- * <p>A message says by its mass whether its sender wants another exchange: 2 yes, 1 no. Both ends
- * of an edge know both answers, and so both know whether the edge is open in the next exchange: as
- * long as one of them wants more, and never again in a round once neither does. Thus everybody who
- * wants more is answered, and nobody waits for a message that will not come. What a closed edge
- * weighed goes to both its ends, so that a symmetric W stays doubly stochastic.
+ * <p>A message's mass encodes whether its sender wants another exchange: 2 yes, 1 no. Both ends of
+ * an edge know both answers, and so both know whether the edge is open in the next exchange: as
+ * long as one of them wants more, and never again in a round once neither does. So every request is
+ * answered, and no worker waits for a message that will not be sent. The weight of a closed edge
+ * goes to both its ends, so that a symmetric W stays doubly stochastic.
  *
- * <p>Where a message is lost, or a worker joins in the middle of a round's exchanges, one end may
- * hold an edge for open that the other has closed. It then waits until its timeout ends or, over
+ * <p>If a message is lost, or a worker joins in the middle of a round's exchanges, one end may
+ * consider an edge open that the other has closed. It then waits until its timeout ends or, over
  * ordered links, until the other's next round: a plan should have one of the two.
  *
- * <p>The answer in a message rests on the exchange before it; that of the first rests on what was
- * left of the former round and on how far the local steps went. With fraction ∞ there is one
- * exchange a round.
+ * <p>The answer in a message is based on the previous exchange; the first one on the distance left
+ * by the previous round plus ‖Δ‖. With fraction ∞ there is one exchange a round.
  */
 public final class ConsensusControl extends ForwardingPeerMethod {
-  private static final double MEMORY = 0.9;
+  private static final double DECAY = 0.9;
 
   private final double fraction;
-  private final int most;
-  private final Set<PeerId> eager = new HashSet<>();
+  private final int maxExchanges;
+  private final Set<PeerId> requesting = new HashSet<>();
   private Neighbourhood around = Neighbourhood.NONE;
   private long epoch;
   private List<PeerId> open = List.of();
@@ -55,25 +54,25 @@ public final class ConsensusControl extends ForwardingPeerMethod {
 
   private double lastDistance;
 
-  private boolean wants;
+  private boolean wantsMore;
   private int exchanges;
 
   /**
-   * Control around a method of one exchange a round, whose messages are of mass 1.
+   * Wraps a method that has one exchange per round and messages of mass 1.
    *
    * @param fraction target distance in units of the running mean of ‖Δ‖
-   * @param most exchanges of a round at most
+   * @param maxExchanges maximum number of exchanges per round
    */
-  public ConsensusControl(PeerMethod inner, double fraction, int most) {
+  public ConsensusControl(PeerMethod inner, double fraction, int maxExchanges) {
     super(inner);
     if (!(fraction > 0)) {
       throw new IllegalArgumentException("fraction=" + fraction + " (expected > 0)");
     }
-    if (most < 1) {
-      throw new IllegalArgumentException("exchanges at most=" + most + " (expected >= 1)");
+    if (maxExchanges < 1) {
+      throw new IllegalArgumentException("maximum exchanges=" + maxExchanges + " (expected >= 1)");
     }
     this.fraction = fraction;
-    this.most = most;
+    this.maxExchanges = maxExchanges;
   }
 
   @Override
@@ -88,7 +87,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
     List<PeerId> all = new ArrayList<>(around.from());
     around.to().stream().filter(peer -> !all.contains(peer)).forEach(all::add);
     open = all;
-    eager.clear();
+    requesting.clear();
   }
 
   @Override
@@ -99,8 +98,8 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   @Override
   public void trained(FlatVector x, FlatVector delta, double rate) {
     double norm = Math.sqrt(delta.squaredNorm());
-    meanNorm = meanNorm == 0 ? norm : MEMORY * meanNorm + (1 - MEMORY) * norm;
-    wants = lastDistance + norm > target();
+    meanNorm = meanNorm == 0 ? norm : DECAY * meanNorm + (1 - DECAY) * norm;
+    wantsMore = lastDistance + norm > target();
     exchanges = 0;
     int all = open.size();
     openAll();
@@ -117,13 +116,13 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   @Override
   public double compose(PeerId to, int part, FlatVector into) {
     double mass = inner.compose(to, part, into);
-    return wants ? mass + 1 : mass;
+    return wantsMore ? mass + 1 : mass;
   }
 
   @Override
   public void receive(PeerId from, int part, double mass, Lease values) {
     if (mass > 1) {
-      eager.add(from);
+      requesting.add(from);
     }
     inner.receive(from, part, 1, values);
   }
@@ -132,16 +131,16 @@ public final class ConsensusControl extends ForwardingPeerMethod {
   public boolean average(FlatVector x) {
     inner.average(x);
     exchanges++;
-    double apart = inner.spread();
-    if (!Double.isNaN(apart)) {
-      lastDistance = apart;
+    double distance = inner.spread();
+    if (!Double.isNaN(distance)) {
+      lastDistance = distance;
     }
-    if (exchanges == most) {
+    if (exchanges == maxExchanges) {
       return false;
     }
-    List<PeerId> next = wants ? open : open.stream().filter(eager::contains).toList();
-    eager.clear();
-    wants = lastDistance > target();
+    List<PeerId> next = wantsMore ? open : open.stream().filter(requesting::contains).toList();
+    requesting.clear();
+    wantsMore = lastDistance > target();
     if (next.isEmpty()) {
       return false;
     }

@@ -15,12 +15,12 @@ import org.estafette.topology.advice.GraphNeeds;
 
 /**
  * D² (Tang et al., 2018): with u = −Δ, x⁺ = W(x + u + c) and c⁺ = x⁺ − x − u. The corrections c sum
- * to 0 over the workers and take away what their data differ by. Stable only where W has no
+ * to 0 over the workers and cancel the differences between their data. Stable only if W has no
  * eigenvalue at or below −1/3; with (W + I)/2, which is exact diffusion, on every graph.
  *
- * <p>Where a message is lost, the weights that are left are scaled to sum 1; the corrections then
- * no longer sum to 0, and an error of that size stays. When the live workers change, corrections
- * restart at 0: those of the lost worker would be missing for ever.
+ * <p>If a message is lost, the remaining weights are renormalized; the corrections then no longer
+ * sum to 0, and an error of that size stays. When the live workers change, corrections restart at
+ * 0: those of the lost worker would be missing for ever.
  */
 public final class D2 extends AveragingMethod {
   private static final long NONE = Long.MIN_VALUE;
@@ -63,8 +63,8 @@ public final class D2 extends AveragingMethod {
   @Override
   public boolean average(FlatVector x) {
     averaging.mean(0, own, x, true);
-    // own = x + u + c, so that x⁺ − x − u = c + what the exchange moved. Taken before it is rounded
-    // to the digits of x: the corrections would sum those roundings up.
+    // own = x + u + c, so that x⁺ − x − u = c + the exchange's displacement. Use it before it is
+    // rounded to the precision of x, or the corrections would accumulate the rounding errors.
     correction.axpy(1, averaging.moved());
     own.copyFrom(x);
     begun = false;

@@ -15,11 +15,11 @@ import org.estafette.memory.Precision;
 
 /**
  * Decentralised parallel SGD (Lian et al., 2017): x_i ← Σ_j W_ij h_j with the half steps h = x − Δ.
- * Overlapped, the messages rest on the parameters before the local steps: x_i ← Σ_j W_ij x_j − Δ_i.
+ * Overlapped, the messages carry the parameters before the local steps: x_i ← Σ_j W_ij x_j − Δ_i.
  *
- * <p>Their worker's pace is then the overlapped one, and messages travel during the local steps.
+ * <p>The worker's pace must then be overlapped, and messages travel during the local steps.
  *
- * <p>Where a message is lost, the weights that are left are scaled to sum 1.
+ * <p>If a message is lost, the remaining weights are renormalized.
  */
 public final class DpSgd extends AveragingMethod {
   private final boolean overlap;
@@ -29,7 +29,7 @@ public final class DpSgd extends AveragingMethod {
   /**
    * For vectors of that length and precision.
    *
-   * @param overlap whether messages rest on the parameters before the local steps
+   * @param overlap whether messages carry the parameters before the local steps
    */
   public DpSgd(long length, Precision precision, boolean overlap) {
     super(1, Averaging.Missing.RESCALE, length, precision);

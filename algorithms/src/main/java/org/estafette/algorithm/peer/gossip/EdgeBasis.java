@@ -2,7 +2,7 @@ package org.estafette.algorithm.peer.gossip;
 
 import org.estafette.algorithm.random.CounterRandom;
 
-/** Where the first factors of an edge come from: the same at both ends. */
+/** Supplies the initial factors of an edge, identical at both ends. */
 @FunctionalInterface
 public interface EdgeBasis {
   /**
@@ -11,7 +11,7 @@ public interface EdgeBasis {
    * @param lower slot of the lower end
    * @param higher slot of the higher end
    * @param matrix which matrix of the layout
-   * @param count power iterations of the edge before
+   * @param count power iterations done on the edge so far
    * @param p m × r
    * @param q c × r
    */

@@ -23,7 +23,7 @@ import org.estafette.topology.advice.GraphNeeds;
  * x_{i−offset})/2. The push-sum weights stay 1 and are not sent. Its worker rewires it before each
  * averaging.
  *
- * <p>Where a message is lost, the worker's own value takes its place.
+ * <p>If a message is lost, the worker's own value takes its place.
  */
 public final class GradientPush extends AveragingMethod {
   private final int averagings;

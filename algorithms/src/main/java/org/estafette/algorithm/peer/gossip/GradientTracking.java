@@ -18,9 +18,9 @@ import org.estafette.memory.Precision;
  * c) and c⁺ = W(u + c) − u. Part 0 is x + u + c, part 1 is u + c.
  *
  * <p>Part 1 is a share of a sum over the workers, so that no message may be superseded: the two
- * parts of an exchange belong together. Where a message is lost, the weights that are left are
- * scaled to sum 1; the corrections then no longer sum to 0. When the live workers change they begin
- * again at 0.
+ * parts of an exchange belong together. If a message is lost, the remaining weights are
+ * renormalized; the corrections then no longer sum to 0. When the live workers change they restart
+ * at 0.
  */
 public final class GradientTracking extends AveragingMethod {
   private static final long NONE = Long.MIN_VALUE;

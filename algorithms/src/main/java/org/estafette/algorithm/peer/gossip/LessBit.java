@@ -20,9 +20,10 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 
 /**
- * LessBit (Kovalev et al., arXiv 2011.01697), the form with gradients: neighbours do not average
- * but agree on prices z for being apart, so that each reaches the optimum of all. Only a part of
- * the parameters travels at a time, as a difference to a shift h that all who receive it know.
+ * LessBit (Kovalev et al., arXiv 2011.01697), the gradient variant: instead of averaging,
+ * neighbours maintain dual variables z that penalize disagreement, so that each reaches the global
+ * optimum. Each exchange sends only part of the parameters, as a difference from a shift h that all
+ * receivers know.
  *
  * <pre>
  * x ← x − Δ + η·z                         η: the sum of the steps' learning rates
@@ -30,15 +31,15 @@ import org.estafette.memory.Precision;
  * z ← z + θ·Σ_j W_ij·(x̂_j − x̂);  h ← h + Q(x − h)/m
  * </pre>
  *
- * Q takes every m-th parameter times m, others in each exchange. With the shift's rate of 1/m that
- * makes h the values that were last sent, so that these travel themselves, and the neighbours'
- * copies of h need nothing but the newest messages. For convex models: with too large a θ it
- * diverges.
+ * Q selects every m-th parameter, at a new offset in each exchange, and multiplies it by m. With a
+ * shift rate of 1/m, h equals the values last sent, so the values themselves are sent, and
+ * neighbours can update their copies of h from the newest messages alone. For convex models: with
+ * too large a θ it diverges.
  *
- * <p>A message is the parameters of the sender's turn, from the front of the vector on; its mass is
- * 1 + the turn, or m more while the sender learns its neighbours' shifts again. When the live
- * workers change, all do, and prices begin at 0. Where a message is lost, prices no longer sum to
- * 0, and an error of that size stays.
+ * <p>A message holds the selected parameters at the front of the vector; its mass is 1 + the offset
+ * (turn), plus m while the sender relearns its neighbours' shifts. When the live set changes, all
+ * workers relearn them and z restarts at 0. If a message is lost, the z no longer sum to 0, and an
+ * error of that size remains.
  */
 public final class LessBit implements PeerMethod {
   private static final long NONE = Long.MIN_VALUE;
@@ -47,19 +48,19 @@ public final class LessBit implements PeerMethod {
   private final double theta;
   private final FlatVector own;
   private final FlatVector shift;
-  private final FlatVector price;
-  private final FlatVector apart;
+  private final FlatVector dual;
+  private final FlatVector difference;
   private final Map<PeerId, FlatVector> shifts = new TreeMap<>();
-  private final Map<PeerId, Lease> heard = new HashMap<>();
+  private final Map<PeerId, Lease> received = new HashMap<>();
   private final Map<PeerId, Integer> turns = new HashMap<>();
   private Neighbourhood around = Neighbourhood.NONE;
   private long epoch = NONE;
 
-  /** Exchanges so far, which decide whose turn it is. */
+  /** Exchanges so far, which determine the offset. */
   private long exchanges;
 
   /** Exchanges until the neighbours' shifts are known. */
-  private int learning;
+  private int warmup;
 
   private double spread = Double.NaN;
 
@@ -78,18 +79,18 @@ public final class LessBit implements PeerMethod {
     }
     this.parts = parts;
     this.theta = theta;
-    this.learning = equal ? 0 : parts;
+    this.warmup = equal ? 0 : parts;
     this.own = precision.zeros(length);
     this.shift = precision.zeros(length);
-    this.price = precision.zeros(length);
-    this.apart = precision.zeros(length);
+    this.dual = precision.zeros(length);
+    this.difference = precision.zeros(length);
   }
 
   @Override
   public void rewire(Neighbourhood to, long newEpoch) {
     if (epoch != NONE && newEpoch > epoch) {
-      price.fill(0);
-      learning = parts;
+      dual.fill(0);
+      warmup = parts;
     }
     epoch = newEpoch;
     around = to;
@@ -126,7 +127,7 @@ public final class LessBit implements PeerMethod {
   @Override
   public void trained(FlatVector x, FlatVector delta, double rate) {
     own.difference(x, delta);
-    own.axpy(rate, price);
+    own.axpy(rate, dual);
   }
 
   /** The first parameter that a worker sends in this exchange; every m-th after it follows. */
@@ -142,7 +143,7 @@ public final class LessBit implements PeerMethod {
     for (long i = turn; i < own.length(); i += parts) {
       into.set(at++, own.get(i));
     }
-    return 1 + turn + (learning > 0 ? parts : 0);
+    return 1 + turn + (warmup > 0 ? parts : 0);
   }
 
   @Override
@@ -157,13 +158,13 @@ public final class LessBit implements PeerMethod {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "message of %s, mass=%s (expected one of %s, 1 <= mass < %d)",
+              "message from %s, mass=%s (expected one of %s, 1 <= mass < %d)",
               from,
               mass,
               around.from(),
               1 + 2 * parts));
     }
-    Lease old = heard.put(from, values);
+    Lease old = received.put(from, values);
     if (old != null) {
       old.close();
     }
@@ -176,29 +177,29 @@ public final class LessBit implements PeerMethod {
     double squares = 0;
     for (int j = 0; j < around.from().size(); j++) {
       PeerId peer = around.from().get(j);
-      Lease message = heard.get(peer);
+      Lease message = received.get(peer);
       FlatVector theirs = shifts.get(peer);
       if (message == null || theirs == null) {
         continue;
       }
       int theirTurn = turns.getOrDefault(peer, 0);
-      boolean priced = learning == 0 && theirTurn < parts;
+      boolean updatesDual = warmup == 0 && theirTurn < parts;
       double weight = theta * around.fromWeights().get(j);
-      if (priced) {
-        apart.difference(theirs, shift);
-        squares += apart.squaredNorm();
-        price.axpy(weight, apart);
+      if (updatesDual) {
+        difference.difference(theirs, shift);
+        squares += difference.squaredNorm();
+        dual.axpy(weight, difference);
         add(-weight * parts, shift, turn);
       }
-      take(message.vector(), theirs, theirTurn % parts, priced ? weight * parts : 0);
+      applyMessage(message.vector(), theirs, theirTurn % parts, updatesDual ? weight * parts : 0);
     }
     for (long i = turn; i < own.length(); i += parts) {
       shift.set(i, own.get(i));
     }
-    spread = heard.isEmpty() ? Double.NaN : Math.sqrt(squares / heard.size());
+    spread = received.isEmpty() ? Double.NaN : Math.sqrt(squares / received.size());
     close();
     exchanges++;
-    learning = Math.max(0, learning - 1);
+    warmup = Math.max(0, warmup - 1);
     x.copyFrom(own);
     return false;
   }
@@ -206,16 +207,16 @@ public final class LessBit implements PeerMethod {
   /** z ← z + a·(x − h) for the parameters of this worker's turn. */
   private void add(double a, FlatVector from, int turn) {
     for (long i = turn; i < own.length(); i += parts) {
-      price.set(i, price.get(i) + a * (own.get(i) - from.get(i)));
+      dual.set(i, dual.get(i) + a * (own.get(i) - from.get(i)));
     }
   }
 
-  /** The same for a neighbour's, which become its shift. */
-  private void take(FlatVector message, FlatVector theirs, int turn, double a) {
+  /** Updates z likewise from a neighbour's parameters, which become its shift. */
+  private void applyMessage(FlatVector message, FlatVector theirs, int turn, double a) {
     long at = 0;
     for (long i = turn; i < own.length(); i += parts) {
       double value = message.get(at++);
-      price.set(i, price.get(i) + a * (value - theirs.get(i)));
+      dual.set(i, dual.get(i) + a * (value - theirs.get(i)));
       theirs.set(i, value);
     }
   }
@@ -227,13 +228,13 @@ public final class LessBit implements PeerMethod {
 
   @Override
   public Map<String, FlatVector> state() {
-    return Map.of("prices", price, "shift", shift);
+    return Map.of("prices", dual, "shift", shift);
   }
 
   @Override
   public void close() {
-    heard.values().forEach(Lease::close);
-    heard.clear();
+    received.values().forEach(Lease::close);
+    received.clear();
     turns.clear();
   }
 

@@ -8,16 +8,16 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * A tensor of two and more dimensions as a matrix inside the flat vector: its first dimension by
- * the rest.
+ * A tensor of two or more dimensions as a matrix inside the flat vector: its first dimension by the
+ * rest.
  *
  * @param offset its first element
  * @param rows m
  * @param columns c
- * @param rank r, at most the smaller of both
+ * @param rank r, at most min(m, c)
  */
 public record MatrixSlice(long offset, int rows, int columns, int rank) {
-  /** The matrices of a layout, with the same rank where they are large enough. */
+  /** The matrices of a layout, with the rank capped at their shorter side. */
   public static List<MatrixSlice> of(Layout layout, int rank) {
     List<MatrixSlice> matrices = new ArrayList<>();
     for (TensorSpec tensor : layout.tensors()) {
@@ -80,7 +80,7 @@ public record MatrixSlice(long offset, int rows, int columns, int rank) {
 
   /**
    * Modified Gram–Schmidt on the columns of {@code a} (n × r), each divided by its norm + 1e-8: a
-   * column of zeros stays one.
+   * column of zeros stays zero.
    */
   public static void orthonormalise(double[] a, int n, int r) {
     for (int k = 0; k < r; k++) {

@@ -9,7 +9,7 @@ import org.estafette.algorithm.peer.Neighbourhood;
 final class NeighbourhoodWeights {
   private NeighbourhoodWeights() {}
 
-  /** (W + I)/2: no eigenvalue below 0 where W is symmetric. */
+  /** (W + I)/2: no eigenvalue below 0 if W is symmetric. */
   static Neighbourhood lazy(Neighbourhood around) {
     return new Neighbourhood(
         around.self(),
@@ -22,8 +22,8 @@ final class NeighbourhoodWeights {
   }
 
   /**
-   * Only the neighbours of {@code open}; what the others weighed goes to the worker itself. Done at
-   * both ends of an edge, a symmetric W stays symmetric and doubly stochastic.
+   * Only the neighbours of {@code open}; the others' weight goes to the worker itself. Done at both
+   * ends of an edge, a symmetric W stays symmetric and doubly stochastic.
    */
   static Neighbourhood only(Neighbourhood around, List<PeerId> open) {
     double self = around.selfWeight();

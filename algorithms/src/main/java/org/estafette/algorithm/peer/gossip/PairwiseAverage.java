@@ -3,11 +3,10 @@ package org.estafette.algorithm.peer.gossip;
 import org.estafette.memory.FlatVector;
 
 /**
- * Two workers replace both their models by the mean, without a moment at which both stand still
- * (AD-PSGD; Lian et al., 2018). One sends its model; the other moves half of the difference towards
- * it and answers with that half, which the first adds. What one gives the other takes, so that the
- * sum over all workers stays, whatever else they did meanwhile; where they did nothing else both
- * hold the mean.
+ * Two workers replace both their models by the mean, without blocking (AD-PSGD; Lian et al., 2018).
+ * One sends its model; the other moves half of the difference towards it and answers with that
+ * half, which the first adds. The sum over all workers is preserved even if their models change in
+ * the meantime; if they do not, both hold the mean.
  */
 public final class PairwiseAverage {
   private final FlatVector x;
@@ -32,7 +31,7 @@ public final class PairwiseAverage {
   }
 
   /**
-   * Answers a question: half ← (x − theirs)/2, x ← x − half.
+   * Answers a request: half ← (x − theirs)/2, x ← x − half.
    *
    * @return ‖x − theirs‖ before
    */

@@ -43,37 +43,37 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * AD-PSGD (Lian et al., 2018): gradients are taken on a snapshot; meanwhile the worker averages in
- * pairs with neighbours; then the gradient, stale by now, is applied to what the model has become.
- * Nobody waits for anybody.
+ * pairs with neighbours; then the gradient, stale by now, is applied to the current model. Workers
+ * never wait.
  *
- * <p>Every other live worker, in the order of slots, is active: once a round it asks a neighbour
- * that is passive, drawn at random, for an average; the passive ones answer at once. So there is no
- * circle of workers that ask one another, and each pair averages by one question and one answer
- * (see {@link PairwiseAverage}). Edges between two of a kind are not used: the graph should be
- * bipartite in that order, as an even ring or a chain is.
+ * <p>Every other live worker, in the order of slots, is active: once a round it asks a random
+ * passive neighbour for an average; the passive ones answer at once. So there is no cycle of
+ * requests, and each average takes one request and one reply (see {@link PairwiseAverage}). Edges
+ * between two active or two passive workers are not used: the graph should be bipartite in that
+ * order, as an even ring or a chain is.
  *
- * <p>A question has a number, and its answer counts once. A question that is not answered within
- * the timeout is asked again under the same number; who answered it already repeats the answer. So
- * no loss, doubling or delay changes the sum of all models.
+ * <p>Requests are numbered, and each reply counts once. After a timeout the request is resent with
+ * the same number; a worker that has already replied repeats its reply. So no loss, duplication or
+ * delay changes the sum of all models.
  */
 public final class PairwiseWorker implements Peer {
   private static final String TIMEOUT = "answer";
   private static final String ASK = "parameters";
-  private static final int QUESTION = 0;
+  private static final int REQUEST = 0;
   private static final int ANSWER = 1;
 
   /** The last reply to a neighbour: its incarnation, its request, and the half that it got. */
   private record Answered(int incarnation, long number, Lease half) {
-    boolean to(Header question) {
-      return question.incarnation() == incarnation && question.round() == number;
+    boolean to(Header request) {
+      return request.incarnation() == incarnation && request.round() == number;
     }
   }
 
   /** Identifies a request by the sender's incarnation and a sequence number. */
   private record RequestId(int incarnation, long number) {
-    boolean covers(Header question) {
-      return question.incarnation() < incarnation
-          || question.incarnation() == incarnation && question.round() <= number;
+    boolean covers(Header request) {
+      return request.incarnation() < incarnation
+          || request.incarnation() == incarnation && request.round() <= number;
     }
   }
 
@@ -96,12 +96,12 @@ public final class PairwiseWorker implements Peer {
   private boolean joining;
   private int asked;
 
-  /** Others that ask for parameters themselves. */
+  /** Other workers that are also requesting parameters. */
   private final SortedSet<PeerId> alsoJoining = new TreeSet<>();
 
   private long sequence;
   private long round;
-  private long questions;
+  private long requests;
   private @Nullable PeerId partner;
   private double squares;
   private int averages;
@@ -117,10 +117,10 @@ public final class PairwiseWorker implements Peer {
   }
 
   /**
-   * A worker that is there from the beginning.
+   * A worker that takes part from the start.
    *
-   * @param plan run, steps, rounds and timeout; the pace says nothing here
-   * @param x the parameters to begin from; the worker's own from now on
+   * @param plan run, steps, rounds and timeout; the pace is ignored
+   * @param x the initial parameters; the worker owns them from now on
    * @param seed of the choice of neighbours
    */
   public static PairwiseWorker starting(
@@ -159,7 +159,7 @@ public final class PairwiseWorker implements Peer {
     }
   }
 
-  // Who is there.
+  // Membership.
 
   private void changed(View view, Effects effects) {
     if (view.epoch() <= epoch) {
@@ -167,7 +167,7 @@ public final class PairwiseWorker implements Peer {
     }
     wire(view, effects);
     if (partner != null && !live.contains(partner)) {
-      partner = null; // What it may have given is gone with it.
+      partner = null; // Its reply, if any, is lost.
       effects.cancelTimer(TIMEOUT);
     }
     for (PeerId gone : List.copyOf(answered.keySet())) {
@@ -202,10 +202,10 @@ public final class PairwiseWorker implements Peer {
   private void join(Effects effects) {
     List<PeerId> others = others();
     if (others.isEmpty()) {
-      beginWithItsOwn(effects);
+      startFromOwnParameters(effects);
       return;
     }
-    // In turn, until one answers: a model that began anew would be averaged into the others.
+    // Ask in turn until one answers: an untrained model would be averaged into the others.
     effects.send(others.get(asked++ % others.size()), new Pull(header(0, round), Double.NaN));
     effects.setTimer(ASK, plan.askAgain());
   }
@@ -214,7 +214,7 @@ public final class PairwiseWorker implements Peer {
     return live.stream().filter(p -> !p.equals(self)).toList();
   }
 
-  private void beginWithItsOwn(Effects effects) {
+  private void startFromOwnParameters(Effects effects) {
     joining = false;
     effects.cancelTimer(ASK);
     train(effects);
@@ -228,7 +228,7 @@ public final class PairwiseWorker implements Peer {
       alsoJoining.add(h.sender());
       List<PeerId> others = others();
       if (alsoJoining.containsAll(others) && others.stream().allMatch(p -> self.compareTo(p) < 0)) {
-        beginWithItsOwn(effects); // Nobody has parameters of the run.
+        startFromOwnParameters(effects); // Nobody has parameters of the run.
       }
     } else {
       Lease copy = effects.lease();
@@ -251,19 +251,19 @@ public final class PairwiseWorker implements Peer {
         new TrainOrder(
             plan.steps(), self.slot(), step, step * plan.scheduleStride(), plan.scheduleStride()));
     if (partner == null && !passive.isEmpty()) {
-      questions++;
+      requests++;
       long key = CounterRandom.key(seed, self.slot());
-      partner = passive.get((int) CounterRandom.below(key, questions, passive.size()));
+      partner = passive.get((int) CounterRandom.below(key, requests, passive.size()));
       ask(partner, effects);
     }
   }
 
-  private void ask(PeerId whom, Effects effects) {
+  private void ask(PeerId neighbour, Effects effects) {
     Lease mine = effects.lease();
     model.ask(mine.vector());
     effects.send(
-        whom,
-        new NeighbourShare(header(incarnation, questions), new ExchangeTag(QUESTION, 0, 1), mine));
+        neighbour,
+        new NeighbourShare(header(incarnation, requests), new ExchangeTag(REQUEST, 0, 1), mine));
     if (Double.isFinite(plan.timeout())) {
       effects.setTimer(TIMEOUT, plan.timeout());
     }
@@ -276,7 +276,7 @@ public final class PairwiseWorker implements Peer {
         return;
       }
       if (e.diverged()) {
-        DivergenceCheck.stay(
+        DivergenceCheck.discardRound(
             e, new Header(plan.run(), self, incarnation, 0, epoch, 0, round + 1), effects);
       }
       model.trained(delta.vector());
@@ -303,7 +303,7 @@ public final class PairwiseWorker implements Peer {
       case Pull p -> pulled(p, effects);
       case NeighbourModel m -> {
         if (!joining) {
-          effects.ended(m.header(), Ending.HEARD); // A second answer is no fault.
+          effects.ended(m.header(), Ending.HEARD); // A second answer is normal.
           m.discard();
         } else if (isValid(m.header(), m.parameters().vector(), effects)) {
           effects.ended(m.header(), Ending.HEARD);
@@ -321,7 +321,7 @@ public final class PairwiseWorker implements Peer {
       case NeighbourShare s -> {
         if (!isValid(s.header(), s.values().vector(), effects)) {
           s.discard();
-        } else if (s.tag().exchange() == QUESTION) {
+        } else if (s.tag().exchange() == REQUEST) {
           onRequest(s, effects);
         } else {
           answer(s, effects);
@@ -358,39 +358,39 @@ public final class PairwiseWorker implements Peer {
 
   private void onRequest(NeighbourShare s, Effects effects) {
     Header h = s.header();
-    PeerId probe = h.sender();
-    if (joining || !live.contains(probe)) {
-      refused(h, Refusal.NOT_A_NEIGHBOUR, probe + " (expected one of " + live + ")", effects);
+    PeerId requester = h.sender();
+    if (joining || !live.contains(requester)) {
+      refused(h, Refusal.NOT_A_NEIGHBOUR, requester + " (expected one of " + live + ")", effects);
       s.discard();
       return;
     }
-    Answered last = answered.get(probe);
-    RequestId before = newest.get(probe);
+    Answered last = answered.get(requester);
+    RequestId before = newest.get(requester);
     if (before != null && before.covers(h)) {
       s.discard();
       if (last != null && last.to(h)) {
         effects.ended(h, Ending.HEARD);
-        reply(probe, last, effects); // The answer was lost, or is still under way.
+        reply(requester, last, effects); // The answer was lost, or is still in flight.
       } else {
         refused(h, Refusal.DUPLICATE, "question=" + h.round() + " is answered", effects);
       }
       return;
     }
-    newest.put(probe, new RequestId(h.incarnation(), h.round()));
-    forget(probe);
+    newest.put(requester, new RequestId(h.incarnation(), h.round()));
+    forget(requester);
     effects.ended(h, Ending.AVERAGED);
     Lease half = effects.lease();
     averaged(model.answer(s.values().vector(), half.vector()));
     s.discard();
     Answered now = new Answered(h.incarnation(), h.round(), half);
-    answered.put(probe, now);
-    reply(probe, now, effects);
+    answered.put(requester, now);
+    reply(requester, now, effects);
   }
 
   /** Echoes the incarnation and number of the request, so that its sender can match the reply. */
-  private void reply(PeerId probe, Answered to, Effects effects) {
+  private void reply(PeerId requester, Answered to, Effects effects) {
     effects.send(
-        probe,
+        requester,
         new NeighbourShare(
             header(to.incarnation(), to.number()),
             new ExchangeTag(ANSWER, 0, 1),
@@ -399,11 +399,11 @@ public final class PairwiseWorker implements Peer {
 
   private void answer(NeighbourShare s, Effects effects) {
     Header h = s.header();
-    if (!h.sender().equals(partner) || h.version() != incarnation || h.round() != questions) {
+    if (!h.sender().equals(partner) || h.version() != incarnation || h.round() != requests) {
       refused(
           h,
           Refusal.DUPLICATE,
-          "answer=" + h.round() + " (waiting for " + questions + " of " + partner + ")",
+          "answer=" + h.round() + " (waiting for " + requests + " of " + partner + ")",
           effects);
       s.discard();
       return;
@@ -481,7 +481,7 @@ public final class PairwiseWorker implements Peer {
 
     @Override
     public Delivery delivery(Request request) {
-      return Delivery.EACH; // Each question and each answer counts.
+      return Delivery.EACH; // Every request and reply counts.
     }
 
     @Override

@@ -5,7 +5,7 @@ import org.estafette.memory.FlatVector;
 
 /**
  * One end of an edge in PowerGossip: p and q of every matrix, the same bits at both ends, and this
- * end's products of the exchange that is under way.
+ * end's products of the current exchange.
  */
 final class PowerEdge {
   private final List<MatrixSlice> matrices;
@@ -73,14 +73,16 @@ final class PowerEdge {
       int length = odd ? p[i].length : q[i].length;
       for (int k = 0; k < length; k++) {
         into.set(at, product[i][k]);
-        // What the neighbour reads, rounded as it is, so that both ends compute the same bits.
+        // Keep the rounded value that the neighbour reads, so that both ends compute the same bits.
         product[i][k] = into.get(at++);
       }
     }
     orthonormal = true;
   }
 
-  /** Ends the iteration with the neighbour's products; returns the sum of their squares' norm. */
+  /**
+   * Ends the iteration with the neighbour's products; returns the squared norm of the difference.
+   */
   double advance(FlatVector theirs) {
     boolean odd = count % 2 == 1;
     long at = 0;

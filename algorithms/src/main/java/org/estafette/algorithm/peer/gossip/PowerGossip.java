@@ -20,18 +20,18 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.TensorSpec;
 
 /**
- * PowerGossip (Vogels, Karimireddy and Jaggi, 2020): each edge follows the difference of its ends,
- * matrix by matrix, by power iterations of rank r that are warm-started from one another. In an
- * iteration of odd count both ends orthonormalise q and send X·q, and p = X_hi·q − X_lo·q; in one
- * of even count p and Xᵀ·p. Then X_hi ← X_hi − W_ij·p·qᵀ and X_lo ← X_lo + W_ij·p·qᵀ, all edges
- * from the same X. What is no matrix is averaged plainly in the first exchange of a round. The
- * first round leaves matrices alone: workers start equal. Its exchanges take place all the same, as
- * a worker that joins has its first round when others are far beyond theirs.
+ * PowerGossip (Vogels, Karimireddy and Jaggi, 2020): each edge tracks the difference between its
+ * ends, matrix by matrix, by power iterations of rank r that are warm-started from one another. In
+ * an iteration of odd count both ends orthonormalise q and send X·q, and p = X_hi·q − X_lo·q; in
+ * one of even count p and Xᵀ·p. Then X_hi ← X_hi − W_ij·p·qᵀ and X_lo ← X_lo + W_ij·p·qᵀ, all edges
+ * from the same X. Other tensors are averaged directly in the first exchange of a round. The first
+ * round leaves matrices alone: workers start equal. Its exchanges take place anyway, because a
+ * joining worker's first round is not the others' first.
  *
- * <p>A message is r·m or r·c numbers a matrix and the other parameters, from the front of the
- * vector on; its mass is 1 + the iterations that its sender has done on this edge. Where the two
- * ends differ in that, because a message was lost, both restart from the basis of the larger count:
- * factors of unequal ends would tear the workers apart.
+ * <p>A message holds r·m or r·c numbers per matrix, then the other parameters, at the front of the
+ * vector; its mass is 1 + the iterations that its sender has done on this edge. If the two counts
+ * differ because a message was lost, both restart from the basis of the larger count: mismatched
+ * factors would drive the workers apart.
  */
 public final class PowerGossip implements PeerMethod {
   private static final long NONE = Long.MIN_VALUE;
@@ -42,11 +42,11 @@ public final class PowerGossip implements PeerMethod {
   private final List<TensorSpec> others;
   private final FlatVector own;
   private final Map<PeerId, PowerEdge> edges = new TreeMap<>();
-  private final Map<PeerId, Lease> heard = new HashMap<>();
+  private final Map<PeerId, Lease> received = new HashMap<>();
   private final Map<PeerId, Double> counts = new HashMap<>();
   private Neighbourhood around = Neighbourhood.NONE;
   private long epoch = NONE;
-  private boolean equal = true;
+  private boolean firstRound = true;
   private int exchange;
   private double spread = Double.NaN;
 
@@ -54,7 +54,7 @@ public final class PowerGossip implements PeerMethod {
    * A worker's side.
    *
    * @param rank r
-   * @param iterations power iterations, each an exchange, of a round
+   * @param iterations power iterations per round, one exchange each
    */
   public PowerGossip(
       Layout layout, Precision precision, int rank, int iterations, EdgeBasis basis) {
@@ -82,8 +82,8 @@ public final class PowerGossip implements PeerMethod {
           peer,
           p -> {
             PowerEdge edge = new PowerEdge(matrices, basis, to.self().slot(), p.slot());
-            if (!equal) {
-              // Where the other end joins, it skips its first round from the same factors.
+            if (!firstRound) {
+              // If the other end joins, it skips its first round from the same factors.
               edge.skip(iterations);
             }
             return edge;
@@ -95,7 +95,7 @@ public final class PowerGossip implements PeerMethod {
     PowerEdge known = edges.get(neighbour);
     if (known == null) {
       throw new IllegalArgumentException(
-          neighbour + " is no neighbour (expected one of " + around.from() + ")");
+          neighbour + " is not a neighbour (expected one of " + around.from() + ")");
     }
     return known;
   }
@@ -120,16 +120,16 @@ public final class PowerGossip implements PeerMethod {
   public double compose(PeerId to, int part, FlatVector into) {
     PowerEdge edge = edge(to);
     into.fill(0);
-    if (!equal) {
+    if (!firstRound) {
       edge.compose(own, into);
     }
     if (exchange == 0) {
-      copyOthers(into, equal ? 0 : products(edge.count()));
+      copyOthers(into, firstRound ? 0 : products(edge.count()));
     }
-    return equal ? 0 : 1 + (double) edge.count();
+    return firstRound ? 0 : 1 + (double) edge.count();
   }
 
-  /** Numbers of the products in a message of an iteration of that count. */
+  /** Number of product elements in a message of that iteration. */
   private long products(long count) {
     long sum = 0;
     for (MatrixSlice m : matrices) {
@@ -152,9 +152,9 @@ public final class PowerGossip implements PeerMethod {
     if (!around.from().contains(from)) {
       values.close();
       throw new IllegalArgumentException(
-          "message of " + from + " (expected one of " + around.from() + ")");
+          "message from " + from + " (expected one of " + around.from() + ")");
     }
-    Lease old = heard.put(from, values);
+    Lease old = received.put(from, values);
     if (old != null) {
       old.close();
     }
@@ -170,9 +170,9 @@ public final class PowerGossip implements PeerMethod {
     }
     for (int j = 0; j < around.from().size(); j++) {
       PeerId peer = around.from().get(j);
-      Lease message = heard.get(peer);
+      Lease message = received.get(peer);
       PowerEdge edge = edge(peer);
-      if (equal) {
+      if (firstRound) {
         edge.skip(1);
       }
       if (message == null) {
@@ -180,7 +180,7 @@ public final class PowerGossip implements PeerMethod {
       }
       answered++;
       long theirs = (long) counts.getOrDefault(peer, 0.0).doubleValue() - 1;
-      if (equal) {
+      if (firstRound) {
         continue;
       }
       if (theirs != edge.count()) {
@@ -194,7 +194,7 @@ public final class PowerGossip implements PeerMethod {
     spread = answered == 0 ? Double.NaN : Math.sqrt(squares / answered);
     exchange++;
     boolean more = exchange < iterations;
-    equal &= more;
+    firstRound &= more;
     x.copyFrom(own);
     return more;
   }
@@ -208,7 +208,7 @@ public final class PowerGossip implements PeerMethod {
     double sum = around.selfWeight();
     for (int j = 0; j < around.from().size(); j++) {
       PeerId peer = around.from().get(j);
-      Lease message = heard.get(peer);
+      Lease message = received.get(peer);
       if (message != null) {
         long count = (long) counts.getOrDefault(peer, 0.0).doubleValue() - 1;
         messages.add(message.vector());
@@ -243,8 +243,8 @@ public final class PowerGossip implements PeerMethod {
 
   @Override
   public void close() {
-    heard.values().forEach(Lease::close);
-    heard.clear();
+    received.values().forEach(Lease::close);
+    received.clear();
     counts.clear();
   }
 

@@ -26,21 +26,21 @@ import org.estafette.topology.advice.GraphNeeds;
  * Push-sum (Kempe et al., 2003; with gradients Nedić and Olshevsky, 2016, Assran et al., 2019) on
  * any directed graph. A worker holds mass (x, w), w = 1 at the start; gradients are taken at z =
  * x/w. It sends P_ji·(x, w) to each j and keeps the rest; the columns of P sum to 1, so that Σx and
- * Σw stay whatever the graph. What it did not compose it keeps.
+ * Σw are conserved on any graph. Shares that were not composed stay with the worker.
  *
- * <p>Each message counts exactly once, whenever it comes. A lost one takes its mass with it; {@link
- * AsyncPushSum} is for networks that lose.
+ * <p>Each message counts exactly once, whenever it arrives. A lost one takes its mass with it;
+ * {@link AsyncPushSum} is for lossy networks.
  */
 public final class PushSum extends AbstractPushSum {
   /** How a step of z becomes one of x. */
   public enum Step {
-    /** x ← x − Δ: as published. Blows up where w becomes small, as with unequal speeds. */
+    /** x ← x − Δ: as published. Diverges if w becomes small, as with unequal speeds. */
     PLAIN,
     /** x ← x − w·Δ, which is z ← z − Δ. */
     WEIGHTED
   }
 
-  private double given;
+  private double sentShare;
 
   /** For vectors of that length and precision. */
   public PushSum(long length, Precision precision, Step step) {
@@ -60,17 +60,17 @@ public final class PushSum extends AbstractPushSum {
 
   @Override
   void settle() {
-    if (given != 0) {
-      own.scale(1 - given);
-      weight *= 1 - given;
-      given = 0;
+    if (sentShare != 0) {
+      own.scale(1 - sentShare);
+      weight *= 1 - sentShare;
+      sentShare = 0;
     }
   }
 
   @Override
   public double compose(PeerId to, int part, FlatVector into) {
     double share = share(to);
-    given += share;
+    sentShare += share;
     into.copyFrom(own);
     into.scale(share);
     return share * weight;
@@ -86,7 +86,7 @@ public final class PushSum extends AbstractPushSum {
       point.scale(1 / weight);
       point.axpy(-1 / mass, message);
       squares += point.squaredNorm();
-      heard++;
+      received++;
     }
   }
 

@@ -21,8 +21,8 @@ import org.estafette.memory.Precision;
 
 /**
  * QG-Adam (Lin et al., 2021): the inner AdamW begins each round with moments that are refreshed
- * from d, what the round moved, exchanges included, scaled to global length 1: m ← β₁m + (1 − β₁)d,
- * v ← β₂v + (1 − β₂)d².
+ * from d, the round's displacement including exchanges, normalized to global norm 1: m ← β₁m + (1 −
+ * β₁)d, v ← β₂v + (1 − β₂)d².
  */
 public final class QuasiGlobalAdam extends ForwardingPeerMethod {
   private static final double EPSILON = 1e-8;
@@ -33,7 +33,7 @@ public final class QuasiGlobalAdam extends ForwardingPeerMethod {
   private final FlatVector second;
   private final FlatVector moved;
 
-  /** Moments around another method. Its inner optimizer is AdamW with the same β. */
+  /** Wraps another method. Its inner optimizer is AdamW with the same β. */
   public QuasiGlobalAdam(
       PeerMethod inner, long length, Precision precision, double beta1, double beta2) {
     super(inner);
@@ -61,7 +61,7 @@ public final class QuasiGlobalAdam extends ForwardingPeerMethod {
     if (!more) {
       moved.axpy(-1, x);
       moved.scale(1 / (Math.sqrt(moved.squaredNorm()) + EPSILON));
-      // A step of rate 0 refreshes the moments and leaves x bit for bit.
+      // A step of rate 0 refreshes the moments and leaves x unchanged.
       x.adamStep(first, second, moved, new AdamStep(0, beta1, beta2, EPSILON, 0, 1, 1));
     }
     return more;

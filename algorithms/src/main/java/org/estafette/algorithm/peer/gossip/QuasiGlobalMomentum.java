@@ -22,13 +22,12 @@ import org.estafette.memory.Precision;
 
 /**
  * Quasi-global momentum (Lin et al., 2021): the local steps use a momentum m that follows not the
- * worker's gradients but what the whole round, exchanges included, moved: m ← μm + (1 − μ)(x_old −
- * x_new)/η. With H local steps η is the sum of their rates. The inner optimizer is given m before
- * each round and steps with it in heavy-ball, Nesterov's or normalised form; what it makes of m
- * within the round is forgotten.
+ * worker's gradients but the displacement of the whole round, including exchanges: m ← μm + (1 −
+ * μ)(x_old − x_new)/η. With H local steps η is the sum of their rates. The inner optimizer is given
+ * m before each round and steps with it in heavy-ball, Nesterov's or normalised form; its changes
+ * to m within the round are discarded.
  *
- * <p>A round in which nobody was heard counts like any other: then the worker's own steps are what
- * it moved.
+ * <p>A round without messages counts like any other; its displacement is the worker's own steps.
  */
 public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
   private static final double SMALLEST_RATE = 1e-8;
@@ -39,7 +38,7 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
   private double rate;
 
   /**
-   * Momentum around another method. Its inner optimizer is {@code form.optimizer(mu, …)}.
+   * Wraps another method. Its inner optimizer is {@code form.optimizer(mu, …)}.
    *
    * @param mu μ
    */

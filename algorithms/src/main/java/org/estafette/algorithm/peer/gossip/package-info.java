@@ -1,10 +1,10 @@
 /**
- * Gossip over any graph: each worker mixes its vector with its neighbours', in one of the forms of
- * the literature. One method a file, with the {@link org.estafette.algorithm.peer.PeerProvider} by
- * which the configuration knows it.
+ * Gossip over any graph: each worker mixes its vector with its neighbours', using a published
+ * method. Each method is one file, with the {@link org.estafette.algorithm.peer.PeerProvider} that
+ * registers it.
  *
- * <p>May enter: mixing weights, what is sent, kept and averaged. May not enter: rounds, membership,
- * drivers; and no vector may be allocated after a method was made.
+ * <p>Allowed here: mixing weights, what is sent, kept and averaged. Not allowed: rounds,
+ * membership, drivers; and no vector may be allocated after a method is constructed.
  */
 @NullMarked
 package org.estafette.algorithm.peer.gossip;

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * RelaySGD, model form. With h_i = x_i − Δ_i after the local steps, worker i sends its neighbour j
  * h_i + Σ_{k≠j} m_{k→i}, the sum of all models on its side of the edge, with their number; x_i ←
- * (S_i + (n − Q_i)·f_i)/n, where S_i is the sum of all that it has, Q_i their number, and f_i the
- * {@link Fill}. All workers start from the same parameters.
+ * (S_i + (n − Q_i)·f_i)/n, where S_i is the sum of all models it holds, Q_i their number, and f_i
+ * the {@link Fill}. All workers start from the same parameters.
  *
  * <p>With {@code keep} a &gt; 0 it is relaysum_mix: (1 − a)·x_i − Δ_i is relayed in place of h_i,
  * and x_i ← a·x_i + (S_i + (n − Q_i)·(1 − a)·f_i)/n.
@@ -123,7 +123,7 @@ public final class RelaySgd implements PeerMethod {
     any.operand(delta, -1);
     any.sumInto(half);
     for (RelaySums tree : trees) {
-      tree.touched();
+      tree.invalidate();
     }
   }
 
@@ -170,18 +170,18 @@ public final class RelaySgd implements PeerMethod {
 
   /** Returns Q. */
   private double average(RelaySums tree, FlatVector x, FlatVector into) {
-    double heard = 0;
+    double received = 0;
     for (List<RelaySums.Entry> edge : tree.edges()) {
       for (RelaySums.Entry e : edge) {
-        heard += e.count;
+        received += e.count;
       }
     }
-    double count = 1 + heard;
+    double count = 1 + received;
     double each = rounded(1 / (fill == Fill.COUNT ? count : workers));
     double missing = fill == Fill.START || fill == Fill.PREVIOUS ? workers - count : 0;
-    // The own half step takes what is left of 1, roundings among it: float32 weights that do not
-    // add up to 1 would shrink or blow up the parameters round by round.
-    double own = 1 - each * (heard + missing);
+    // The worker's half step gets the remaining weight, including rounding errors: float32 weights
+    // that do not add up to 1 would shrink or blow up the parameters round by round.
+    double own = 1 - each * (received + missing);
     tree.clearOperands();
     tree.operand(half, own);
     for (List<RelaySums.Entry> edge : tree.edges()) {
@@ -206,10 +206,10 @@ public final class RelaySgd implements PeerMethod {
     return half.precision() == Precision.FLOAT32 ? (float) weight : weight;
   }
 
-  /** Between the own half step and the mean of the models behind each edge that was heard. */
+  /** RMS distance between the worker's half step and the mean model of each fresh message. */
   private double measureSpread() {
     double sum = 0;
-    int heard = 0;
+    int received = 0;
     for (RelaySums tree : trees) {
       for (List<RelaySums.Entry> edge : tree.edges()) {
         for (RelaySums.Entry e : edge) {
@@ -219,12 +219,12 @@ public final class RelaySgd implements PeerMethod {
             tree.operand(half, -1);
             tree.sumInto(scratch);
             sum += scratch.squaredNorm();
-            heard++;
+            received++;
           }
         }
       }
     }
-    return heard == 0 ? Double.NaN : Math.sqrt(sum / heard);
+    return received == 0 ? Double.NaN : Math.sqrt(sum / received);
   }
 
   @Override
@@ -259,14 +259,14 @@ public final class RelaySgd implements PeerMethod {
       throw new IllegalArgumentException(
           "fill = "
               + fill.name().toLowerCase(Locale.ROOT)
-              + ", with asynchronous = true (expected hold: nobody waits, and the other fills take"
-              + " every message that is not there yet for a lost one)");
+              + ", with asynchronous = true (expected hold: nobody waits, and the other fills treat"
+              + " every message that has not arrived yet as lost)");
     }
     return new RelaySgd(fill, keep, layout.length(), precision);
   }
 
   /** What both forms have in common. */
-  abstract static class OfModels implements PeerMethodProvider {
+  abstract static class BaseProvider implements PeerMethodProvider {
     @Override
     public Set<Pace> paces() {
       return EnumSet.allOf(Pace.class);
@@ -280,7 +280,7 @@ public final class RelaySgd implements PeerMethod {
 
   /** {@code estafette.relay.form = "model"}. */
   @AutoService(PeerProvider.class)
-  public static final class Provider extends OfModels {
+  public static final class Provider extends BaseProvider {
     @Override
     public MethodInfo methodInfo() {
       return MethodInfo.of("model", "RelaySGD: sums of models.", FILL).only(StrategyKind.RELAY);
@@ -294,7 +294,7 @@ public final class RelaySgd implements PeerMethod {
 
   /** {@code estafette.relay.form = "mix"}. */
   @AutoService(PeerProvider.class)
-  public static final class MixProvider extends OfModels {
+  public static final class MixProvider extends BaseProvider {
     private static final Option<Double> MIX =
         Option.number("mix", 0.5, Range.below(0, 1), "a, the share that stays.");
 

@@ -11,11 +11,11 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came over each edge of one tree and is to be passed on over all others.
+ * Holds the messages received over each edge of one tree, to be relayed over all other edges.
  *
- * <p>The sums of all but one are never made by subtracting that one from the total, which would
- * leave its rounding behind. Few neighbours are summed directly; at a star's centre running sums
- * from both ends make the cost linear in the degree.
+ * <p>A leave-one-out sum is never computed by subtracting from the total, which would leave a
+ * rounding error. Few neighbours are summed directly; at a star's centre prefix and suffix sums
+ * make the cost linear in the degree.
  */
 final class RelaySums implements AutoCloseable {
   /** Up to this many neighbours are summed directly: that reads less memory. */
@@ -26,7 +26,7 @@ final class RelaySums implements AutoCloseable {
     final Lease lease;
     final double count;
 
-    /** It came in this exchange. */
+    /** It arrived in this exchange. */
     boolean fresh = true;
 
     boolean applied;
@@ -48,12 +48,12 @@ final class RelaySums implements AutoCloseable {
   private double[] weights = new double[8];
   private int operands;
 
-  // Running sums for many neighbours: from the front up to `next`, and from behind it to the end.
-  private final List<FlatVector> behind = new ArrayList<>();
-  private @Nullable FlatVector front;
-  private double frontCount;
+  // For many neighbours: the prefix sum up to `next`, and the suffix sum after each edge.
+  private final List<FlatVector> suffixSums = new ArrayList<>();
+  private @Nullable FlatVector prefixSum;
+  private double prefixCount;
   private int next;
-  private boolean current;
+  private boolean sumsValid;
 
   /** Switches to another tree and discards the held messages. */
   void rewire(List<PeerId> now) {
@@ -63,12 +63,12 @@ final class RelaySums implements AutoCloseable {
     now.forEach(n -> empty.add(new ArrayList<>(1)));
     edges = empty;
     if (now.size() <= DIRECT) {
-      behind.clear();
-      front = null;
+      suffixSums.clear();
+      prefixSum = null;
     }
   }
 
-  /** What is held of each neighbour, in their order. */
+  /** The messages held for each neighbour, in the neighbours' order. */
   List<List<Entry>> edges() {
     return edges;
   }
@@ -77,7 +77,7 @@ final class RelaySums implements AutoCloseable {
     int i = Collections.binarySearch(neighbours, neighbour);
     if (i < 0) {
       throw new IllegalArgumentException(
-          neighbour + " is no neighbour in the relay tree (expected one of " + neighbours + ")");
+          neighbour + " is not a neighbour in the relay tree (expected one of " + neighbours + ")");
     }
     return i;
   }
@@ -88,27 +88,27 @@ final class RelaySums implements AutoCloseable {
     edge.forEach(e -> e.lease.close());
     edge.clear();
     edge.add(new Entry(values, count));
-    current = false;
+    sumsValid = false;
   }
 
   /** Adds a message to the neighbour's previous ones. */
   void add(PeerId from, double count, Lease values) {
     edges.get(index(from)).add(new Entry(values, count));
-    current = false;
+    sumsValid = false;
   }
 
-  /** The held messages will change, or the own vector has. */
-  void touched() {
-    current = false;
+  /** Invalidates the cached sums after a change to the messages or the worker's vector. */
+  void invalidate() {
+    sumsValid = false;
   }
 
   void drop(List<Entry> edge, int index) {
     edge.remove(index).lease.close();
-    current = false;
+    sumsValid = false;
   }
 
   /**
-   * into ← own + Σ of what is held of all neighbours but {@code to} and was not relayed.
+   * into ← own + Σ of the unrelayed messages from all neighbours except {@code to}.
    *
    * @return 1 + their counts
    */
@@ -120,18 +120,18 @@ final class RelaySums implements AutoCloseable {
     if (at == 0) {
       begin(own);
     }
-    if (!current || at != next) {
+    if (!sumsValid || at != next) {
       return direct(own, at, into);
     }
     return fromRunningSums(at, into);
   }
 
-  private double direct(FlatVector own, int but, FlatVector into) {
+  private double direct(FlatVector own, int excluded, FlatVector into) {
     operands = 0;
     operand(own, 1);
     double count = 1;
     for (int k = 0; k < edges.size(); k++) {
-      if (k != but) {
+      if (k != excluded) {
         count += operandsOf(edges.get(k));
       }
     }
@@ -172,34 +172,34 @@ final class RelaySums implements AutoCloseable {
 
   private void begin(FlatVector own) {
     int degree = neighbours.size();
-    if (front == null) {
-      front = own.precision().zeros(own.length());
+    if (prefixSum == null) {
+      prefixSum = own.precision().zeros(own.length());
     }
-    while (behind.size() < degree) {
-      behind.add(own.precision().zeros(own.length()));
+    while (suffixSums.size() < degree) {
+      suffixSums.add(own.precision().zeros(own.length()));
     }
-    front.copyFrom(own);
-    frontCount = 1;
-    // behind[k] = what is held of k + 1, k + 2, …
+    prefixSum.copyFrom(own);
+    prefixCount = 1;
+    // suffixSums[k] = sum of the messages from k + 1, k + 2, …
     for (int k = degree - 2; k >= 0; k--) {
       operands = 0;
       if (k < degree - 2) {
-        operand(behind.get(k + 1), 1);
+        operand(suffixSums.get(k + 1), 1);
       }
       operandsOf(edges.get(k + 1));
-      behind.get(k).weightedSum(xs, weights, operands);
+      suffixSums.get(k).weightedSum(xs, weights, operands);
     }
     next = 0;
-    current = true;
+    sumsValid = true;
   }
 
   private double fromRunningSums(int at, FlatVector into) {
-    FlatVector sum = Objects.requireNonNull(front);
+    FlatVector sum = Objects.requireNonNull(prefixSum);
     operands = 0;
     operand(sum, 1);
-    double count = frontCount;
+    double count = prefixCount;
     if (at < neighbours.size() - 1) {
-      operand(behind.get(at), 1);
+      operand(suffixSums.get(at), 1);
       for (int k = at + 1; k < edges.size(); k++) {
         count += countOf(edges.get(k));
       }
@@ -208,7 +208,7 @@ final class RelaySums implements AutoCloseable {
     for (Entry e : edges.get(at)) {
       if (!e.relayed) {
         sum.axpy(1, e.vector());
-        frontCount += e.count;
+        prefixCount += e.count;
       }
     }
     next = at + 1;
@@ -230,6 +230,6 @@ final class RelaySums implements AutoCloseable {
       edge.forEach(e -> e.lease.close());
       edge.clear();
     }
-    current = false;
+    sumsValid = false;
   }
 }

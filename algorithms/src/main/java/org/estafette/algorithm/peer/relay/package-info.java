@@ -1,9 +1,10 @@
 /**
  * RelaySum (Vogels et al., 2021): sums of models, or of gradients, are passed on along a tree, so
- * that after as many rounds as the tree is wide every worker's average rests on all others equally.
+ * that after as many rounds as the tree's diameter every worker's average includes all others
+ * equally.
  *
- * <p>May enter: neighbours on trees, vectors, counts. May not enter: rounds, waiting and
- * membership, which are the worker's; everything that the package around may not know.
+ * <p>Allowed here: neighbours on trees, vectors, counts. Not allowed: rounds, waiting and
+ * membership, which are the worker's; anything the parent package forbids.
  */
 @NullMarked
 package org.estafette.algorithm.peer.relay;

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.RepetitionInfo;
 class AsyncPushSumTest {
   private static final int WORKERS = 5;
 
-  private record Letter(int from, int to, double mass, FlatVector values) {}
+  private record InFlight(int from, int to, double mass, FlatVector values) {}
 
   private final List<AsyncPushSum> methods = new ArrayList<>();
   private final List<FlatVector> x = new ArrayList<>();
-  private final List<Letter> wire = new ArrayList<>();
+  private final List<InFlight> wire = new ArrayList<>();
 
   @RepeatedTest(5)
   void shouldConserveMassUnderLossDuplicationAndReordering(RepetitionInfo run) {
@@ -66,7 +66,7 @@ class AsyncPushSumTest {
     } else if (chance < 6) {
       wire.remove(random.nextInt(wire.size()));
     } else {
-      Letter messageId = wire.get(random.nextInt(wire.size()));
+      InFlight messageId = wire.get(random.nextInt(wire.size()));
       deliver(messageId);
       if (chance < 9) {
         wire.remove(messageId);
@@ -79,12 +79,12 @@ class AsyncPushSumTest {
     for (PeerId to : Mixing.around(Mixing.ring(WORKERS), i).to()) {
       Float64Vector values = Float64Vector.zeros(1);
       double mass = methods.get(i).compose(to, 0, values);
-      wire.add(new Letter(i, to.slot(), mass, values));
+      wire.add(new InFlight(i, to.slot(), mass, values));
     }
     methods.get(i).average(x.get(i));
   }
 
-  private void deliver(Letter messageId) {
+  private void deliver(InFlight messageId) {
     Float64Vector copy = Float64Vector.zeros(1);
     copy.copyFrom(messageId.values());
     methods

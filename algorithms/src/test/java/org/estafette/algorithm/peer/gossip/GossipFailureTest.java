@@ -69,7 +69,7 @@ class GossipFailureTest {
 
   @ParameterizedTest
   @MethodSource("corrected")
-  void shouldReachTheOptimumOfTheSurvivorsWhereCorrectionsTakeTheDifferencesAway(
+  void shouldReachTheOptimumOfTheSurvivorsWhenCorrectionsTakeTheDifferencesAway(
       Supplier<PeerMethod> method) {
     double[] curvature = {1, 0.5, 0.75, 0.6, 0.9, 0.8};
     try (LockStep all = workers(method, gossip("complete"), curvature)) {

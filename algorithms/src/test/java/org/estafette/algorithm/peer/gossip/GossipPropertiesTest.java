@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What all gossip methods must keep, on a ring of six workers with different quadratics. */
+/** Invariants of all gossip methods, on a ring of six workers with different quadratics. */
 class GossipPropertiesTest {
   private static final int WORKERS = 6;
   private static final Layout LAYOUT = Layout.builder().add("matrix", 4, 4).add("bias", 5).build();
@@ -161,7 +161,7 @@ class GossipPropertiesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void shouldGiveBackEveryLeaseAndNeedNoMoreOfThemLater(String name) {
+  void shouldReleaseEveryLeaseAndNeedNoMoreOfThemLater(String name) {
     MethodsInStep all =
         workers(
             name,
@@ -205,7 +205,7 @@ class GossipPropertiesTest {
   }
 
   @Test
-  void shouldExchangeOftenerForATighterConsensus() {
+  void shouldExchangeMoreOftenForATighterConsensus() {
     int[] exchanges = new int[3];
     double[] apart = new double[3];
     double[] fractions = {Double.POSITIVE_INFINITY, 1, 0.1};

@@ -22,7 +22,7 @@ import org.estafette.testing.LockStep;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The worker of rounds around gossip methods: all that a bare method computes, it computes. */
+/** A gossip method gives the same results inside a PeerWorker as on its own. */
 class GossipWorkerTest {
   private static final int WORKERS = 6;
   private static final Layout LAYOUT = Layout.builder().add("matrix", 4, 4).add("b", 3).build();

@@ -20,7 +20,7 @@ import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What many rounds of float32 make of parameters that nothing moves. */
+/** Float32 rounding must not make parameters drift over many rounds without gradients. */
 class LongRunTest {
   private static final int LENGTH = 64;
   private static final int ROUNDS = 3000;
@@ -68,7 +68,7 @@ class LongRunTest {
     "async-push-sum, 7",
     "async-push-sum, 11"
   })
-  void shouldLeaveParametersWhereTheyAreWhileNothingIsLearnt(String name, int n) {
+  void shouldNotDriftWithoutGradients(String name, int n) {
     try (LockStep workers = workers(GossipInRounds.of(name), n, Precision.FLOAT32)) {
       double before = Math.sqrt(workers.mean().squaredNorm());
       for (int t = 0; t < ROUNDS; t++) {

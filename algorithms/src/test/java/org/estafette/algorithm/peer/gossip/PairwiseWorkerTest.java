@@ -103,7 +103,7 @@ class PairwiseWorkerTest {
   }
 
   @Test
-  void shouldAskForParametersUntilOneAnswersRatherThanBeginAnew() {
+  void shouldAskForParametersUntilOneAnswersRatherThanRestart() {
     PooledEffects its = new PooledEffects(pool);
     PairwiseWorker w = joiner(2, its);
     for (int again = 0; again < 3 * WORKERS; again++) {
@@ -121,7 +121,7 @@ class PairwiseWorkerTest {
   }
 
   @Test
-  void theFirstOfThemShouldBeginWhereNobodyHasParameters() {
+  void theFirstOfThemShouldBeginWhenNobodyHasParameters() {
     PooledEffects first = new PooledEffects(pool);
     PooledEffects second = new PooledEffects(pool);
     PairwiseWorker a = joiner(0, first);
@@ -180,7 +180,7 @@ class PairwiseWorkerTest {
   }
 
   @RepeatedTest(5)
-  void shouldKeepTheSumUnderLossDoublingAndReordering(RepetitionInfo run) {
+  void shouldKeepTheSumUnderLossDuplicationAndReordering(RepetitionInfo run) {
     long seed = 40 + run.getCurrentRepetition();
     RandomStream random = CounterRandom.stream(CounterRandom.key(seed, 0));
     start(Long.MAX_VALUE);

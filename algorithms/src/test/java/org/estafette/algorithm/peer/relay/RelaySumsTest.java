@@ -40,7 +40,7 @@ class RelaySumsTest {
     List<FlatVector> held = new ArrayList<>();
     double count = 0;
     for (int k = 0; k < degree; k++) {
-      // One edge brings numbers beside which the others' would be lost if it were subtracted.
+      // One edge carries numbers so large that subtracting them would wipe out the others.
       FlatVector m = random(random, precision, k == 1 ? 1e7 : 1);
       held.add(m);
       boolean silent = k == 2;
@@ -83,7 +83,7 @@ class RelaySumsTest {
 
   @Test
   void shouldNeitherShrinkNorBlowUpParametersOnWhichAllAgree() {
-    // Three workers: 1/3 is no float32 number.
+    // Three workers: 1/3 is not exact in float32.
     RelaySgd method = new RelaySgd(Fill.HOLD, LENGTH, Precision.FLOAT32);
     method.rewire(
         new Neighbourhood(
