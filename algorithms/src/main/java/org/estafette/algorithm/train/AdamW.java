@@ -54,7 +54,7 @@ public record AdamW(
     return on(device, runs(layout), x, g, moments);
   }
 
-  /** Steps on all tensors but those for which {@code without} holds. */
+  /** Steps on all tensors except those matching {@code without}. */
   Step without(
       Predicate<TensorSpec> without,
       Device device,
@@ -100,7 +100,7 @@ public record AdamW(
             new AdamStep(rate, beta1, beta2, epsilon, weightDecay, step, scale));
   }
 
-  /** Steps in float64 on all tensors but those for which {@code without} holds. Allocates. */
+  /** Steps in float64 on all tensors except those matching {@code without}. Allocates. */
   Step inFloat64(
       Predicate<TensorSpec> without,
       Layout layout,

@@ -11,12 +11,13 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 
 /**
- * Heavy-ball momentum whose largest coordinates are cut down to the largest of the others (Pan and
- * Li, arXiv 2306.00204): few directions of high curvature no longer limit the learning rate.
+ * Heavy-ball momentum whose largest coordinates are clipped to the largest remaining one (Pan and
+ * Li, arXiv 2306.00204), so that a few directions of high curvature no longer limit the learning
+ * rate.
  *
  * <p>m ← momentum·m + g; x ← x − rate·clip(m)
  *
- * @param fraction of all parameters together, rounded up, that are cut at each step
+ * @param fraction share of all parameters, rounded up, that are clipped at each step
  * @param momentum in [0, 1)
  * @param weightDecay coupled weight decay
  */
@@ -47,12 +48,12 @@ public record CoordinateClipping(double fraction, double momentum, double weight
       m.scale(momentum);
       m.axpy(1, v.gradient());
       update.copyFrom(m);
-      double most = cut > 0 ? threshold.below(update, cut) : Double.NaN;
-      if (!Double.isNaN(most)) { // Nothing is to be cut, or the run has diverged.
+      double limit = cut > 0 ? threshold.below(update, cut) : Double.NaN;
+      if (!Double.isNaN(limit)) { // NaN if there is nothing to clip or the run has diverged.
         each.apply(
             (values, from, count) -> {
               for (int i = 0; i < count; i++) {
-                values[0][i] = Math.clamp(values[0][i], -most, most);
+                values[0][i] = Math.clamp(values[0][i], -limit, limit);
               }
             },
             1,
@@ -62,7 +63,10 @@ public record CoordinateClipping(double fraction, double momentum, double weight
     };
   }
 
-  /** Finds the k-th largest magnitude by its bits, 8 at a time, without a copy of the vector. */
+  /**
+   * Finds the k-th largest magnitude by radix selection, 8 bits at a time, without a copy of the
+   * vector.
+   */
   public static final class Threshold {
     private static final int DIGIT = 8;
 
@@ -73,7 +77,7 @@ public record CoordinateClipping(double fraction, double momentum, double weight
     private final Elementwise each = new Elementwise(1);
 
     /**
-     * The magnitude to which so many larger ones are to be cut: the next one below them.
+     * The largest magnitude after skipping the {@code larger} largest ones.
      *
      * @param larger below the vector's length
      */
@@ -118,7 +122,7 @@ public record CoordinateClipping(double fraction, double momentum, double weight
             "clipped-share",
             0.1,
             Range.below(0, 1),
-            "Share of the parameters whose steps are cut down to the largest of the others.");
+            "Share of the parameters whose steps are clipped to the largest of the others.");
     private static final Option<Double> DECAY = WEIGHT_DECAY.withDefault(0.0);
 
     @Override

@@ -15,15 +15,15 @@ import org.estafette.memory.FlatVector;
  * ηₖ = min(γ‖xₖ − xₖ₋₁‖ / (2‖gₖ − gₖ₋₁‖), √(1 + δθₖ₋₁)·ηₖ₋₁);  θₖ = ηₖ/ηₖ₋₁;  x ← x − ηₖgₖ
  * </pre>
  *
- * <p>Both gradients are of the current step's data, so a step costs two. Each round begins anew
- * with η₀ and θ = 1. {@code inner.rate} is not used.
+ * <p>Both gradients use the current step's data, so a step costs two. Each round restarts with η₀
+ * and θ = 1. {@code inner.rate} is not used.
  *
  * @param first η₀
  * @param gamma γ
  * @param delta δ
  * @param weightDecay coupled weight decay
- * @param asInCode whether to differ from the paper as the authors' program does: the first step
- *     grows already, and each later rate is larger by 1e-8
+ * @param asInCode whether to follow the authors' code instead of the paper: the rate already grows
+ *     in the first step, and each later rate is larger by 1e-8
  */
 public record DeltaSgd(
     double first, double gamma, double delta, double weightDecay, boolean asInCode)
@@ -66,9 +66,9 @@ public record DeltaSgd(
     /** The parameters before the latest step, then the change since. */
     private final FlatVector before;
 
-    private final FlatVector there;
-    private final FlatVector one;
-    private boolean begins = true;
+    private final FlatVector previousGradient;
+    private final FlatVector batchGradient;
+    private boolean firstStep = true;
     private double rate;
     private double growth;
 
@@ -77,33 +77,33 @@ public record DeltaSgd(
       this.x = v.x();
       this.gradient = v.gradient();
       this.before = v.scratch().get(0);
-      this.there = v.scratch().get(1);
-      this.one = v.scratch().get(2);
+      this.previousGradient = v.scratch().get(1);
+      this.batchGradient = v.scratch().get(2);
     }
 
     @Override
     public void beginRound() {
-      begins = true;
+      firstStep = true;
       rate = first;
       growth = 1;
     }
 
     @Override
     public void apply(double unused, long step, double gradientScale) {
-      if (!begins) {
-        follow(smooth());
+      if (!firstStep) {
+        updateRate(smooth());
       } else if (asInCode) {
-        follow(Double.POSITIVE_INFINITY);
+        updateRate(Double.POSITIVE_INFINITY);
       }
-      begins = false;
+      firstStep = false;
       before.copyFrom(x);
       InnerOptimizers.scaleAndDecay(x, gradient, weightDecay, gradientScale);
       x.axpy(-rate, gradient);
     }
 
-    private void follow(double smooth) {
+    private void updateRate(double smooth) {
       double next = Math.min(smooth, Math.sqrt(1 + delta * growth) * rate);
-      if (asInCode && !begins) {
+      if (asInCode && !firstStep) {
         next += CODE_EPSILON;
       }
       growth = next / rate;
@@ -112,18 +112,18 @@ public record DeltaSgd(
 
     /** The rate that the smoothness along the latest step allows. */
     private double smooth() {
-      losses.gradient(losses.batch(), before, there);
+      losses.gradient(losses.batch(), before, previousGradient);
       int batches = losses.batches();
       if (batches > 1) {
         for (int b = 1; b < batches; b++) {
-          losses.gradient(losses.batch() - b, before, one);
-          there.axpy(1, one);
+          losses.gradient(losses.batch() - b, before, batchGradient);
+          previousGradient.axpy(1, batchGradient);
         }
-        there.scale(1.0 / batches);
+        previousGradient.scale(1.0 / batches);
       }
-      there.axpy(-1, gradient);
+      previousGradient.axpy(-1, gradient);
       before.axpy(-1, x);
-      double change = Math.sqrt(there.squaredNorm());
+      double change = Math.sqrt(previousGradient.squaredNorm());
       return change == 0
           ? Double.POSITIVE_INFINITY
           : gamma * Math.sqrt(before.squaredNorm()) / (2 * change);

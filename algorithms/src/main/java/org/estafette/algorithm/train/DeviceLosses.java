@@ -8,7 +8,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 
-/** The losses of a model on a device, for vectors of the host. */
+/** Evaluates a model on a device at parameters held on the host. */
 final class DeviceLosses implements Losses {
   private static final long NONE = -1;
 
@@ -24,15 +24,15 @@ final class DeviceLosses implements Losses {
   private long current;
   private int merged = 1;
 
-  /** The number of what {@link #batch} holds now. */
+  /** Number of the batch currently in {@link #batch}. */
   private long filled = NONE;
 
   /**
    * For the batches that a trainer takes its steps on.
    *
-   * @param parameters of the device. Where the host cannot reach them, these two vectors take the
-   *     copies: an optimizer on the host keeps the only valid ones meanwhile
-   * @param clipNorm largest norm of a gradient; 0 for any
+   * @param parameters on the device. If the host cannot access device memory, this and {@code
+   *     gradient} serve as staging buffers, while the host optimizer holds the only valid values
+   * @param clipNorm largest norm of a gradient; 0 for no limit
    */
   DeviceLosses(
       Device device,
@@ -52,30 +52,30 @@ final class DeviceLosses implements Losses {
     this.clipNorm = clipNorm;
   }
 
-  /** A round begins with this batch, which is not filled yet. */
+  /** Starts a round at this batch, which is not filled yet. */
   void begin(int ofShard, long number) {
     shard = ofShard;
     current = number;
     filled = NONE;
   }
 
-  /** The next step begins. Its batch is filled once somebody needs it. */
+  /** Starts the next step; its batch is filled lazily. */
   void next(long number) {
     current = number;
   }
 
-  /** The step follows the mean gradient of so many batches. */
+  /** Sets the number of batches accumulated in the step's gradient. */
   void merged(int batches) {
     merged = batches;
   }
 
   /** The loss of the step's batch; its gradient is left in the trainer's. */
   double gradient() {
-    take(current);
+    fill(current);
     return model.lossAndGradient(batch, parameters, gradient);
   }
 
-  private void take(long number) {
+  private void fill(long number) {
     if (filled != number) {
       data.fill(batch, shard, number);
       filled = number;
@@ -104,9 +104,9 @@ final class DeviceLosses implements Losses {
 
   @Override
   public double gradient(long number, FlatVector at, FlatVector into) {
-    take(number);
+    fill(number);
     if (direct) {
-      return model.lossAndGradient(batch, there(at), there(into));
+      return model.lossAndGradient(batch, onDevice(at), onDevice(into));
     }
     device.upload((Float32Vector) at, parameters);
     double loss = model.lossAndGradient(batch, parameters, gradient);
@@ -116,9 +116,9 @@ final class DeviceLosses implements Losses {
 
   @Override
   public double forwardGradient(long number, FlatVector at, FlatVector into) {
-    take(number);
+    fill(number);
     if (direct) {
-      return model.forwardGradient(batch, there(at), there(into));
+      return model.forwardGradient(batch, onDevice(at), onDevice(into));
     }
     device.upload((Float32Vector) at, parameters);
     double loss = model.forwardGradient(batch, parameters, gradient);
@@ -128,15 +128,15 @@ final class DeviceLosses implements Losses {
 
   @Override
   public double loss(long number, FlatVector at) {
-    take(number);
+    fill(number);
     if (direct) {
-      return model.loss(batch, there(at));
+      return model.loss(batch, onDevice(at));
     }
     device.upload((Float32Vector) at, parameters);
     return model.loss(batch, parameters);
   }
 
-  private static DeviceVector there(FlatVector vector) {
+  private static DeviceVector onDevice(FlatVector vector) {
     return new DeviceVector(((Float32Vector) vector).address(), vector.length());
   }
 }

@@ -40,7 +40,7 @@ public final class DeviceTrainer implements LocalTrainer {
   private final Float32Vector exchange;
 
   /** Buffer for asynchronous copies: first Δ to the host, then x to the device. */
-  private final @Nullable DeviceVector travelling;
+  private final @Nullable DeviceVector transfer;
 
   private long optimizerStep;
 
@@ -102,7 +102,7 @@ public final class DeviceTrainer implements LocalTrainer {
     this.start = memory.start;
     this.gradient = memory.gradient;
     this.moments = memory.moments;
-    this.travelling = memory.travelling;
+    this.transfer = memory.transfer;
     this.exchange = memory.exchange;
     this.losses =
         new DeviceLosses(device, model, data, batch, parameters, gradient, options.clipNorm());
@@ -147,7 +147,7 @@ public final class DeviceTrainer implements LocalTrainer {
   @Override
   public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
     if (options.resetEachRound() && order.stage() == 0) {
-      forget();
+      resetOptimizer();
     }
     shard = order.shard();
     shardStep = order.shardStep();
@@ -162,11 +162,11 @@ public final class DeviceTrainer implements LocalTrainer {
     TrainedRound exchanged = step.exchange(order);
     answered = exchanged != null;
     if (exchanged != null) {
-      forgetIfDiverged(exchanged.meanLoss());
+      resetIfDiverged(exchanged.meanLoss());
       return exchanged.withTokens((long) exchanged.steps() * batch.tokens());
     }
     if (order.stage() > 0) {
-      goOn(); // What was sent were no parameters; the optimizer has put some in their place.
+      goOn(); // The optimizer has replaced the stage's input with parameters.
     }
     step.beginRound();
     int since = 0;
@@ -192,23 +192,23 @@ public final class DeviceTrainer implements LocalTrainer {
       device.fill(Objects.requireNonNull(memory.sum), 0); // Interrupted within a step.
     }
     step.endRound();
-    forgetIfDiverged(sum);
+    resetIfDiverged(sum);
     return new TrainedRound(
         taken, tokens, taken == 0 ? Double.NaN : sum / taken, last, rates, rate, gradientNorm);
   }
 
-  /** Resets the moments after NaN or infinity, which would spoil all later rounds. */
-  private void forgetIfDiverged(double losses) {
+  /** Resets the moments after NaN or infinity, which would corrupt all later rounds. */
+  private void resetIfDiverged(double losses) {
     boolean finite = Double.isFinite(losses) && Double.isFinite(device.squaredNorm(parameters));
     for (DeviceVector moment : moments) {
       finite = finite && Double.isFinite(device.squaredNorm(moment));
     }
     if (!finite) {
-      forget();
+      resetOptimizer();
     }
   }
 
-  /** Whether a step follows after so many of the round's batches. */
+  /** Whether an optimizer step is due after this many batches of the round. */
   private boolean endsStep(TrainOrder order, int batches) {
     int steps = options.steps() == 0 ? order.steps() : Math.min(options.steps(), order.steps());
     return (long) batches * steps / order.steps() > (batches - 1L) * steps / order.steps();
@@ -239,7 +239,7 @@ public final class DeviceTrainer implements LocalTrainer {
     step.apply(rate, optimizerStep, gradientScale);
   }
 
-  private void forget() {
+  private void resetOptimizer() {
     optimizerStep = 0;
     for (DeviceVector moment : moments) {
       device.fill(moment, 0);
@@ -281,13 +281,13 @@ public final class DeviceTrainer implements LocalTrainer {
 
   @Override
   public PendingCopy startPseudoGradient(FlatVector into) {
-    if (travelling == null || !(into instanceof Float32Vector f)) {
+    if (transfer == null || !(into instanceof Float32Vector f)) {
       pseudoGradient(into);
       return PendingCopy.DONE;
     }
     checkLength("into", into);
-    difference(travelling);
-    return device.startDownload(travelling, f);
+    difference(transfer);
+    return device.startDownload(transfer, f);
   }
 
   /** Writes Δ as it is to be sent. */
@@ -311,23 +311,23 @@ public final class DeviceTrainer implements LocalTrainer {
   public PendingCopy bring(FlatVector x) {
     checkLength("parameters", x);
     if (x instanceof Float32Vector f) {
-      return device.startUpload(f, brought());
+      return device.startUpload(f, newBase());
     }
     exchange.copyFrom(x);
-    device.upload(exchange, brought());
+    device.upload(exchange, newBase());
     return PendingCopy.DONE;
   }
 
   /** Without a copy buffer, the gradient's memory serves, which is free between steps. */
-  private DeviceVector brought() {
-    return travelling == null ? gradient : travelling;
+  private DeviceVector newBase() {
+    return transfer == null ? gradient : transfer;
   }
 
   @Override
   public void rebase() {
-    device.subtract(start, brought(), start);
+    device.subtract(start, newBase(), start);
     device.axpy(1, start, parameters);
-    device.copy(brought(), start);
+    device.copy(newBase(), start);
   }
 
   @Override

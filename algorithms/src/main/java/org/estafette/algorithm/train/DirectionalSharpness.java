@@ -14,7 +14,7 @@ public final class DirectionalSharpness {
   /**
    * Measures it with two gradients.
    *
-   * @param batch what it is measured on
+   * @param batch number of the batch to measure on
    * @param x the parameters
    * @param u the direction, of any length
    * @param here overwritten

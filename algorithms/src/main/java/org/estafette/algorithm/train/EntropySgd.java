@@ -18,7 +18,8 @@ import org.estafette.memory.FlatVector;
  * x ← x − move·(x − μ);  γ = γ₀(1 + γ₁)ᵗ
  * </pre>
  *
- * <p>γ stays below 1/rate. A step costs L gradients, each of another batch. With L = 0 it is SGD.
+ * <p>γ stays below 1/rate. A step costs L gradients, each on a different batch. With L = 0 it is
+ * SGD.
  *
  * @param walk L
  * @param gamma γ₀
@@ -69,7 +70,7 @@ public record EntropySgd(
 
   @Override
   public Step on(Vectors v) {
-    FlatVector there = v.scratch().get(0);
+    FlatVector sample = v.scratch().get(0);
     FlatVector mean = v.scratch().get(1);
     Elementwise each = new Elementwise(3);
     return (rate, step, scale) -> {
@@ -80,16 +81,16 @@ public record EntropySgd(
         v.x().axpy(-rate, v.gradient());
         return;
       }
-      // A spring that pulls further than to its end would throw the walk about.
+      // A stiffer spring would overshoot and destabilize the walk.
       double spring = Math.min(gamma * Math.pow(1 + scoping, step - 1), 1 / rate);
       int shard = v.losses().shard();
       double noisy = Math.sqrt(rate) * noise;
-      there.copyFrom(v.x());
+      sample.copyFrom(v.x());
       mean.copyFrom(v.x());
       for (int l = 0; l < walk; l++) {
         long n = v.losses().batch() * walk + l;
         if (l > 0) {
-          v.losses().gradient(n, there, v.gradient());
+          v.losses().gradient(n, sample, v.gradient());
           InnerOptimizers.scaleAndDecay(v.x(), v.gradient(), 0, v.losses().clipped(v.gradient()));
         }
         each.apply(
@@ -103,11 +104,11 @@ public record EntropySgd(
               }
             },
             1,
-            there,
+            sample,
             v.gradient(),
             v.x());
         mean.scale(1 - alpha);
-        mean.axpy(alpha, there);
+        mean.axpy(alpha, sample);
       }
       v.clearPadding(mean);
       v.x().scale(1 - move);
@@ -122,11 +123,11 @@ public record EntropySgd(
         Option.whole("walk", 20, Range.within(0, 1000), "Gradients per step.");
     private static final Option<Double> SPRING =
         Option.number(
-            "spring", 0.03, Range.atLeast(0), "What ties the walk to its start; grows by scoping.");
+            "spring", 0.03, Range.atLeast(0), "Pull towards the walk's start; grows by scoping.");
     private static final Option<Double> SCOPING =
         Option.number("scoping", 1e-3, Range.within(0, 1), "Growth of the spring per step.");
     private static final Option<Double> NOISE =
-        Option.number("noise", 1e-4, Range.atLeast(0), "Of the walk.");
+        Option.number("noise", 1e-4, Range.atLeast(0), "Noise scale of the walk.");
 
     @Override
     public MethodInfo methodInfo() {

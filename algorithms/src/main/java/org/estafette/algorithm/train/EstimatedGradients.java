@@ -76,7 +76,7 @@ public record EstimatedGradients(InnerOptimizer optimizer, PortableOptimizer sou
   @Override
   public Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector gradient, DeviceVector[] moments) {
-    return source.on(device, layout, x, gradient, moments); // It says what is missing.
+    return source.on(device, layout, x, gradient, moments); // Throws: losses are required.
   }
 
   @Override
@@ -95,7 +95,7 @@ public record EstimatedGradients(InnerOptimizer optimizer, PortableOptimizer sou
 
   @Override
   public Step inFloat64(Float64Vector x, Float64Vector gradient, List<FlatVector> moments) {
-    return source.inFloat64(x, gradient, moments); // It says what is missing.
+    return source.inFloat64(x, gradient, moments); // Throws: losses are required.
   }
 
   private record Steps(Step optimizer, Step source) implements Step {

@@ -1,7 +1,7 @@
 package org.estafette.algorithm.train;
 
 /**
- * How much the gradients of small batches differ: what sets the largest useful batch and the
+ * The variance of gradients across small batches, which determines the largest useful batch and the
  * tolerable delay (Stich et al., arXiv 2103.02351). The estimate needs two sizes of batches; it is
  * that of the gradient noise scale (McCandlish et al., arXiv 1812.06162).
  *
@@ -10,7 +10,7 @@ package org.estafette.algorithm.train;
  */
 public record GradientNoise(double variance, double signal) {
   /**
-   * The estimate without bias.
+   * The unbiased estimate.
    *
    * @param small samples of a small batch
    * @param meanSquare mean of the squared norms of the small batches' gradients
@@ -24,8 +24,9 @@ public record GradientNoise(double variance, double signal) {
   }
 
   /**
-   * M: up to so many samples a larger batch allows a learning rate in proportion, and up to so many
-   * samples a delay costs next to nothing. Infinite where the signal is lost in the noise.
+   * The critical batch size M: up to M samples the learning rate can scale linearly with the batch,
+   * and a delay of up to M samples costs almost nothing. Infinite if the signal is lost in the
+   * noise.
    */
   public double critical() {
     return signal > 0 ? 1 + Math.max(0, variance) / signal : Double.POSITIVE_INFINITY;
@@ -33,7 +34,7 @@ public record GradientNoise(double variance, double signal) {
 
   /**
    * The largest learning rate, times the smoothness L, at which gradient descent without noise
-   * stays stable where each gradient is used {@code delay} steps late.
+   * stays stable if each gradient is used {@code delay} steps late.
    */
   public static double largestRate(long delay) {
     return 2 * Math.sin(Math.PI / (2 * (2.0 * delay + 1)));

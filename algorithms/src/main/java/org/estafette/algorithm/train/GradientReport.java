@@ -9,7 +9,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 
 /**
- * What the gradients at some parameters say about batches, delays and learning rates.
+ * Gradient statistics at one point, for choosing batch sizes, delays and learning rates.
  *
  * @param noise per sample
  * @param sharpness along the gradient; steps along it are stable up to a rate of 2/sharpness
@@ -46,7 +46,7 @@ public record GradientReport(GradientNoise noise, double sharpness) {
     }
   }
 
-  /** Writes the mean gradient; returns the mean squared norm of those of the batches. */
+  /** Writes the mean gradient; returns the mean squared norm of the batch gradients. */
   private static double mean(
       Device device,
       Model model,

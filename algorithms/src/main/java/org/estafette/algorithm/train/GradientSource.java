@@ -11,7 +11,7 @@ import org.estafette.algorithm.method.OptionValues;
  */
 public interface GradientSource extends MethodProvider {
   /**
-   * Creates what estimates gradients.
+   * Creates the gradient estimator.
    *
    * @return an optimizer whose steps only {@linkplain InnerOptimizer.Step#lossAndGradient
    *     estimate}; empty for the model's own gradients

@@ -28,7 +28,7 @@ public interface InnerOptimizer {
   Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector gradient, DeviceVector[] moments);
 
-  /** Steps within which each parameter moves; 1 if all move at every step. */
+  /** Steps between updates of a parameter; 1 if all are updated at every step. */
   default int period() {
     return 1;
   }
@@ -41,7 +41,7 @@ public interface InnerOptimizer {
     return false;
   }
 
-  /** Elements of working space that steps need besides the moments. It is not saved. */
+  /** Elements of workspace that steps need in addition to the moments. It is not saved. */
   default long workspace(Layout layout) {
     return 0;
   }
@@ -106,8 +106,8 @@ public interface InnerOptimizer {
      * the order's steps. The parameters x are what the server has sent; the answer is left in the
      * gradient.
      *
-     * @return what was done, with any number of tokens; null if the order's steps are to be taken
-     *     as usual, from the parameters that x now has
+     * @return what was done, with the token count ignored; null to take the order's steps as usual,
+     *     from the current x
      */
     default @Nullable TrainedRound exchange(TrainOrder order) {
       return null;
@@ -119,19 +119,19 @@ public interface InnerOptimizer {
     }
 
     /**
-     * Leaves a gradient for the next step in the gradient: an estimate, see {@link GradientSource},
-     * or one of batches that the optimizer chooses.
+     * Writes the next step's gradient: an estimate, see {@link GradientSource}, or one computed on
+     * batches that the optimizer chooses.
      *
      * @param step number of the step, from 1
      * @return the loss
      */
     default double lossAndGradient(long step) {
-      throw new IllegalStateException("no estimate (expected only where estimates() is true)");
+      throw new IllegalStateException("no estimate (expected only if estimates() is true)");
     }
 
     /**
-     * Numbers to save with the moments, which the step changes in place: initially 0, and again
-     * when the moments are reset.
+     * Scalar state to save with the moments, which the step changes in place: initially 0, and
+     * again when the moments are reset.
      */
     default double[] numbers() {
       return NONE;

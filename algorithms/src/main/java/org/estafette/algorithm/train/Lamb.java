@@ -9,7 +9,8 @@ import org.estafette.kernel.AdamStep;
 import org.estafette.memory.FlatVector;
 
 /**
- * LAMB (You et al., arXiv 1904.00962): Adam's steps, as long in each layer as its parameters allow.
+ * LAMB (You et al., arXiv 1904.00962): Adam's steps, scaled in each layer to the norm of its
+ * parameters.
  *
  * <pre>u = m̂/(√v̂ + ε) + weightDecay·x;  xₗ ← xₗ − rate·uₗ·‖xₗ‖/‖uₗ‖</pre>
  *
@@ -47,7 +48,7 @@ public record Lamb(double beta1, double beta2, double epsilon, double weightDeca
     FlatVector m = v.moments().get(0);
     FlatVector second = v.moments().get(1);
     return (rate, step, scale) -> {
-      // A step of rate −1 from 0 is Adam's direction.
+      // A negated step of rate 1 from 0 is Adam's direction.
       update.fill(0);
       update.adamStep(
           m, second, v.gradient(), new AdamStep(1, beta1, beta2, epsilon, 0, step, scale));

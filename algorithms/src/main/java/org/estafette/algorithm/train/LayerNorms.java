@@ -8,8 +8,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * Norms of each tensor, and steps that differ from tensor to tensor. Biases and norms, which have
- * one dimension, go with the matrix before them.
+ * Per-tensor norms and updates. One-dimensional tensors (biases, normalization gains) use the trust
+ * ratio of the preceding matrix.
  */
 final class LayerNorms {
   private final List<TensorSpec> tensors;
@@ -54,10 +54,7 @@ final class LayerNorms {
     each.apply(function, changed, t.offset(), t.offset() + t.size(), vectors);
   }
 
-  /**
-   * How long a tensor's step is, relative to the update: ‖x‖/‖update‖ of its matrix, or 1 where one
-   * of them is 0.
-   */
+  /** A tensor's trust ratio: ‖x‖/‖update‖ of its matrix, or 1 if either is 0. */
   double ratio(int tensor, double[] parameters, double[] updates) {
     int l = leader[tensor];
     return parameters[l] > 0 && updates[l] > 0 ? parameters[l] / updates[l] : 1;

@@ -23,7 +23,7 @@ import org.estafette.memory.Precision;
  * </pre>
  *
  * <p>The workers' gradients and losses for it take one more exchange each. {@code inner.rate} is
- * not used. Products with the Hessian are differences of gradients.
+ * not used. Hessian-vector products are finite differences of gradients.
  *
  * @param globalDirection whether all workers use the mean gradient
  * @param search who chooses the length of the step
@@ -135,9 +135,9 @@ public record LocalNewton(
       } else if (begun[0] == 0) {
         loss = Double.NaN; // After a reset nothing is known of this round.
       } else if (order.stage() == 1 && globalDirection) {
-        loss = towards(batch);
+        loss = solveForMeanGradient(batch);
       } else {
-        loss = tryLengths(batch);
+        loss = evaluateGrid(batch);
       }
       return new TrainedRound(order.steps(), 0, loss, loss, 0);
     }
@@ -167,15 +167,15 @@ public record LocalNewton(
       gradient.difference(start, x);
       if (search == Search.LOCAL) {
         gradient.scale(best(order.shardStep(), gradient));
-        // Where the worker goes on if it does not wait for the server's answer.
+        // The worker continues from here if it does not wait for the server's answer.
         x.copyFrom(start);
         x.axpy(-1, gradient);
       }
       return first;
     }
 
-    /** The direction for the mean gradient, which is in place of the parameters. */
-    private double towards(long batch) {
+    /** The direction for the mean gradient, which arrives in x. */
+    private double solveForMeanGradient(long batch) {
       residual.copyFrom(x);
       x.copyFrom(start);
       double loss = losses.gradient(batch, x, gradient);
@@ -198,7 +198,7 @@ public record LocalNewton(
         double curvature = direction.dot(product);
         if (!(curvature > 0)) {
           if (i == 0) {
-            solution.copyFrom(residual); // No valley this way: as far as plain descent would go.
+            solution.copyFrom(residual); // No positive curvature: fall back to the gradient.
           }
           return;
         }
@@ -244,8 +244,8 @@ public record LocalNewton(
       return losses.loss(batch, shifted);
     }
 
-    /** Answers with the losses for all μ; the mean step is in place of the parameters. */
-    private double tryLengths(long batch) {
+    /** Answers with the losses for all μ; the mean step arrives in x. */
+    private double evaluateGrid(long batch) {
       gradient.fill(0);
       double loss = losses.loss(batch, start);
       for (int i = 0; i < grid.length; i++) {
@@ -257,7 +257,7 @@ public record LocalNewton(
     }
   }
 
-  /** Hands the mean gradient and the mean step on, and chooses its length. */
+  /** Broadcasts the mean gradient and the mean step, and chooses the step length. */
   private final class Server implements RoundStages {
     private final FlatVector question;
 
@@ -337,7 +337,7 @@ public record LocalNewton(
             "ridge",
             1e-3,
             Range.atLeast(0),
-            "Added to the Hessian's diagonal: the larger, the shorter steps. Small batches need"
+            "Added to the Hessian's diagonal: larger values shorten steps. Small batches need"
                 + " 1 or more.");
 
     @Override
@@ -363,8 +363,8 @@ public record LocalNewton(
 
     @Override
     public Optional<RoundStages> stages(OptionValues options, long length, Precision precision) {
-      // Models have at least 16 elements; a check of the configuration asks before it knows how
-      // many.
+      // Models have at least 16 elements; the configuration check calls this before the size is
+      // known.
       return create(options).server(Math.max(length, 16), precision);
     }
   }

@@ -12,7 +12,7 @@ public interface Losses {
   /** The number of the current step's batch. */
   long batch();
 
-  /** How many batches, of which that is the last, the current step's gradient is the mean of. */
+  /** Number of batches, ending with {@link #batch}, averaged in the current gradient. */
   default int batches() {
     return 1;
   }
@@ -42,7 +42,7 @@ public interface Losses {
    * The mean loss over a batch, and what {@link
    * org.estafette.algorithm.model.Model#forwardGradient} puts in place of its gradient.
    *
-   * @throws UnsupportedOperationException if there is no such thing
+   * @throws UnsupportedOperationException if the model does not support it
    */
   default double forwardGradient(long batch, FlatVector at, FlatVector gradient) {
     throw new UnsupportedOperationException("no gradient without a backward pass");

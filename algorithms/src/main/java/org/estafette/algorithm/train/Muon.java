@@ -94,7 +94,7 @@ public record Muon(
   }
 
   /**
-   * Not possible, since it needs working space.
+   * Unsupported: Muon needs a workspace.
    *
    * @throws UnsupportedOperationException always
    */
@@ -102,7 +102,7 @@ public record Muon(
   public Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector g, DeviceVector[] moments) {
     throw new UnsupportedOperationException(
-        "Muon without working space (expected a call of on with workspace(layout) elements)");
+        "Muon without a workspace (expected a call to on() with workspace(layout) elements)");
   }
 
   @Override
@@ -224,7 +224,7 @@ public record Muon(
         Option.whole(
             "iterations",
             5,
-            Range.within(1, NewtonSchulz.MOST),
+            Range.within(1, NewtonSchulz.MAX_ITERATIONS),
             "Newton–Schulz iterations: fewer leave small singular values small.");
     private static final Option<Integer> PERIOD =
         Option.whole(

@@ -23,22 +23,24 @@ public record NewtonSchulz(List<Quintic> iterations, double epsilon) {
           new Quintic(2.8769, -3.1427, 1.2046),
           new Quintic(2.8366, -3.0525, 1.2012));
 
-  /** Most iterations of {@link #standard}. */
-  static final int MOST = COEFFICIENTS.size();
+  /** Maximum iterations of {@link #standard}. */
+  static final int MAX_ITERATIONS = COEFFICIENTS.size();
 
   /**
    * With the coefficients of MuLoCo (Thérien et al., arXiv 2505.23725). Five iterations bring
-   * singular values from about 0.001·‖G‖ on into 0.6 to 1.2; fewer, which are the last ones, from
-   * 0.005 (4), 0.02 (3), 0.08 (2) or 0.2 (1) on.
+   * singular values above about 0.001·‖G‖ into [0.6, 1.2]. Fewer use the last coefficients, and the
+   * lower limit becomes 0.005 (4), 0.02 (3), 0.08 (2) or 0.2 (1).
    *
    * @param iterations from 1 to 5
    */
   public static NewtonSchulz standard(int iterations) {
-    if (iterations < 1 || iterations > MOST) {
+    if (iterations < 1 || iterations > MAX_ITERATIONS) {
       throw new IllegalArgumentException(
-          String.format(Locale.ROOT, "iterations=%d (expected 1 … %d)", iterations, MOST));
+          String.format(
+              Locale.ROOT, "iterations=%d (expected 1 … %d)", iterations, MAX_ITERATIONS));
     }
-    return new NewtonSchulz(COEFFICIENTS.subList(MOST - iterations, MOST), 1e-8);
+    return new NewtonSchulz(
+        COEFFICIENTS.subList(MAX_ITERATIONS - iterations, MAX_ITERATIONS), 1e-8);
   }
 
   /** Checks epsilon and that there is an iteration. */

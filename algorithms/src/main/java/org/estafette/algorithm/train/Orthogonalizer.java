@@ -14,8 +14,8 @@ import org.estafette.device.DeviceVector;
  *
  * <pre>P = aI + bS + cS²;  Q ← P·Q;  S ← P·S·P;  at the end X ← Q·X</pre>
  *
- * <p>That pays off for long matrices only: square ones are iterated themselves, with three products
- * instead of four.
+ * <p>That pays off for rectangular matrices only: square ones are iterated directly, with three
+ * products instead of four.
  *
  * <p>S has the squares of the singular values, for which bfloat16 is too coarse. All products are
  * therefore in float32.
@@ -29,7 +29,7 @@ final class Orthogonalizer {
   private final Map<Integer, Squares> squares = new HashMap<>();
 
   /**
-   * Cuts the working space.
+   * Partitions the workspace.
    *
    * @param matrices all that it will be used for
    * @param work {@link #workspace} elements
@@ -49,7 +49,7 @@ final class Orthogonalizer {
     }
   }
 
-  /** Elements of working space for these matrices. */
+  /** Elements of workspace for these matrices. */
   static long workspace(List<HiddenMatrix> matrices) {
     long elements = 2 * largest(matrices);
     for (int side : sides(matrices)) {
@@ -59,7 +59,7 @@ final class Orthogonalizer {
   }
 
   private static long largest(List<HiddenMatrix> matrices) {
-    return line(matrices.stream().mapToLong(HiddenMatrix::size).max().orElse(0));
+    return alignToLine(matrices.stream().mapToLong(HiddenMatrix::size).max().orElse(0));
   }
 
   private static int[] sides(List<HiddenMatrix> matrices) {
@@ -67,7 +67,7 @@ final class Orthogonalizer {
   }
 
   /** Rounded up to whole cache lines of 16 elements. */
-  private static long line(long elements) {
+  private static long alignToLine(long elements) {
     return (elements + 15) / 16 * 16;
   }
 
@@ -81,7 +81,7 @@ final class Orthogonalizer {
   Runnable prepare(HiddenMatrix matrix, DeviceVector from, DeviceVector to, double factor) {
     DeviceVector source = from.slice(matrix.offset(), matrix.reach());
     DeviceVector target = to.slice(matrix.offset(), matrix.reach());
-    DeviceVector given = x.slice(0, matrix.size());
+    DeviceVector input = x.slice(0, matrix.size());
     Squares small = Objects.requireNonNull(squares.get(matrix.shortSide()));
     int rows = matrix.rows();
     int columns = matrix.columns();
@@ -90,22 +90,22 @@ final class Orthogonalizer {
     if (rows == columns) {
       DeviceVector spare = out.slice(0, matrix.size());
       return () -> {
-        device.copyBlock(source, matrix.stride(), given, n, n, n);
-        device.normalize(given, epsilon);
-        DeviceVector result = small.iterate(device, iterations, given, spare);
+        device.copyBlock(source, matrix.stride(), input, n, n, n);
+        device.normalize(input, epsilon);
+        DeviceVector result = small.iterate(device, iterations, input, spare);
         device.scale(result, (float) factor);
         device.copyBlock(result, n, target, matrix.stride(), n, n);
       };
     }
     return () -> {
-      device.copyBlock(source, matrix.stride(), given, columns, rows, columns);
-      device.normalize(given, epsilon);
+      device.copyBlock(source, matrix.stride(), input, columns, rows, columns);
+      device.normalize(input, epsilon);
       int inner = wide ? columns : rows;
-      device.multiplyInFloat32(!wide, wide, n, n, inner, given, given, small.s);
+      device.multiplyInFloat32(!wide, wide, n, n, inner, input, input, small.s);
       DeviceVector q = small.iterate(device, iterations);
       device.scale(q, (float) factor);
       device.multiplyInFloat32(
-          false, false, rows, columns, n, wide ? q : given, wide ? given : q, out);
+          false, false, rows, columns, n, wide ? q : input, wide ? input : q, out);
       device.copyBlock(out, columns, target, matrix.stride(), rows, columns);
     };
   }
@@ -122,13 +122,13 @@ final class Orthogonalizer {
     private final DeviceVector spare;
 
     static long elements(int n) {
-      return COUNT * line((long) n * n);
+      return COUNT * alignToLine((long) n * n);
     }
 
     Squares(Device device, int n, DeviceVector work) {
       this.n = n;
       int size = Math.multiplyExact(n, n);
-      long stride = line(size);
+      long stride = alignToLine(size);
       identity = work.slice(0, size);
       s = work.slice(stride, size);
       p = work.slice(2 * stride, size);

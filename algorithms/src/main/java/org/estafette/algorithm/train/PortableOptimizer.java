@@ -27,13 +27,13 @@ public interface PortableOptimizer extends InnerOptimizer {
   Step on(Vectors vectors);
 
   /**
-   * What steps work with.
+   * The state that steps operate on.
    *
    * @param layout of all vectors
    * @param x the parameters, changed by each step
    * @param gradient of the current batch; may be overwritten
    * @param moments as many as {@link #moments} returns, initially 0
-   * @param scratch as many as {@link #scratch} returns, with any contents
+   * @param scratch as many as {@link #scratch} returns, with undefined contents
    * @param losses of this worker
    */
   record Vectors(
@@ -82,7 +82,7 @@ public interface PortableOptimizer extends InnerOptimizer {
   default Step on(
       Device device, Layout layout, DeviceVector x, DeviceVector gradient, DeviceVector[] moments) {
     throw new IllegalStateException(
-        this + " was given no losses (expected a trainer that has some)");
+        this + " was given no Losses (expected a trainer that provides them)");
   }
 
   @Override
@@ -103,7 +103,7 @@ public interface PortableOptimizer extends InnerOptimizer {
   @Override
   default Step inFloat64(Float64Vector x, Float64Vector gradient, List<FlatVector> moments) {
     throw new IllegalStateException(
-        this + " was given no losses (expected a trainer that has some)");
+        this + " was given no Losses (expected a trainer that provides them)");
   }
 
   /** Steps on vectors of a device. */
@@ -112,9 +112,9 @@ public interface PortableOptimizer extends InnerOptimizer {
     private final Step step;
 
     /** The device's vectors and their copies on the host, pairwise. */
-    private final List<DeviceVector> there = new ArrayList<>();
+    private final List<DeviceVector> onDevice = new ArrayList<>();
 
-    private final List<Float32Vector> here = new ArrayList<>();
+    private final List<Float32Vector> hostCopies = new ArrayList<>();
 
     private OnDevice(
         PortableOptimizer optimizer,
@@ -125,20 +125,20 @@ public interface PortableOptimizer extends InnerOptimizer {
         DeviceVector[] moments,
         Losses losses) {
       this.device = device;
-      there.add(gradient);
-      there.add(x);
-      there.addAll(List.of(moments));
-      for (int i = 0; i < there.size() + optimizer.scratch(); i++) {
-        here.add(Float32Vector.allocate(layout.length()));
+      onDevice.add(gradient);
+      onDevice.add(x);
+      onDevice.addAll(List.of(moments));
+      for (int i = 0; i < onDevice.size() + optimizer.scratch(); i++) {
+        hostCopies.add(Float32Vector.allocate(layout.length()));
       }
       this.step =
           optimizer.on(
               new Vectors(
                   layout,
-                  here.get(1),
-                  here.get(0),
-                  List.copyOf(here.subList(2, there.size())),
-                  List.copyOf(here.subList(there.size(), here.size())),
+                  hostCopies.get(1),
+                  hostCopies.get(0),
+                  List.copyOf(hostCopies.subList(2, onDevice.size())),
+                  List.copyOf(hostCopies.subList(onDevice.size(), hostCopies.size())),
                   losses));
     }
 
@@ -172,15 +172,15 @@ public interface PortableOptimizer extends InnerOptimizer {
     }
 
     private void fetch() {
-      for (int i = 0; i < there.size(); i++) {
-        device.download(there.get(i), here.get(i));
+      for (int i = 0; i < onDevice.size(); i++) {
+        device.download(onDevice.get(i), hostCopies.get(i));
       }
     }
 
-    /** Gives everything back, because losses were computed in the device's vectors. */
+    /** Uploads all vectors, because evaluating losses overwrote the device's vectors. */
     private void store() {
-      for (int i = 0; i < there.size(); i++) {
-        device.upload(here.get(i), there.get(i));
+      for (int i = 0; i < onDevice.size(); i++) {
+        device.upload(hostCopies.get(i), onDevice.get(i));
       }
     }
 

@@ -32,7 +32,7 @@ public final class ReferenceTrainer implements LocalTrainer {
   private final DoubleUnaryOperator rate;
   private final Float64Vector start;
   private final Float64Vector x;
-  private final Float64Vector brought;
+  private final Float64Vector newBase;
   private final Float64Vector gradient;
   private final List<FlatVector> moments = new ArrayList<>();
   private final InnerOptimizer.Step step;
@@ -61,7 +61,7 @@ public final class ReferenceTrainer implements LocalTrainer {
     this.rate = rate;
     this.start = Float64Vector.zeros(dimension);
     this.x = Float64Vector.zeros(dimension);
-    this.brought = Float64Vector.zeros(dimension);
+    this.newBase = Float64Vector.zeros(dimension);
     this.gradient = Float64Vector.zeros(dimension);
     for (int i = 0; i < optimizer.moments(); i++) {
       moments.add(Float64Vector.zeros(dimension));
@@ -142,7 +142,7 @@ public final class ReferenceTrainer implements LocalTrainer {
     if (!Double.isFinite(sum)
         || !x.isFinite()
         || !moments.stream().allMatch(FlatVector::isFinite)) {
-      // NaN in the moments would spoil all later rounds.
+      // NaN in the moments would corrupt all later rounds.
       moments.forEach(m -> m.fill(0));
       Arrays.fill(step.numbers(), 0);
       optimizerStep = 0;
@@ -166,15 +166,15 @@ public final class ReferenceTrainer implements LocalTrainer {
 
   @Override
   public PendingCopy bring(FlatVector parameters) {
-    brought.copyFrom(parameters);
+    newBase.copyFrom(parameters);
     return PendingCopy.DONE;
   }
 
   @Override
   public void rebase() {
-    start.difference(brought, start);
+    start.difference(newBase, start);
     x.axpy(1, start);
-    start.copyFrom(brought);
+    start.copyFrom(newBase);
   }
 
   @Override

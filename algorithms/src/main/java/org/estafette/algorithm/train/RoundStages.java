@@ -13,12 +13,12 @@ public interface RoundStages {
   /** Stages of a round, at least 2. */
   int count();
 
-  /** Local steps that a worker's part of a stage counts for in the run's budget. */
+  /** Local steps charged to the run's budget for a worker's part of a stage. */
   default int steps(int stage, int localSteps) {
     return localSteps;
   }
 
-  /** What the workers are sent at a later stage than 0. */
+  /** The vector sent to the workers at a stage after 0. */
   FlatVector question(int stage);
 
   /**

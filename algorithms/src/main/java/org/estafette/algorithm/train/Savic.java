@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * The first round has D = h. With a global diagonal the workers first exchange their statistics, so
- * that all of them divide by the same: a second vector each way. With a local one, each keeps its
- * own, which biases the mean where their data differ.
+ * that all of them use the same D, which costs a second vector each way. With a local one, each
+ * keeps its own, which biases the mean if their data differ.
  *
  * @param family how D follows the statistic
  * @param beta β
  * @param alpha α, the smallest divisor
  * @param weightDecay coupled weight decay
- * @param batches of which the statistic is the mean
+ * @param batches number of batches over which the statistic is averaged
  * @param global whether all workers have the same D
  * @param signs z
  */
@@ -47,7 +47,7 @@ public record Savic(
     implements PortableOptimizer {
   /** How the diagonal follows the statistic. */
   public enum Family {
-    /** A running mean of squared gradients without bias. */
+    /** A running mean of squared gradients with bias correction. */
     ADAM,
     /** A running mean of squared gradients. */
     RMSPROP,
@@ -58,11 +58,11 @@ public record Savic(
   /** Random signs for the Hessian's diagonal. */
   @FunctionalInterface
   public interface Signs {
-    /** −1 or 1, drawn by the shard and the number of its batch. */
+    /** −1 or 1, determined by the shard and the number of its batch. */
     double of(int shard, long batch, long index);
   }
 
-  /** Distance at which gradients are compared: small enough for curves, large for float32. */
+  /** Finite-difference step: small enough for the curvature, large enough for float32. */
   private static final double DIFFERENCE = 1e-3;
 
   private static final long KEY = CounterRandom.key("savic");
@@ -100,7 +100,7 @@ public record Savic(
   }
 
   /** D after a round's statistic. */
-  private void follow(Elementwise each, FlatVector d, FlatVector h, long round) {
+  private void updateDiagonal(Elementwise each, FlatVector d, FlatVector h, long round) {
     double decay =
         family == Family.ADAM
             ? (beta - Math.pow(beta, round + 1)) / (1 - Math.pow(beta, round + 1))
@@ -130,7 +130,7 @@ public record Savic(
     private final FlatVector d;
     private final Elementwise each = new Elementwise(2);
 
-    /** Rounds that D has followed; with a global diagonal, those that have begun. */
+    /** Number of updates of D; with a global diagonal, 1 once a round has begun. */
     private final double[] rounds = new double[1];
 
     Steps(Vectors vectors) {
@@ -153,7 +153,7 @@ public record Savic(
       }
       FlatVector h = v.scratch().getFirst();
       statistic(losses.batch(), batches, h);
-      follow(each, d, h, (long) rounds[0]++);
+      updateDiagonal(each, d, h, (long) rounds[0]++);
     }
 
     /**
@@ -177,7 +177,7 @@ public record Savic(
     /** Turns the gradient at x into z⊙(∇²f·z), by the gradient at a small distance along z. */
     private void curvature(long batch) {
       FlatVector shifted = v.scratch().get(1);
-      FlatVector there = v.scratch().get(2);
+      FlatVector shiftedGradient = v.scratch().get(2);
       int shard = losses.shard();
       shifted.copyFrom(x);
       each.apply(
@@ -188,7 +188,7 @@ public record Savic(
           },
           1,
           shifted);
-      losses.gradient(batch, shifted, there);
+      losses.gradient(batch, shifted, shiftedGradient);
       each.apply(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {
@@ -198,7 +198,7 @@ public record Savic(
           },
           1,
           gradient,
-          there);
+          shiftedGradient);
     }
 
     @Override
@@ -231,7 +231,7 @@ public record Savic(
         return new TrainedRound(order.steps(), 0, loss, loss, 0);
       }
       if (rounds[0] == 0) {
-        // Without the round's start, as after a reset, the answer would be worth nothing.
+        // Without the round's start, as after a reset, the answer would be meaningless.
         return new TrainedRound(order.steps(), 0, Double.NaN, Double.NaN, 0);
       }
       d.copyFrom(x);
@@ -267,7 +267,7 @@ public record Savic(
     @Override
     public FlatVector answered(int stage, long round, FlatVector parameters, FlatVector mean) {
       if (stage == 0) {
-        follow(each, d, mean, round);
+        updateDiagonal(each, d, mean, round);
       }
       return mean;
     }

@@ -30,7 +30,8 @@ public record TargetProjection() implements PortableOptimizer {
 
       @Override
       public void apply(double rate, long step, double gradientScale) {
-        throw new IllegalStateException("a step (expected only gradients)");
+        throw new IllegalStateException(
+            "apply() on a gradient source (expected lossAndGradient())");
       }
     };
   }

@@ -8,7 +8,7 @@ package org.estafette.algorithm.train;
  * @param meanLoss mean of the steps' training losses, in nats; NaN if no step was taken
  * @param lastLoss training loss of the last step
  * @param rate sum of the steps' learning rates
- * @param learningRate of the last step; NaN if only a process of the user's own knows it
+ * @param learningRate of the last step; NaN if only the user's process knows it
  * @param gradientNorm L2 norm of the last step's gradient before clipping; NaN if it was not
  *     measured
  */
@@ -20,12 +20,12 @@ public record TrainedRound(
     double rate,
     double learningRate,
     double gradientNorm) {
-  /** Without the numbers that only people look at. */
+  /** Without the diagnostic values. */
   public TrainedRound(int steps, long tokens, double meanLoss, double lastLoss, double rate) {
     this(steps, tokens, meanLoss, lastLoss, rate, Double.NaN, Double.NaN);
   }
 
-  /** The same with so many tokens. */
+  /** This result with another token count. */
   TrainedRound withTokens(long other) {
     return new TrainedRound(steps, other, meanLoss, lastLoss, rate, learningRate, gradientNorm);
   }

@@ -29,10 +29,10 @@ final class TrainerMemory implements AutoCloseable {
   final DeviceVector start;
   final DeviceVector gradient;
   final DeviceVector[] moments;
-  final @Nullable DeviceVector travelling;
+  final @Nullable DeviceVector transfer;
   final @Nullable DeviceVector sum;
 
-  /** The optimizer's working space. */
+  /** The optimizer's workspace. */
   final DeviceVector work;
 
   /** n elements on the host. */
@@ -42,7 +42,7 @@ final class TrainerMemory implements AutoCloseable {
    * Allocates, and gives the model its part.
    *
    * @param moments vectors that the optimizer keeps
-   * @param workspace elements that its steps need besides
+   * @param workspace scratch elements for its steps
    * @param asynchronous whether to add a buffer for copies during steps
    * @param summing whether to add one for a sum of gradients
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory; nothing
@@ -57,8 +57,8 @@ final class TrainerMemory implements AutoCloseable {
       boolean asynchronous,
       boolean summing) {
     long n = model.layout().length();
-    ModelMemory asked = model.memory();
-    long activations = asked.elements();
+    ModelMemory requested = model.memory();
+    long activations = requested.elements();
     if (activations < 0) {
       throw new IllegalArgumentException(
           String.format(
@@ -71,9 +71,11 @@ final class TrainerMemory implements AutoCloseable {
     int count = own + (asynchronous ? 1 : 0) + (summing ? 1 : 0);
     long stride = ceil(n, LINE);
     long vectorsAndWork = Math.addExact(count * stride, workspace);
-    long behind = activations == 0 ? vectorsAndWork : ceil(vectorsAndWork, BOUNDARY);
+    long activationsOffset = activations == 0 ? vectorsAndWork : ceil(vectorsAndWork, BOUNDARY);
     arena =
-        device.allocate(purpose(model, vectorsAndWork, asked), Math.addExact(behind, activations));
+        device.allocate(
+            purpose(model, vectorsAndWork, requested),
+            Math.addExact(activationsOffset, activations));
     try {
       DeviceVector[] vectors = new DeviceVector[count];
       for (int i = 0; i < count; i++) {
@@ -83,12 +85,12 @@ final class TrainerMemory implements AutoCloseable {
       start = vectors[1];
       gradient = vectors[2];
       this.moments = Arrays.copyOfRange(vectors, 3, own);
-      travelling = asynchronous ? vectors[own] : null;
+      transfer = asynchronous ? vectors[own] : null;
       sum = summing ? vectors[count - 1] : null;
       work = arena.all().slice(count * stride, workspace);
       exchange = Float32Vector.allocate(n);
       if (activations > 0) {
-        asked.workIn(arena.all().slice(behind, activations));
+        requested.workIn(arena.all().slice(activationsOffset, activations));
       }
     } catch (RuntimeException | Error e) {
       arena.close();
@@ -103,17 +105,21 @@ final class TrainerMemory implements AutoCloseable {
   /**
    * Describes the parts for the out-of-memory message: the remedy depends on which one is large.
    */
-  private static String purpose(Model model, long vectors, ModelMemory asked) {
+  private static String purpose(Model model, long vectors, ModelMemory requested) {
     String own =
         String.format(
             Locale.ROOT,
             "a trainer with parameters, gradient and moments of %s (%,d elements)",
             model.layout(),
             vectors);
-    return asked.elements() == 0
+    return requested.elements() == 0
         ? own
         : String.format(
-            Locale.ROOT, "%s and %s (%,d elements)", own, asked.purpose(), asked.elements());
+            Locale.ROOT,
+            "%s and %s (%,d elements)",
+            own,
+            requested.purpose(),
+            requested.elements());
   }
 
   @Override

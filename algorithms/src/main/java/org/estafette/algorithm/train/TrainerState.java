@@ -8,9 +8,9 @@ import org.estafette.memory.FlatVector;
  * State that a trainer needs to continue after a restart.
  *
  * @param optimizerStep inner-optimizer steps taken
- * @param moments the inner optimizer's vectors, in its own order; not copied, so whoever saves them
- *     must
- * @param numbers that it keeps besides
+ * @param moments the inner optimizer's vectors, in its own order; not copied, so copy them before
+ *     saving
+ * @param numbers its scalar state
  */
 public record TrainerState(long optimizerStep, List<FlatVector> moments, List<Double> numbers) {
   /** Copies the lists, not the vectors; states saved by earlier releases have no numbers. */
@@ -29,7 +29,7 @@ public record TrainerState(long optimizerStep, List<FlatVector> moments, List<Do
     return new TrainerState(optimizerStep, moments, Arrays.stream(step.numbers()).boxed().toList());
   }
 
-  /** Gives the numbers back to the optimizer; 0 for those that are missing. */
+  /** Restores the optimizer's scalars; missing ones become 0. */
   void restoreNumbers(InnerOptimizer.Step step) {
     double[] kept = step.numbers();
     for (int i = 0; i < kept.length; i++) {

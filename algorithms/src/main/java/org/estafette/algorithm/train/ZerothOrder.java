@@ -23,10 +23,10 @@ import org.estafette.memory.FlatVector;
  * </pre>
  *
  * @param reduction of the variance
- * @param components n; SAGA keeps so many vectors
+ * @param components n; SAGA keeps n vectors
  * @param epoch m
  * @param directions random directions whose mean is an estimate; 0 for all coordinates, which is
- *     exact for quadratics and costs two losses a parameter
+ *     exact for quadratics and costs two losses per parameter
  * @param smoothing μ, the distance at which losses are compared
  * @param choice i, for the shard's n-th step from 0 on
  */
@@ -94,7 +94,7 @@ public record ZerothOrder(
     private final FlatVector direction;
     private final Elementwise each = new Elementwise(1);
 
-    /** The step that an estimate was made for last. A step can have several batches. */
+    /** The step of the latest estimate. A step can have several batches. */
     private long latest;
 
     Estimates(Vectors v) {
@@ -121,7 +121,7 @@ public record ZerothOrder(
 
     @Override
     public void apply(double rate, long step, double gradientScale) {
-      throw new IllegalStateException("a step (expected only estimates)");
+      throw new IllegalStateException("apply() on a gradient source (expected lossAndGradient())");
     }
 
     @Override
@@ -138,9 +138,9 @@ public record ZerothOrder(
       return losses.loss(i, x);
     }
 
-    private void svrg(long i, long n, boolean anew) {
+    private void svrg(long i, long n, boolean refresh) {
       FlatVector snapshot = kept.getFirst();
-      if (anew) {
+      if (refresh) {
         snapshot.copyFrom(x);
         mean.fill(0);
         for (int j = 0; j < components; j++) {
@@ -149,7 +149,7 @@ public record ZerothOrder(
         }
       }
       estimate(i, x, gradient, n);
-      // The same directions as at x, so that the two estimates err alike.
+      // The same directions as at x, so that the errors of the two estimates cancel.
       estimate(i, snapshot, one, n);
       gradient.axpy(-1, one);
       gradient.axpy(1, mean);
@@ -175,7 +175,7 @@ public record ZerothOrder(
     /**
      * Estimates a batch's gradient.
      *
-     * @param n decides on the random directions
+     * @param n seeds the random directions
      */
     private void estimate(long batch, FlatVector at, FlatVector into, long n) {
       if (directions == 0) {
@@ -233,7 +233,7 @@ public record ZerothOrder(
           "directions",
           8,
           Range.atLeast(0),
-          "Random directions of an estimate; 0: all coordinates, exact and dear.");
+          "Random directions of an estimate; 0: all coordinates, exact but expensive.");
   private static final Option<Double> SMOOTHING =
       Option.number(
           "smoothing",
@@ -278,7 +278,7 @@ public record ZerothOrder(
     public MethodInfo methodInfo() {
       return MethodInfo.of(
           "zo-svrg",
-          "Estimated from losses, more exactly with snapshots.",
+          "Estimated from losses, with snapshots to reduce variance.",
           COMPONENTS,
           DIRECTIONS,
           SMOOTHING,
@@ -298,7 +298,7 @@ public record ZerothOrder(
     public MethodInfo methodInfo() {
       return MethodInfo.of(
           "zo-saga",
-          "Estimated from losses, more exactly with a vector for each batch.",
+          "Estimated from losses, with a vector per batch to reduce variance.",
           COMPONENTS,
           DIRECTIONS,
           SMOOTHING);

@@ -171,13 +171,13 @@ class DeviceTrainerTest {
   }
 
   @Test
-  void shouldGoOnFromASavedStateBitForBit() {
+  void shouldResumeFromASavedStateBitForBit() {
     for (InnerOptimizer optimizer : List.of(ADAM, MUON)) {
-      goOnFromASavedState(TrainerOptions.of(optimizer, LearningRate.constant(1e-2)));
+      resumeFromASavedState(TrainerOptions.of(optimizer, LearningRate.constant(1e-2)));
     }
   }
 
-  private void goOnFromASavedState(TrainerOptions options) {
+  private void resumeFromASavedState(TrainerOptions options) {
     try (DeviceTrainer whole = trainer(options);
         DeviceTrainer resumed = trainer(options)) {
       whole.train(order(4, 0), () -> false);
@@ -306,7 +306,7 @@ class DeviceTrainerTest {
   }
 
   @Test
-  void goingOnFromAnUnchangedBaseShouldBeOneRoundBitForBit() {
+  void continuingFromAnUnchangedBaseShouldBeOneRoundBitForBit() {
     try (DeviceTrainer whole = trainer(adam());
         DeviceTrainer parts = beside()) {
       whole.train(order(12, 0), () -> false);
@@ -432,7 +432,7 @@ class DeviceTrainerTest {
   }
 
   @Test
-  void aQuantizedPseudoGradientThatLeavesBesideTheStepsShouldBeTheSame() {
+  void aQuantizedPseudoGradientCopiedAsynchronouslyShouldBeTheSame() {
     TrainerOptions options =
         new TrainerOptions(ADAM, LearningRate.constant(1e-2), 0, false, quantization(4, 9));
     try (DeviceTrainer waits = trainer(options);

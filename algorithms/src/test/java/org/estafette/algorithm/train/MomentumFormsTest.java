@@ -65,7 +65,7 @@ class MomentumFormsTest {
   }
 
   @Test
-  void shouldGoOnFromMomentsThatItIsGiven() {
+  void shouldContinueFromMomentsThatItIsGiven() {
     ReferenceTrainer trainer =
         new ReferenceTrainer(1, (s, k, x, g) -> 0, step -> RATE, new Momentum(0.5, false, 0));
     trainer.restore(new TrainerState(0, List.of(Float64Vector.of(4))));

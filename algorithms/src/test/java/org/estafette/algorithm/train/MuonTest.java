@@ -195,7 +195,7 @@ class MuonTest {
         new Muon(
             0.95,
             false,
-            NewtonSchulz.standard(NewtonSchulz.MOST),
+            NewtonSchulz.standard(NewtonSchulz.MAX_ITERATIONS),
             (rows, columns) -> 1,
             0,
             1,

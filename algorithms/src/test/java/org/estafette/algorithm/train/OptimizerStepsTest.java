@@ -103,7 +103,7 @@ class OptimizerStepsTest {
     assertThat(x.get(2)).isEqualTo(0.5);
   }
 
-  /** Where it trains on without waiting, the next round starts from there. */
+  /** If it continues without waiting, the next round starts from there. */
   @Test
   void newtonShouldGoWhereItsPushSays() {
     Float64Vector x = Float64Vector.of(1, -2);

@@ -21,7 +21,7 @@ class ResidualSgdTest {
         optimizer);
   }
 
-  /** Where so many steps from (1, 2) lead. */
+  /** The parameters after the given steps from (1, 2). */
   private static Float64Vector after(InnerOptimizer optimizer, int steps) {
     ReferenceTrainer trainer = trainer(optimizer);
     Float64Vector x = Float64Vector.of(1, 2);

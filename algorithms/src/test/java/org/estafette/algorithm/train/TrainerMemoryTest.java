@@ -25,11 +25,11 @@ class TrainerMemoryTest {
       TrainerOptions.of(AdamW.withDefaults(0.1), LearningRate.constant(1e-2));
 
   /** Asks for {@code elements}, and cannot use them. */
-  private static final class Stubborn implements Model {
+  private static final class FailingModel implements Model {
     private final long elements;
     private int closed;
 
-    Stubborn(long elements) {
+    FailingModel(long elements) {
       this.elements = elements;
     }
 
@@ -116,16 +116,16 @@ class TrainerMemoryTest {
                 5 * CONFIG.layout().length(),
                 CONFIG,
                 gpt.memory().elements()));
-    // The model is closed with the trainer that did not come about.
+    // The model is closed when the trainer's constructor fails.
     assertThat(allocations.open()).isZero();
     assertThatThrownBy(() -> gpt.loss(DATA.batch(), new DeviceVector(0, 0)))
         .hasMessageContaining("the model is closed");
   }
 
   @Test
-  void shouldHoldNothingWhereTheModelRefusesItsPart() {
+  void shouldHoldNothingWhenTheModelRefusesItsPart() {
     Allocations allocations = new Allocations(Devices.open("cpu"), 1000);
-    Stubborn model = new Stubborn(8);
+    FailingModel model = new FailingModel(8);
     assertThatThrownBy(() -> new DeviceTrainer(allocations.device(), model, DATA, 3, ADAM))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("no");
@@ -138,9 +138,9 @@ class TrainerMemoryTest {
   }
 
   @Test
-  void aModelThatSeesToItsMemoryItselfShouldBeGivenNone() {
+  void aModelThatManagesItsOwnMemoryShouldBeGivenNone() {
     Allocations allocations = new Allocations(Devices.open("cpu"), 1000);
-    Stubborn model = new Stubborn(0);
+    FailingModel model = new FailingModel(0);
     new DeviceTrainer(allocations.device(), model, DATA, 3, ADAM).close();
     assertThat(allocations.elements()).containsExactly(80L);
     assertThat(allocations.purposes().getFirst()).endsWith(" (80 elements)");
@@ -148,12 +148,12 @@ class TrainerMemoryTest {
   }
 
   @Test
-  void shouldRefuseAModelThatAsksForLessThanNothing() {
+  void shouldRefuseAModelThatAsksForNegativeMemory() {
     Allocations allocations = new Allocations(Devices.open("cpu"), 1000);
-    Stubborn model = new Stubborn(-1);
+    FailingModel model = new FailingModel(-1);
     assertThatThrownBy(() -> new DeviceTrainer(allocations.device(), model, DATA, 3, ADAM))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("Stubborn: memory of elements()=-1 (expected >= 0)");
+        .hasMessageContaining("FailingModel: memory of elements()=-1 (expected >= 0)");
     assertThat(model.closed).isOne();
   }
 }
