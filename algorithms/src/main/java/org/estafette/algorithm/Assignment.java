@@ -18,7 +18,7 @@ public record Assignment(long round, TrainOrder order, String reason, @Nullable 
     this(round, order, reason, null);
   }
 
-  /** The same at a stage of a round that takes several exchanges. */
+  /** This assignment for one stage of a multi-exchange round. */
   public Assignment atStage(int stage) {
     return new Assignment(round, order.atStage(stage), reason, ahead);
   }

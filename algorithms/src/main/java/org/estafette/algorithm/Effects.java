@@ -22,7 +22,7 @@ public interface Effects {
    */
   default void loadMoments(List<FlatVector> moments) {
     throw new IllegalStateException(
-        "moments=" + moments.size() + " were handed to a driver that takes none");
+        "moments=" + moments.size() + " (expected none: this driver cannot load moments)");
   }
 
   /**
@@ -41,7 +41,7 @@ public interface Effects {
    */
   default void train(long round, TrainOrder order, TrainOrder ahead) {
     throw new IllegalStateException(
-        "round " + round + " is to be gone on from, by a driver whose workers wait");
+        "round " + round + " has a prefetched order, but this driver does not overlap rounds");
   }
 
   /**
@@ -55,7 +55,7 @@ public interface Effects {
    */
   default void rebase(long round, @Nullable TrainOrder ahead) {
     throw new IllegalStateException(
-        "round " + round + " gets a base from a driver whose workers wait");
+        "round " + round + " cannot be rebased: this driver does not overlap rounds");
   }
 
   /**

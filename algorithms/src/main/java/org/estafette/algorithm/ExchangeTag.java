@@ -21,7 +21,7 @@ public record ExchangeTag(int exchange, int part, double mass) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "passage exchange=%d, part=%d, mass=%s (expected >= 0, mass finite)",
+              "tag exchange=%d, part=%d, mass=%s (expected >= 0, mass finite)",
               exchange,
               part,
               mass));

@@ -4,13 +4,13 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 
 /**
- * A leased vector of which only the front is sent; the receiver has zeros behind it.
+ * A leased vector of which only a prefix is sent; the receiver fills the rest with zeros.
  *
- * @param lease of the whole vector
- * @param elements that are sent
+ * @param lease holds the whole vector
+ * @param elements length of the prefix
  */
 public record FrontOfVector(Lease lease, long elements) implements Lease {
-  /** Bytes of a tensor that travels in plain numbers. */
+  /** Bytes sent for an unencoded tensor. */
   public static long bytes(Lease tensor) {
     FlatVector vector = tensor.vector();
     long sent =

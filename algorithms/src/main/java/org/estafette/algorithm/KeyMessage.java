@@ -10,7 +10,7 @@ import java.util.TreeMap;
  *
  * @param header {@code version} is the round's
  * @param topic what it is about
- * @param values keys or seeds by worker's slot; the topic says of whom
+ * @param values keys or seeds by worker slot, depending on the topic
  */
 public record KeyMessage(Header header, Topic topic, SortedMap<Integer, byte[]> values)
     implements Message {
@@ -18,9 +18,9 @@ public record KeyMessage(Header header, Topic topic, SortedMap<Integer, byte[]> 
   public enum Topic {
     /** From a worker, before it pulls: its public key. */
     PUBLIC_KEY,
-    /** From the server: the public keys of all who take part in the round. */
+    /** From the server: the public keys of the round's participants. */
     PARTICIPANTS,
-    /** From the server: those whose pushes make the sum, without values. */
+    /** From the server: the workers whose pushes are in the sum, without values. */
     PRESENT,
     /** From a worker: seeds of its own mask and of those that it shares with missing workers. */
     SEEDS
@@ -31,7 +31,7 @@ public record KeyMessage(Header header, Topic topic, SortedMap<Integer, byte[]> 
     values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
   }
 
-  /** The same from a map of any kind. */
+  /** Creates a message from an unsorted map. */
   public static KeyMessage of(Header header, Topic topic, Map<Integer, byte[]> values) {
     return new KeyMessage(header, topic, new TreeMap<>(values));
   }

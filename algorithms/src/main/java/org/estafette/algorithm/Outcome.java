@@ -10,12 +10,12 @@ public sealed interface Outcome {
    * @param applied that push's sequence number
    */
   record Welcome(int incarnation, long applied) implements Outcome {
-    /** To a worker of whose pushes the server knows nothing. */
+    /** For a worker none of whose pushes is known to be applied. */
     public Welcome() {
       this(0, 0);
     }
 
-    /** Whether the parameters include that push of the worker, if it was a good one. */
+    /** Whether the parameters include that push of the worker, provided it was valid. */
     public boolean includes(int senderIncarnation, long sequence) {
       return senderIncarnation == incarnation && sequence <= applied;
     }

@@ -1,7 +1,7 @@
 package org.estafette.algorithm;
 
 /**
- * A message with a tensor. Whoever holds an update owns its leases and must pass it on or
+ * A message with a tensor. The holder of an update owns its leases and must pass it on or
  * {@linkplain #discard() discard} it.
  *
  * <p>Only {@link Conflatable} updates may be replaced by a newer one from the same sender; dropping

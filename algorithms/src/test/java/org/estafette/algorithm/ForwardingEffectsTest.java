@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import java.lang.reflect.Method;
 import org.junit.jupiter.api.Test;
 
-/** Whoever is built around a participant loses nothing of what it says. */
+/** A wrapper around a participant must not lose any of its effects. */
 class ForwardingEffectsTest {
   @Test
-  void everyEffectShouldBeHandedOnThoseWithADefaultToo() {
+  void everyEffectShouldBeForwardedIncludingDefaultMethods() {
     for (Method effect : Effects.class.getMethods()) {
       assertThatCode(() ->
               ForwardingEffects.class.getDeclaredMethod(

@@ -11,11 +11,11 @@ public enum Delivery {
   /** For workers that do not wait and only need the newest model of each neighbour. */
   NEWEST("only the newest model of each neighbour", new GossipQueue.Provider());
 
-  private final String words;
+  private final String description;
   private final MailboxProvider usual;
 
-  Delivery(String words, MailboxProvider usual) {
-    this.words = words;
+  Delivery(String description, MailboxProvider usual) {
+    this.description = description;
     this.usual = usual;
   }
 
@@ -38,10 +38,10 @@ public enum Delivery {
     Delivery given = mailbox.delivery();
     if (given != EACH && given != this) {
       throw new IllegalArgumentException(
-          "it hands out "
-              + given.words
-              + ", where this is needed: "
-              + words
+          "it delivers "
+              + given.description
+              + ", but the consumer needs "
+              + description
               + " (expected "
               + (this == EACH ? "" : usual.methodInfo().name() + " or ")
               + EACH.usual.methodInfo().name()

@@ -57,16 +57,16 @@ public sealed class MergingQueue implements UpdateQueue permits DelayedNesterovQ
       return new Admission.Refused(Refusal.BACKLOG);
     }
     int inPeriod = (int) ((counter + waiting.size()) % period);
-    int companions = Math.min(inPeriod, waiting.size());
+    int mergeable = Math.min(inPeriod, waiting.size());
     waiting.add(push);
-    if (companions == 0) {
+    if (mergeable == 0) {
       return ACCEPTED;
     }
-    return new Admission.Merged(companion(companions).header());
+    return new Admission.Merged(queuedBefore(mergeable).header());
   }
 
   /** The push queued {@code back} places before the last one. */
-  private PseudoGradient companion(int back) {
+  private PseudoGradient queuedBefore(int back) {
     var it = waiting.descendingIterator();
     PseudoGradient push = it.next();
     for (int i = 0; i < back; i++) {

@@ -41,7 +41,7 @@ public final class RelayQueue implements UpdateQueue {
   private @Nullable Update latest;
 
   /** Number of messages at the head that can be delivered. */
-  private int free;
+  private int deliverable;
 
   /** A queue of {@code options.capacity()} messages. */
   public RelayQueue(QueueOptions options) {
@@ -60,10 +60,10 @@ public final class RelayQueue implements UpdateQueue {
     if (newEpoch > epoch) {
       epoch = newEpoch;
       released = false;
-      free = 0;
+      deliverable = 0;
       latest = null;
       waiting.removeIf(u -> {
-        if (u.header().epoch() >= epoch || answer(u)) {
+        if (u.header().epoch() >= epoch || isAnswer(u)) {
           return false;
         }
         refused.add(u.header());
@@ -72,7 +72,7 @@ public final class RelayQueue implements UpdateQueue {
       });
     }
     neighbours = Set.copyOf(sources);
-    free = Math.min(free, waiting.size());
+    deliverable = Math.min(deliverable, waiting.size());
     return refused;
   }
 
@@ -94,16 +94,16 @@ public final class RelayQueue implements UpdateQueue {
   @Override
   public Admission offer(Update update) {
     SendOrder.tag(update);
-    if (update.header().epoch() < epoch && !answer(update)) {
+    if (update.header().epoch() < epoch && !isAnswer(update)) {
       update.discard();
       return new Admission.Refused(Refusal.OLD_EPOCH);
     }
     int at = waiting.size();
-    while (at > free && before(update, waiting.get(at - 1))) {
+    while (at > deliverable && before(update, waiting.get(at - 1))) {
       at--;
     }
     for (Update u : waiting) {
-      if (sameName(u.header(), update.header())
+      if (sameIdentity(u.header(), update.header())
           && SendOrder.tag(u).part() == SendOrder.tag(update).part()) {
         update.discard();
         return new Admission.Refused(Refusal.DUPLICATE);
@@ -114,21 +114,21 @@ public final class RelayQueue implements UpdateQueue {
       return new Admission.Refused(Refusal.BACKLOG);
     }
     waiting.add(at, update);
-    if (answer(update)) {
-      free++;
+    if (isAnswer(update)) {
+      deliverable++;
     }
     return ACCEPTED;
   }
 
   private static boolean before(Update a, Update b) {
-    return answer(a) && !answer(b) || !answer(b) && SendOrder.compareRounds(a, b) < 0;
+    return isAnswer(a) && !isAnswer(b) || !isAnswer(b) && SendOrder.compareRounds(a, b) < 0;
   }
 
-  private static boolean answer(Update u) {
+  private static boolean isAnswer(Update u) {
     return u instanceof NeighbourModel m && m.tag().isAnswer();
   }
 
-  private static boolean sameName(Header a, Header b) {
+  private static boolean sameIdentity(Header a, Header b) {
     return a.sender().equals(b.sender())
         && a.incarnation() == b.incarnation()
         && a.sequence() == b.sequence();
@@ -139,9 +139,9 @@ public final class RelayQueue implements UpdateQueue {
     if (!ready()) {
       return null;
     }
-    free--;
+    deliverable--;
     Update first = waiting.removeFirst();
-    if (!answer(first) && (latest == null || SendOrder.compareRounds(first, latest) > 0)) {
+    if (!isAnswer(first) && (latest == null || SendOrder.compareRounds(first, latest) > 0)) {
       latest = first;
     }
     return first;
@@ -149,10 +149,10 @@ public final class RelayQueue implements UpdateQueue {
 
   @Override
   public boolean ready() {
-    if (free == 0) {
-      free = complete();
+    if (deliverable == 0) {
+      deliverable = complete();
     }
-    return free > 0;
+    return deliverable > 0;
   }
 
   /** Number of messages in the first round if it can be delivered; otherwise 0. */
@@ -161,25 +161,25 @@ public final class RelayQueue implements UpdateQueue {
       return 0;
     }
     Update first = waiting.getFirst();
-    if (answer(first)) {
+    if (isAnswer(first)) {
       return 1;
     }
     if (epoch != Long.MIN_VALUE && first.header().epoch() > epoch) {
       return 0; // The consumer does not know that tree yet.
     }
-    Set<PeerId> heard = new TreeSet<>();
+    Set<PeerId> senders = new TreeSet<>();
     int count = 0;
     for (Update u : waiting) {
       if (SendOrder.compareRounds(u, first) != 0) {
         break;
       }
-      heard.add(u.header().sender());
+      senders.add(u.header().sender());
       count++;
     }
     if (latest != null && SendOrder.compareRounds(first, latest) <= 0) {
       return count; // Late, or another part of the current round: the consumer decides.
     }
-    if (heard.containsAll(neighbours)) {
+    if (senders.containsAll(neighbours)) {
       released = false;
       return count;
     }
@@ -196,7 +196,7 @@ public final class RelayQueue implements UpdateQueue {
     int n = waiting.size();
     waiting.forEach(Update::discard);
     waiting.clear();
-    free = 0;
+    deliverable = 0;
     return n;
   }
 

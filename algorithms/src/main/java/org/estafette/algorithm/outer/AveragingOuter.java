@@ -6,31 +6,31 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 
 /**
- * Keeps a running mean of the parameters beside any outer optimizer: e ← βₜe + (1 − βₜ)x after each
- * push. It is as good as parameters at the end of a decayed learning rate, long before that, and
- * changes nothing in the training.
+ * Adds an exponential moving average of the parameters to any outer optimizer: e ← βₜe + (1 − βₜ)x
+ * after each push. It reaches the quality of a decayed learning rate long before the schedule does,
+ * and does not affect training.
  */
 public final class AveragingOuter implements OuterOptimizer {
   /** The mean's name among the vectors to save. */
   public static final String AVERAGE = "average";
 
-  /** How the mean begins. */
+  /** How the average is initialized. */
   public enum Start {
-    /** With the first parameters, which weigh for long. */
+    /** With the first parameters, whose influence fades slowly. */
     FIRST {
       @Override
       public double decay(double decay, long t) {
         return t == 0 ? 0 : decay;
       }
     },
-    /** The same with a shorter memory at first. */
+    /** Like {@link #FIRST}, but the decay ramps up. */
     RAMP {
       @Override
       public double decay(double decay, long t) {
         return t == 0 ? 0 : Math.min(decay, (t + 1.0) / (t + 10.0));
       }
     },
-    /** From 0, without the bias that this would have. */
+    /** From 0, with bias correction. */
     DEBIASED {
       @Override
       public double decay(double decay, long t) {
@@ -43,22 +43,22 @@ public final class AveragingOuter implements OuterOptimizer {
      * βₜ.
      *
      * @param decay its limit
-     * @param t pushes before
+     * @param t number of earlier pushes
      */
     public abstract double decay(double decay, long t);
   }
 
-  private final OuterOptimizer within;
+  private final OuterOptimizer delegate;
   private final double decay;
   private final Start start;
   private final FlatVector average;
   private final FlatVector[] one = new FlatVector[1];
   private final double[] weight = new double[1];
 
-  /** A mean that has not begun. */
+  /** Wraps an optimizer; the average starts with the first push. */
   public AveragingOuter(
-      OuterOptimizer within, double decay, Start start, long length, Precision precision) {
-    this.within = within;
+      OuterOptimizer delegate, double decay, Start start, long length, Precision precision) {
+    this.delegate = delegate;
     this.decay = decay;
     this.start = start;
     this.average = precision.zeros(length);
@@ -68,17 +68,17 @@ public final class AveragingOuter implements OuterOptimizer {
   @Override
   public void apply(FlatVector parameters, FlatVector[] pushes, double[] weights, int count) {
     for (int j = 0; j < count; j++) {
-      if (within.counter() == 0) {
-        follow(parameters, 0);
+      if (delegate.counter() == 0) {
+        updateAverage(parameters, 0);
       }
       one[0] = pushes[j];
       weight[0] = weights[j];
-      within.apply(parameters, one, weight, 1);
-      follow(parameters, within.counter());
+      delegate.apply(parameters, one, weight, 1);
+      updateAverage(parameters, delegate.counter());
     }
   }
 
-  private void follow(FlatVector parameters, long t) {
+  private void updateAverage(FlatVector parameters, long t) {
     double kept = start.decay(decay, t);
     average.scale(kept);
     average.axpy(1 - kept, parameters);
@@ -86,28 +86,28 @@ public final class AveragingOuter implements OuterOptimizer {
 
   @Override
   public long counter() {
-    return within.counter();
+    return delegate.counter();
   }
 
   @Override
   public SequencedMap<String, FlatVector> vectors() {
-    SequencedMap<String, FlatVector> map = new LinkedHashMap<>(within.vectors());
+    SequencedMap<String, FlatVector> map = new LinkedHashMap<>(delegate.vectors());
     map.put(AVERAGE, average);
     return map;
   }
 
   @Override
   public void restoreCounter(long counter) {
-    within.restoreCounter(counter);
+    delegate.restoreCounter(counter);
   }
 
   @Override
   public int period() {
-    return within.period();
+    return delegate.period();
   }
 
   @Override
   public double displacement(double weight) {
-    return within.displacement(weight);
+    return delegate.displacement(weight);
   }
 }

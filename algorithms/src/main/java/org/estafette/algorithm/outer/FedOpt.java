@@ -58,7 +58,7 @@ public final class FedOpt implements OuterOptimizer {
    * @param beta1 β₁, decay of the first moment
    * @param beta2 β₂; not for FedAdagrad
    * @param tau τ, added to the root of the second moment
-   * @param unbiased whether the moments' start at 0 is compensated, as in Adam
+   * @param unbiased whether to apply bias correction, as in Adam
    */
   public record Coefficients(
       double rate, double beta1, double beta2, double tau, boolean unbiased) {
@@ -193,10 +193,7 @@ public final class FedOpt implements OuterOptimizer {
   @AutoService(OuterProvider.class)
   public static final class FedAdam extends Provider {
     private static final Option<Boolean> UNBIASED =
-        Option.flag(
-            "unbiased",
-            false,
-            "Compensate the moments' start at 0, as Flower does; the paper does not.");
+        Option.flag("unbiased", false, "Bias correction, as in Flower; the paper has none.");
 
     @Override
     public MethodInfo methodInfo() {

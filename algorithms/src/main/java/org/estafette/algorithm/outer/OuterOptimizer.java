@@ -17,7 +17,7 @@ public interface OuterOptimizer {
   /** Number of pushes applied so far: t. */
   long counter();
 
-  /** The vectors to save, by name; not copied, so whoever saves them must. */
+  /** The vectors to save, by name; not copied, so copy them before saving. */
   SequencedMap<String, FlatVector> vectors();
 
   /** Restores a saved counter; vectors are restored through {@link #vectors()}. */

@@ -28,7 +28,7 @@ public interface OuterProvider extends MethodProvider {
     return false;
   }
 
-  /** Whether users should be told that the default inner and outer rates are only a start. */
+  /** Whether to warn users that the default inner and outer rates need tuning. */
   default boolean needsRateSearch() {
     return false;
   }

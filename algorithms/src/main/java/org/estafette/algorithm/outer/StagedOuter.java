@@ -6,21 +6,21 @@ import org.estafette.algorithm.train.RoundStages;
 import org.estafette.memory.FlatVector;
 
 /**
- * Carries out rounds of several stages: each push is the workers' answer to one of them, and only
- * the last moves the parameters, through the outer optimizer within.
+ * Runs rounds of several stages: each push is the workers' answer to one of them, and only the last
+ * moves the parameters, through the wrapped outer optimizer.
  */
 public final class StagedOuter implements OuterOptimizer {
   private static final double[] ONE = {1};
 
   private final RoundStages stages;
-  private final OuterOptimizer within;
+  private final OuterOptimizer delegate;
   private final FlatVector[] result = new FlatVector[1];
   private long counter;
 
-  /** Rounds that have not begun. */
-  public StagedOuter(RoundStages stages, OuterOptimizer within) {
+  /** Starts at stage 0 of the first round. */
+  public StagedOuter(RoundStages stages, OuterOptimizer delegate) {
     this.stages = stages;
-    this.within = within;
+    this.delegate = delegate;
   }
 
   /** The stage that the next push answers. */
@@ -28,18 +28,18 @@ public final class StagedOuter implements OuterOptimizer {
     return (int) (counter % stages.count());
   }
 
-  /** What the workers are sent for it. */
+  /** The vector sent to the workers at the current stage. */
   public FlatVector question(FlatVector parameters) {
     int stage = stage();
     return stage == 0 ? parameters : stages.question(stage);
   }
 
-  /** Local steps that it counts for. */
+  /** Local steps that the current stage is charged. */
   public int steps(int localSteps) {
     return stages.steps(stage(), localSteps);
   }
 
-  /** Gives the round up; the next push is the answer to stage 0. */
+  /** Aborts the round; the next push is the answer to stage 0. */
   public void restart() {
     counter -= stage();
   }
@@ -53,7 +53,7 @@ public final class StagedOuter implements OuterOptimizer {
       result[0] = stages.answered(stage, round, parameters, pushes[j]);
       counter++;
       if (stage == stages.count() - 1) {
-        within.apply(parameters, result, ONE, 1);
+        delegate.apply(parameters, result, ONE, 1);
       }
     }
   }
@@ -65,7 +65,7 @@ public final class StagedOuter implements OuterOptimizer {
 
   @Override
   public SequencedMap<String, FlatVector> vectors() {
-    SequencedMap<String, FlatVector> map = new LinkedHashMap<>(within.vectors());
+    SequencedMap<String, FlatVector> map = new LinkedHashMap<>(delegate.vectors());
     map.putAll(stages.vectors());
     return map;
   }
@@ -73,16 +73,16 @@ public final class StagedOuter implements OuterOptimizer {
   @Override
   public void restoreCounter(long saved) {
     counter = saved;
-    within.restoreCounter(saved / stages.count());
+    delegate.restoreCounter(saved / stages.count());
   }
 
   @Override
   public int period() {
-    return within.period();
+    return delegate.period();
   }
 
   @Override
   public double displacement(double weight) {
-    return within.displacement(weight);
+    return delegate.displacement(weight);
   }
 }

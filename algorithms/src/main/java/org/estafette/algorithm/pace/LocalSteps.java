@@ -17,36 +17,37 @@ public interface LocalSteps {
   /**
    * Steps of the next round.
    *
-   * @param speed the worker's measured steps per second; NaN where it is not known yet
-   * @param fastestSpeed that of the fastest live worker; NaN where none is known
+   * @param speed the worker's measured steps per second; NaN if it is not known yet
+   * @param fastestSpeed that of the fastest live worker; NaN if none is known
    */
   int steps(double speed, double fastestSpeed);
 
   /**
-   * The same for schedules that change over the run.
+   * Steps of the next round, for schedules that change over the run.
    *
-   * @param done share of the run's local steps that are given out, from 0 to 1
+   * @param done share of the run's local steps that are assigned, from 0 to 1
    */
   default int steps(double speed, double fastestSpeed, double done) {
     return steps(speed, fastestSpeed);
   }
 
-  /** The same for schedules that weigh what exchanges and waiting cost. */
+  /** Steps of the next round, for schedules that account for the cost of exchanges and waiting. */
   default int steps(Situation now) {
     return steps(now.speed(), now.fastestSpeed(), now.done());
   }
 
   /**
-   * What is known when a round is given out. Speeds are in steps per second, NaN if unknown.
+   * What is known when a round is assigned. Speeds are in steps per second, NaN if unknown.
    *
    * @param speed of the worker
    * @param fastestSpeed of the fastest live worker
    * @param slowestAwaited speed of the slowest worker that the others wait for; NaN if nobody waits
-   * @param done share of the run's local steps that are given out, from 0 to 1
-   * @param exchange seconds that the worker's last exchange took beside its local steps
-   * @param share the worker's part of all speeds; looks at every worker, so ask only if needed
+   * @param done share of the run's local steps that are assigned, from 0 to 1
+   * @param exchange seconds that the worker's last exchange took, excluding its local steps
+   * @param share the worker's share of the total speed; iterates over all workers, so call it only
+   *     if needed
    * @param rate learning rate of the round's steps, the first of which is step 0; NaN if unknown
-   * @param left steps that the worker would get if all that are left were shared out now
+   * @param left the worker's share of the remaining steps
    */
   record Situation(
       double speed,
@@ -57,7 +58,7 @@ public interface LocalSteps {
       Supplier<Share> share,
       LearningRate rate,
       long left) {
-    /** Where neither the learning rate nor the run's end is known. */
+    /** With unknown learning rate and no limit on steps. */
     public Situation(
         double speed,
         double fastestSpeed,
@@ -78,8 +79,8 @@ public interface LocalSteps {
   }
 
   /**
-   * A part of the whole, from 0 to 1. The parts of all live workers lie side by side, so that
-   * rounding their ends leaves nothing out and counts nothing twice.
+   * A subinterval of [0, 1]. The intervals of all live workers are adjacent, so rounding their ends
+   * leaves no gap and no overlap.
    */
   record Share(double from, double to) {
     /** All of it. */
@@ -95,7 +96,7 @@ public interface LocalSteps {
   }
 
   /**
-   * Why a round has the steps that it has, for people.
+   * A human-readable reason for the number of steps.
    *
    * @param measured whether the worker's speed is known
    */
@@ -138,15 +139,14 @@ public interface LocalSteps {
   /**
    * Dynamic local updates, DyLU (arXiv 2401.09135, eq. 6): ⌊H·v/v_max⌋, at least {@code least}, so
    * that all rounds take about the same time. A worker whose speed is not known yet gets a tenth of
-   * H to be measured on: a whole H would make the slowest worker's first push the stalest of the
-   * run.
+   * H as a probe: a whole H would make the slowest worker's first push the stalest of the run.
    */
   record Dynamic(int fastest, int least) implements LocalSteps {
     // 0.29·100 is 28.999999999999996 in binary: a floor without this gives 28.
     private static final double ROUNDING = 1e-9;
     private static final int PROBE = 10;
 
-    /** Checks H and the least. */
+    /** Checks the ranges. */
     public Dynamic {
       check(fastest);
       if (least < 1 || least > fastest) {
@@ -197,15 +197,15 @@ public interface LocalSteps {
    * keeps small changes in the measured cost from changing H. Slower workers take fewer steps, so
    * that all rounds last about as long.
    *
-   * @param least H where exchanges cost nothing
+   * @param least H if exchanges cost nothing
    * @param share of a round that an exchange may take
    */
   record ByCost(int least, double share) implements LocalSteps {
-    private static final int MOST = 1 << 12;
-    private static final int MOST_PER_SLOWEST_STEP = 100;
+    private static final int MAX_STEPS = 1 << 12;
+    private static final int MAX_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
 
-    /** Checks the least. */
+    /** Checks the range. */
     public ByCost {
       check(least);
     }
@@ -229,14 +229,14 @@ public interface LocalSteps {
       }
       int fastest = least;
       if (now.slowestAwaited() > 0) {
-        // Others have this many steps' time while the slowest takes one.
+        // Steps that the fastest worker takes while the slowest takes one.
         double during = Math.ceil(fastestSpeed / now.slowestAwaited() - Dynamic.ROUNDING);
-        fastest = (int) Math.clamp(during, least, MOST_PER_SLOWEST_STEP);
+        fastest = (int) Math.clamp(during, least, MAX_PER_SLOWEST_STEP);
       }
-      while (now.exchange() * fastestSpeed > share * fastest && fastest < MOST) {
+      while (now.exchange() * fastestSpeed > share * fastest && fastest < MAX_STEPS) {
         fastest *= 2;
       }
-      // Speeds that are measured are never quite equal: a step that ends a little late is taken.
+      // Measured speeds are never exactly equal, so allow a step that ends slightly late.
       return Math.clamp((int) Math.floor(speed / fastestSpeed * fastest + LATE), 1, fastest);
     }
 
@@ -256,7 +256,7 @@ public interface LocalSteps {
       public MethodInfo methodInfo() {
         return MethodInfo.of(
             "by-cost",
-            "By speed like dylu, and more where exchanges take long; the count is the least.",
+            "By speed like dylu, and more if exchanges are slow; count is the minimum.",
             SHARE);
       }
 
@@ -268,9 +268,9 @@ public interface LocalSteps {
   }
 
   /**
-   * Batch sizes by speed instead of steps by speed. All live workers take the same number of steps,
-   * and their batches for a step together are always as many: each has its part by speed, and when
-   * a worker leaves, the others take over its part.
+   * Adapts batch sizes to speed instead of step counts. All live workers take the same number of
+   * steps and split a constant global batch by speed; when a worker leaves, the others take over
+   * its share.
    *
    * @param updates steps of a round
    * @param batches batches of the model's size that all workers together process for a step
@@ -320,8 +320,8 @@ public interface LocalSteps {
       public MethodInfo methodInfo() {
         return MethodInfo.of(
                 "global-batch",
-                "The same for all workers, with larger batches for faster ones: together always as"
-                    + " many, also when workers come and go.",
+                "The same for all workers, with larger batches for faster ones: the global batch"
+                    + " stays constant as workers come and go.",
                 BATCHES)
             .only(StrategyKind.SYNC);
       }

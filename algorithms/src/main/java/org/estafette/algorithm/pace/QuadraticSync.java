@@ -8,16 +8,16 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 
 /**
- * The quadratic synchronization rule (Gu et al., arXiv 2310.14423): workers exchange more and more
- * rarely as the learning rate η falls, which leads to flatter minima.
+ * The quadratic synchronization rule (Gu et al., arXiv 2310.14423): workers exchange less often as
+ * the learning rate η falls, which leads to flatter minima.
  *
  * <pre>H = max(least, ⌊(α/η)²⌋)</pre>
  *
- * <p>η is that of a round's first step. While it rises, H is the least. The steps that are left at
- * the end are shared out, so that the last exchange ends the run.
+ * <p>η is that of a round's first step. While it rises, H stays at its minimum. The last steps are
+ * split among the workers, so that the last exchange ends the run.
  *
- * @param least H of large learning rates
- * @param alpha α; 0 for always the least
+ * @param least minimum H, used at large learning rates
+ * @param alpha α; 0 keeps H at its minimum
  */
 public record QuadraticSync(int least, double alpha) implements LocalSteps {
   /** Checks the numbers. */

@@ -9,7 +9,7 @@ public sealed interface ShardChoice {
    *
    * @param slot the worker
    * @param sizes size of each shard
-   * @param progress steps taken, or given out, on each shard
+   * @param progress steps taken or assigned on each shard
    * @param uniform a random number in [0, 1), the choice's only randomness
    */
   int choose(int slot, long[] sizes, long[] progress, double uniform);
@@ -22,7 +22,7 @@ public sealed interface ShardChoice {
     }
   }
 
-  /** The shard with the least progress; ties are drawn. */
+  /** The shard with the least progress; ties are broken at random. */
   record LeastVisited() implements ShardChoice {
     @Override
     public int choose(int slot, long[] sizes, long[] progress, double uniform) {
@@ -60,7 +60,7 @@ public sealed interface ShardChoice {
     }
   }
 
-  /** The shares of the shards' sizes; equal ones where every shard is empty. */
+  /** The shares of the shards' sizes; equal if every shard is empty. */
   private static double[] shares(long[] sizes) {
     double size = Arrays.stream(sizes).sum();
     double[] p = new double[sizes.length];

@@ -1,8 +1,8 @@
 /**
  * Pace: how many local steps a worker takes, which shard it takes them on, and when workers that
- * arrive together go on together. Pure functions and small state.
+ * arrive together continue together. Pure functions and small state.
  *
- * <p>May enter: numbers. May not enter: tensors, messages, clocks.
+ * <p>Allowed here: numbers. Not allowed: tensors, messages, clocks.
  */
 @NullMarked
 package org.estafette.algorithm.pace;

@@ -3,9 +3,9 @@ package org.estafette.algorithm.random;
 import org.estafette.kernel.SplitMix64;
 
 /**
- * Random numbers by counter: every method is a pure function of its arguments and allocates
- * nothing. A key names a sequence ("seed 7, shard 2"), a counter a place in it; {@link #bits} walks
- * the SplitMix64 sequence (Steele, Lea, Flood 2014) that starts at the key.
+ * Counter-based random numbers: every method is a pure function of its arguments and allocates
+ * nothing. A key names a sequence ("seed 7, shard 2"), a counter a position in it; {@link #bits}
+ * walks the SplitMix64 sequence (Steele, Lea, Flood 2014) that starts at the key.
  */
 public final class CounterRandom {
   private static final double TWO_TO_MINUS_53 = 0x1.0p-53;
@@ -76,7 +76,7 @@ public final class CounterRandom {
     return new RandomStream(key);
   }
 
-  // Another mixing than that of bits(), so that keys and numbers of one parent are unrelated.
+  // A different mixer than in bits(), so that keys and numbers of one parent are unrelated.
   private static long spread(long z) {
     z = (z ^ (z >>> 33)) * 0xFF51AFD7ED558CCDL;
     z = (z ^ (z >>> 33)) * 0xC4CEB9FE1A85EC53L;

@@ -8,7 +8,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.ChaCha20ParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Random numbers that nobody can guess without the key: ChaCha20's stream. Used by one thread. */
+/** Cryptographically secure random numbers: the ChaCha20 keystream. Used by one thread. */
 public final class KeyStream implements RandomGenerator {
   private static final int NONCE_BYTES = 12;
   private static final byte[] ZEROS = new byte[4096];
@@ -32,7 +32,7 @@ public final class KeyStream implements RandomGenerator {
           new SecretKeySpec(key, "ChaCha20"),
           new ChaCha20ParameterSpec(nonce, 0));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has ChaCha20", e);
+      throw new IllegalStateException("the JDK lacks ChaCha20", e);
     }
   }
 
@@ -41,7 +41,7 @@ public final class KeyStream implements RandomGenerator {
     return next(Long.BYTES).getLong();
   }
 
-  /** The next 32 bits, and no more. */
+  /** Consumes only 32 bits. */
   @Override
   public int nextInt() {
     return next(Integer.BYTES).getInt();
@@ -58,7 +58,7 @@ public final class KeyStream implements RandomGenerator {
       try {
         cipher.update(ZEROS, 0, ZEROS.length, bits.array(), 0);
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("a stream of " + ZEROS.length + " bytes", e);
+        throw new IllegalStateException("ChaCha20 failed on " + ZEROS.length + " bytes", e);
       }
     }
     return bits;

@@ -6,8 +6,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * Normally distributed noise that nobody can take off again without the key: the quantiles of a
- * {@link KeyStream}. The same key and number give the same noise.
+ * Gaussian noise that cannot be removed without the key: the quantiles of a {@link KeyStream}. The
+ * same key and number give the same noise.
  */
 public final class KeyedNoise {
   /** Bytes of a key. */
@@ -25,7 +25,7 @@ public final class KeyedNoise {
    * Adds noise to all tensors, but not to the padding between them.
    *
    * @param deviation standard deviation
-   * @param number never the same for two vectors of one key
+   * @param number a nonce; never reuse it with the same key
    */
   public void add(FlatVector vector, Layout layout, double deviation, long number) {
     KeyStream stream = new KeyStream(key, number, 0);

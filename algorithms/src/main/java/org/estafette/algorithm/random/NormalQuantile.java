@@ -2,9 +2,10 @@ package org.estafette.algorithm.random;
 
 /**
  * The quantile function of the normal distribution: Wichura (1988), algorithm AS 241, relative
- * error about 1e-16. Chosen over rejection methods because one uniform number makes one normal one,
- * which is what drawing by counter needs; 85 % of the calls take no logarithm. {@link StrictMath}
- * keeps the bits equal on every machine. Coefficients are the published ones, rounded to double.
+ * error about 1e-16. Chosen over rejection methods because one uniform number yields exactly one
+ * normal one, as counter-based sampling requires; 85 % of the calls take no logarithm. {@link
+ * StrictMath} keeps the bits equal on every machine. Coefficients are the published ones, rounded
+ * to double.
  */
 final class NormalQuantile {
   private NormalQuantile() {}

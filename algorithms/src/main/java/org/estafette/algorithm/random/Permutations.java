@@ -3,7 +3,7 @@ package org.estafette.algorithm.random;
 /**
  * Shuffles that are never stored: element i of a random permutation of 0 … n − 1, computed on its
  * own. A dataset goes through its samples in a new order every epoch, without memory and from any
- * place.
+ * position.
  */
 public final class Permutations {
   private static final int ROUNDS = 6;
@@ -17,7 +17,7 @@ public final class Permutations {
    *
    * @param n 1 … 2⁶⁰
    * @param index 0 … n − 1
-   * @throws IllegalArgumentException if one is out of its range
+   * @throws IllegalArgumentException if an argument is out of range
    */
   public static long at(long key, long n, long index) {
     if (n < 1 || n > 1L << 60) {

@@ -3,8 +3,8 @@ package org.estafette.algorithm.random;
 import java.util.random.RandomGenerator;
 
 /**
- * The numbers of one key in order, for draws whose count is not known beforehand, such as
- * rejection. Used by one thread.
+ * The numbers of one key in order, for draws whose count is not known beforehand, such as rejection
+ * sampling. Used by one thread.
  */
 public final class RandomStream implements RandomGenerator {
   private final long key;
@@ -44,7 +44,7 @@ public final class RandomStream implements RandomGenerator {
     if (!(alpha > 0) || Double.isInfinite(alpha)) {
       throw new IllegalArgumentException("alpha=" + alpha + " (expected > 0 and finite)");
     }
-    // Logarithms, as gammas of small shape underflow to 0 one and all.
+    // In log space, because gamma variates of small shape all underflow to 0.
     double largest = Double.NEGATIVE_INFINITY;
     for (int i = 0; i < into.length; i++) {
       into[i] = nextLogGamma(alpha);
@@ -61,7 +61,7 @@ public final class RandomStream implements RandomGenerator {
   }
 
   /**
-   * The logarithm of a gamma number with this shape and scale 1: Marsaglia and Tsang (2000); below
+   * The logarithm of a gamma variate with this shape and scale 1: Marsaglia and Tsang (2000); below
    * shape 1 by the power of a uniform number.
    */
   double nextLogGamma(double shape) {

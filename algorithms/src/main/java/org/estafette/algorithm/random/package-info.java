@@ -1,9 +1,8 @@
 /**
- * Randomness by counter: a number is a pure function of a key and a counter, so that (seed, worker,
- * step, tensor) decides it and nothing else does: not the order of calls, not the thread, not what
- * was drawn before.
+ * Counter-based randomness: a number is a pure function of a key and a counter. It depends only on
+ * (seed, worker, step, tensor), not on the thread or on earlier draws.
  *
- * <p>May enter: pure functions and small streams over them. May not enter: unseeded randomness,
+ * <p>Allowed here: pure functions and small streams over them. Not allowed: unseeded randomness,
  * clocks, anything that knows what the numbers are for.
  */
 @NullMarked

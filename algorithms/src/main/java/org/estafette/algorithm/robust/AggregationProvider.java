@@ -4,14 +4,15 @@ import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.OptionValues;
 
 /**
- * Makes an aggregation rule; {@code estafette.outer.aggregation.rule} gives its name, or names its
- * class. A rule without options needs none of this: an {@link Aggregation} can be named itself.
+ * Creates an aggregation rule; {@code estafette.outer.aggregation.rule} gives its name, or names
+ * its class. A rule without options needs no provider: the configuration can name an {@link
+ * Aggregation} directly.
  */
 public interface AggregationProvider extends MethodProvider {
   /**
    * The rule, for one thread.
    *
-   * @throws IllegalArgumentException where options do not go together; say which
+   * @throws IllegalArgumentException if options conflict; the message should name them
    */
   Aggregation create(OptionValues options);
 }

@@ -6,8 +6,8 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.FlatVector;
 
 /**
- * The median of each coordinate; of an even number of pushes the mean of the two in the middle.
- * Fewer than half of the pushes cannot move a coordinate beyond those of the others.
+ * The median of each coordinate; for an even number of pushes, the mean of the middle two. Fewer
+ * than half of the pushes cannot move a coordinate beyond those of the others.
  */
 public record CoordinateMedian() implements Aggregation {
   @Override

@@ -12,10 +12,10 @@ import org.estafette.memory.FlatVector;
 /**
  * Krum and multi-Krum (Blanchard et al., "Machine Learning with Adversaries", NeurIPS 2017): each
  * push is scored by the sum of its squared distances to its n − f − 2 nearest neighbours, and the
- * best one is taken, or the mean of the m best. Bears f wrong pushes where n ≥ 2f + 3.
+ * best one is taken, or the mean of the m best. Tolerates f Byzantine pushes if n ≥ 2f + 3.
  *
- * <p>Where workers are missing and n is smaller, f is lowered to what n bears; two pushes, of which
- * none can be told to be wrong, are averaged.
+ * <p>If workers are missing, f is lowered to what n tolerates. Two pushes are averaged, since
+ * neither can be identified as faulty.
  */
 public final class Krum implements Aggregation {
   private final int byzantine;
@@ -25,11 +25,11 @@ public final class Krum implements Aggregation {
   private double[] distances = {};
 
   /**
-   * A rule.
+   * Creates the rule.
    *
-   * @param byzantine f, wrong pushes that it is to bear
-   * @param keep m, pushes whose mean is taken; 1 for Krum, 0 for as many as n − f − 2
-   * @throws IllegalArgumentException where one is negative
+   * @param byzantine f, the number of faulty pushes to tolerate
+   * @param keep m, pushes whose mean is taken; 1 for Krum, 0 for n − f − 2
+   * @throws IllegalArgumentException if either is negative
    */
   public Krum(int byzantine, int keep) {
     if (byzantine < 0 || keep < 0) {
@@ -40,7 +40,7 @@ public final class Krum implements Aggregation {
     this.keep = keep;
   }
 
-  /** Fewest pushes among which f wrong ones are borne: 2f + 3. */
+  /** Minimum number of pushes to tolerate f faulty ones: 2f + 3. */
   public static int least(int byzantine) {
     return 2 * byzantine + 3;
   }
@@ -104,7 +104,7 @@ public final class Krum implements Aggregation {
 
   private static final Option<Integer> BYZANTINE =
       Option.whole(
-          "byzantine", 1, Range.atLeast(0), "f: wrong pushes to tolerate, of at least 2f + 3.");
+          "byzantine", 1, Range.atLeast(0), "f: faulty pushes to tolerate, of at least 2f + 3.");
 
   /** {@code outer.aggregation.rule = "krum"}. */
   @AutoService(AggregationProvider.class)

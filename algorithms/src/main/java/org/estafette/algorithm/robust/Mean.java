@@ -5,7 +5,7 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.memory.FlatVector;
 
-/** Σ weight·Δ: one push that is wrong moves it as far as it likes. */
+/** Σ weight·Δ: a single faulty push can move it arbitrarily far. */
 public record Mean() implements Aggregation {
   @Override
   public void aggregate(FlatVector into, FlatVector[] deltas, double[] weights, int count) {
@@ -17,7 +17,7 @@ public record Mean() implements Aggregation {
   public static final class Provider implements AggregationProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("mean", "Tolerates no wrong push.");
+      return MethodInfo.of("mean", "Tolerates no faulty push.");
     }
 
     @Override

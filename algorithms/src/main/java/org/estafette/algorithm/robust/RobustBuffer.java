@@ -9,11 +9,11 @@ import org.estafette.memory.Precision;
 
 /**
  * The buffered rules (FedBuff, buffered Nesterov) with a robust aggregate in place of the mean: N
- * weighted pushes are kept, then their aggregate makes one step of the rule within; the parameters
- * stand still in between. Takes N vectors of memory.
+ * weighted pushes are kept, then their aggregate makes one step of the wrapped rule; the parameters
+ * do not change in between. Takes N vectors of memory.
  */
 public final class RobustBuffer implements OuterOptimizer {
-  private final OuterOptimizer within;
+  private final OuterOptimizer delegate;
   private final Aggregation aggregation;
   private final FlatVector[] buffer;
   private final FlatVector[] aggregate;
@@ -22,14 +22,14 @@ public final class RobustBuffer implements OuterOptimizer {
   private long counter;
 
   /**
-   * A buffer that is empty.
+   * Creates an empty buffer.
    *
-   * @param within takes each aggregate as one push
-   * @param period N, pushes of an aggregate
+   * @param delegate takes each aggregate as one push
+   * @param period N, pushes per aggregate
    */
   public RobustBuffer(
-      OuterOptimizer within, Aggregation aggregation, int period, long length, Precision p) {
-    this.within = within;
+      OuterOptimizer delegate, Aggregation aggregation, int period, long length, Precision p) {
+    this.delegate = delegate;
     this.aggregation = aggregation;
     this.buffer = new FlatVector[period];
     Arrays.setAll(buffer, i -> p.zeros(length));
@@ -47,7 +47,7 @@ public final class RobustBuffer implements OuterOptimizer {
       if (counter % buffer.length == 0) {
         Arrays.fill(weights, 1.0 / buffer.length);
         aggregation.aggregate(aggregate[0], buffer, weights, buffer.length);
-        within.apply(parameters, aggregate, one, 1);
+        delegate.apply(parameters, aggregate, one, 1);
       }
     }
   }
@@ -59,7 +59,7 @@ public final class RobustBuffer implements OuterOptimizer {
 
   @Override
   public SequencedMap<String, FlatVector> vectors() {
-    SequencedMap<String, FlatVector> map = new LinkedHashMap<>(within.vectors());
+    SequencedMap<String, FlatVector> map = new LinkedHashMap<>(delegate.vectors());
     for (int i = 0; i < buffer.length; i++) {
       map.put("buffered-" + i, buffer[i]);
     }
@@ -69,7 +69,7 @@ public final class RobustBuffer implements OuterOptimizer {
   @Override
   public void restoreCounter(long saved) {
     counter = saved;
-    within.restoreCounter(saved / buffer.length);
+    delegate.restoreCounter(saved / buffer.length);
   }
 
   @Override
@@ -79,6 +79,6 @@ public final class RobustBuffer implements OuterOptimizer {
 
   @Override
   public double displacement(double weight) {
-    return within.displacement(weight) / buffer.length;
+    return delegate.displacement(weight) / buffer.length;
   }
 }

@@ -8,8 +8,8 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.memory.FlatVector;
 
 /**
- * The mean of each coordinate without its largest and its smallest values: ⌈trim·count⌉ of each, as
- * far as something is left. Bears as many wrong pushes as it cuts off at an end.
+ * The mean of each coordinate without its largest and its smallest values: ⌈trim·count⌉ of each,
+ * but at least one value remains. Tolerates as many faulty pushes as it trims at each end.
  *
  * @param trim share of the pushes that is cut off at each end
  */

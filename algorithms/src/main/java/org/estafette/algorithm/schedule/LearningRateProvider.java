@@ -4,14 +4,14 @@ import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.train.LearningRate;
 
-/** Makes a learning-rate schedule; {@code estafette.schedule.kind} gives its name. */
+/** Creates a learning-rate schedule; {@code estafette.schedule.kind} gives its name. */
 public interface LearningRateProvider extends MethodProvider {
   /**
    * The schedule.
    *
    * @param peak the largest rate: {@code estafette.inner.rate}
    * @param steps local steps of the whole run, or of a shard, at least 2
-   * @throws IllegalArgumentException if options do not go together; say which
+   * @throws IllegalArgumentException if options conflict; the message should name them
    */
   LearningRate create(double peak, double steps, OptionValues options);
 }

@@ -1,7 +1,7 @@
 /**
  * Schedules: functions of a step count.
  *
- * <p>May enter: numbers. May not enter: state, clocks.
+ * <p>Allowed here: numbers. Not allowed: state, clocks.
  */
 @NullMarked
 package org.estafette.algorithm.schedule;

@@ -10,7 +10,7 @@ import org.estafette.memory.FlatVector;
 /**
  * The global fragments of Streaming DiLoCo (arXiv 2501.18512) with an outer optimizer each. Every
  * {@code syncEvery / F} local steps one fragment is due, in turn. Its pseudo-gradient is taken
- * {@code delay} steps before, so that its journey is hidden behind local steps; when it is due,
+ * {@code delay} steps before, so that its transfer is hidden behind local steps; when it is due,
  * local ← α·local + (1 − α)·global.
  */
 public final class StreamingFragments {
@@ -27,7 +27,7 @@ public final class StreamingFragments {
    *     of the number of fragments
    * @param delay local steps between the pseudo-gradient and its application, less than {@code
    *     syncEvery / F}
-   * @param alpha what a worker keeps of its own fragment
+   * @param alpha α, the weight of the worker's own fragment
    */
   public StreamingFragments(
       List<FlatVector> global, OuterRule rule, int syncEvery, int delay, double alpha) {

@@ -1,7 +1,7 @@
 /**
  * Streaming DiLoCo: a model synchronised fragment by fragment, with the result applied late.
  *
- * <p>May enter: flat vectors and outer rules. May not enter: messages, time.
+ * <p>Allowed here: flat vectors and outer rules. Not allowed: messages, time.
  */
 @NullMarked
 package org.estafette.algorithm.streaming;

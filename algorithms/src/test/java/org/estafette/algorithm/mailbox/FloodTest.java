@@ -19,7 +19,9 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.junit.jupiter.api.Test;
 
-/** Ten updates come for each that is taken: memory stays bounded, and each one is accounted for. */
+/**
+ * Ten updates arrive for each one consumed: memory stays bounded, and each one is accounted for.
+ */
 class FloodTest {
   private static final int OFFERED = 20_000;
   private static final int CAPACITY = 16;

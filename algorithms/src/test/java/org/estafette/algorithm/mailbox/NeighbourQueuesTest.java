@@ -61,7 +61,7 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldHandOutOnlyTheNewestModelOfEachNeighbour() {
+  void shouldDeliverOnlyTheNewestModelOfEachNeighbour() {
     gossip.offer(model(TWO, 1, 1));
     gossip.offer(model(ONE, 1, 1));
     assertThat(gossip.offer(model(TWO, 1, 2)))
@@ -103,7 +103,7 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldHandOutARoundWhenEachNeighboursMessageIsThere() {
+  void shouldDeliverARoundWhenEachNeighboursMessageHasArrived() {
     relay.follow(1, Set.of(ONE, TWO));
     relay.offer(model(ONE, 1, 2));
     relay.offer(model(ONE, 1, 1));
@@ -116,7 +116,7 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldHandOutAnIncompleteRoundWhenTimeoutIsOverAndWhatComesLateAtOnce() {
+  void shouldDeliverAnIncompleteRoundWhenTimeoutIsOverAndWhatComesLateAtOnce() {
     relay.follow(1, Set.of(ONE, TWO));
     relay.offer(share(ONE, 1));
     assertThat(drain(relay)).isEmpty();
@@ -153,7 +153,7 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldHandOutAnAnswerAtOnce() {
+  void shouldDeliverAnAnswerAtOnce() {
     relay.follow(1, Set.of(ONE, TWO));
     relay.offer(model(ONE, 1, 1));
     relay.offer(
@@ -163,7 +163,7 @@ class NeighbourQueuesTest {
   }
 
   @Test
-  void shouldRefuseAMailboxThatKeepsFromItsConsumerWhatItNeeds() {
+  void shouldRefuseAMailboxThatDoesNotSuitItsConsumer() {
     UpdateQueue fifo = new FifoQueue(QueueOptions.of(1, 1));
     for (Delivery needed : Delivery.values()) {
       needed.check(fifo);

@@ -36,7 +36,7 @@ class QueuesTest {
   }
 
   @Test
-  void fifoShouldHandOutInOrderAndRefuseWhatExceedsItsCapacity() {
+  void fifoShouldDeliverInOrderAndRefuseWhatExceedsItsCapacity() {
     FifoQueue queue = new FifoQueue(QueueOptions.of(2, 1));
     assertThat(queue.ready()).isFalse();
     assertThat(queue.poll()).isNull();
@@ -52,7 +52,7 @@ class QueuesTest {
   }
 
   @Test
-  void shouldHandOutWhatFallsBeforeAndOnTheNextRefreshTogether() {
+  void shouldDeliverWhatFallsBeforeAndOnTheNextRefreshTogether() {
     MergingQueue queue = new MergingQueue(QueueOptions.of(100, 4));
     for (int i = 1; i <= 10; i++) {
       queue.offer(push(i));
@@ -68,7 +68,7 @@ class QueuesTest {
   }
 
   @Test
-  void shouldFollowThePlaceInThePeriodThatTheConsumerTells() {
+  void shouldFollowTheConsumersPositionInThePeriod() {
     MergingQueue queue = new MergingQueue(QueueOptions.of(100, 4));
     queue.advancedTo(7);
     assertThat(queue.offer(push(1)))
@@ -97,7 +97,7 @@ class QueuesTest {
   }
 
   @Test
-  void shouldRefuseWhatExceedsItsCapacityAndGiveBackAllWhenCleared() {
+  void shouldRefuseWhatExceedsItsCapacityAndReleaseAllWhenCleared() {
     MergingQueue queue = new MergingQueue(QueueOptions.of(3, 8));
     for (int i = 1; i <= 3; i++) {
       queue.offer(push(i));

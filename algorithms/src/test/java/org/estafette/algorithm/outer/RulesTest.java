@@ -63,7 +63,7 @@ class RulesTest {
 
   @ParameterizedTest
   @MethodSource("rules")
-  void displacementShouldBeWhatAPushMovesInAllWhereverItFallsInThePeriod(OuterRule rule) {
+  void displacementShouldBeAPushsTotalMovementWhereverItFallsInThePeriod(OuterRule rule) {
     for (int place = 0; place < rule.period(); place++) {
       LinearOuter outer = new LinearOuter(rule, 1, Precision.FLOAT64);
       Float64Vector x = Float64Vector.of(0);

@@ -44,7 +44,7 @@ class StagedOuterTest {
   }
 
   @Test
-  void aRoundThatWasGivenUpShouldNotCountAfterASave() {
+  void aRoundThatWasAbortedShouldNotCountAfterASave() {
     StagedOuter whole = outer();
     Float64Vector x = Float64Vector.of(1);
     push(whole, x, 5);

@@ -11,7 +11,7 @@ class PaceTest {
   private static final double ALMOST_ONE = Math.nextDown(1.0);
 
   @Test
-  void probabilitiesShouldFollowTheLagAndTheSizesWhereThereIsNone() {
+  void probabilitiesShouldFollowTheLagAndTheSizesWhenThereIsNone() {
     long[] sizes = {1, 3};
     assertThat(ShardChoice.probabilities(sizes, new long[] {0, 0})).containsExactly(0.25, 0.75);
     assertThat(ShardChoice.probabilities(sizes, new long[] {10, 30})).containsExactly(0.25, 0.75);
@@ -124,7 +124,7 @@ class PaceTest {
   }
 
   @Test
-  void shouldRefuseNumbersThatMakeNoSense() {
+  void shouldRefuseInvalidNumbers() {
     assertThatThrownBy(() -> new LocalSteps.Fixed(0)).hasMessageContaining("H=0 (expected >= 1)");
     assertThatThrownBy(() -> new LocalSteps.Dynamic(4, 5)).hasMessageContaining("least=5");
     assertThatThrownBy(() -> new LocalSteps.Dynamic(4, 0)).hasMessageContaining("least=0");

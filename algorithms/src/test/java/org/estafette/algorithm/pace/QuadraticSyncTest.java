@@ -70,7 +70,7 @@ class QuadraticSyncTest {
   }
 
   @Test
-  void shouldRefuseNumbersThatMakeNoSense() {
+  void shouldRefuseInvalidNumbers() {
     assertThatThrownBy(() -> new QuadraticSync(0, 1)).hasMessageContaining("least=0");
     assertThatThrownBy(() -> new QuadraticSync(1, -1)).hasMessageContaining("alpha=-1.0");
   }

@@ -111,7 +111,9 @@ class AggregationTest {
     return Precision.values();
   }
 
-  /** Distances one by one, all sorted; the score of each; its index where f are to be borne. */
+  /**
+   * Distances one by one, all sorted; the score of each; its index when tolerating f faulty pushes.
+   */
   private static int plainKrum(double[][] xs, int f) {
     double best = Double.POSITIVE_INFINITY;
     int winner = -1;
@@ -172,7 +174,7 @@ class AggregationTest {
   }
 
   @Test
-  void krumShouldGoOnWhereWorkersAreMissing() {
+  void krumShouldContinueWhenWorkersAreMissing() {
     Krum krum = new Krum(3, 1);
     assertThat(krum.least()).isEqualTo(9);
     assertThat(apply(krum, Precision.FLOAT64, new double[][] {{4}})).containsExactly(4);
@@ -279,7 +281,7 @@ class AggregationTest {
   }
 
   @Test
-  void aRobustBufferShouldGoOnWithWhatItKept() {
+  void aRobustBufferShouldContinueWithWhatItKept() {
     int n = 5;
     OuterOptimizer first = buffer(new CoordinateMedian(), n, Precision.FLOAT64);
     FlatVector x = Precision.FLOAT64.zeros(n);
