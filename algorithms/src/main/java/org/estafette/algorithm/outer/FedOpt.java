@@ -58,7 +58,7 @@ public final class FedOpt implements OuterOptimizer {
    * @param beta1 β₁, decay of the first moment
    * @param beta2 β₂; not for FedAdagrad
    * @param tau τ, added to the root of the second moment
-   * @param unbiased whether the moments' start at 0 is compensated, as in Adam
+   * @param unbiased whether to apply bias correction, as in Adam
    */
   public record Coefficients(
       double rate, double beta1, double beta2, double tau, boolean unbiased) {
@@ -158,7 +158,7 @@ public final class FedOpt implements OuterOptimizer {
 
   private static final Option<Double> RATE = OuterOptions.RATE.withDefault(0.01);
   private static final Option<Double> BETA1 = OuterOptions.MOMENTUM.withDefault(0.9);
-  private static final Option<Double> BETA2 = AdamWProvider.BETA2.withDefault(0.99);
+  private static final Option<Double> BETA2 = AdamOuter.Provider.BETA2.withDefault(0.99);
   private static final Option<Double> TAU =
       Option.number(
           "tau",
@@ -193,10 +193,7 @@ public final class FedOpt implements OuterOptimizer {
   @AutoService(OuterProvider.class)
   public static final class FedAdam extends Provider {
     private static final Option<Boolean> UNBIASED =
-        Option.flag(
-            "unbiased",
-            false,
-            "Compensate the moments' start at 0, as Flower does; the paper does not.");
+        Option.flag("unbiased", false, "Bias correction, as in Flower; the paper has none.");
 
     @Override
     public MethodInfo methodInfo() {

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.peer;
 
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.estafette.algorithm.Header;
@@ -49,33 +50,33 @@ final class PeerContext {
 
   /** Its neighbours in the next exchange. */
   Neighbourhood neighbourhood() {
-    return java.util.Objects.requireNonNull(around);
+    return Objects.requireNonNull(around);
   }
 
-  /** Switches to a new graph, whose rounds are counted from {@code tick}. */
-  Neighbourhood enter(long newEpoch, SortedSet<PeerId> nowLive, long newTick) {
+  /** Switches to a new graph, whose rounds are counted from 0. */
+  Neighbourhood enter(long newEpoch, SortedSet<PeerId> nowLive) {
     epoch = newEpoch;
     live = graphView.shared(nowLive);
-    tick = newTick;
-    Neighbourhood now = graphView.around(self, live, Math.max(tick, 1), 0);
+    tick = 0;
+    Neighbourhood now = graphView.around(self, live, 1, 0);
     around = now;
     return now;
   }
 
   /** Its neighbours in a time-varying graph, for the current exchange of that round. */
-  Neighbourhood turn(long inRound) {
+  Neighbourhood neighbourhoodIn(long inRound) {
     Neighbourhood now = graphView.around(self, live, Math.max(inRound, 1), exchange);
     around = now;
     return now;
   }
 
   /** A header without a sequence number, for decisions about its own round. */
-  Header own(long named) {
-    return new Header(run, self, incarnation, 0, epoch, tick, named);
+  Header localHeader(long absoluteRound) {
+    return new Header(run, self, incarnation, 0, epoch, tick, absoluteRound);
   }
 
   /** The header of its next message. */
-  Header header(long named) {
-    return new Header(run, self, incarnation, ++sequence, epoch, tick, named);
+  Header header(long absoluteRound) {
+    return new Header(run, self, incarnation, ++sequence, epoch, tick, absoluteRound);
   }
 }

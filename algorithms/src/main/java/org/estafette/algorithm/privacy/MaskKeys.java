@@ -2,6 +2,7 @@ package org.estafette.algorithm.privacy;
 
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -16,8 +17,8 @@ import javax.crypto.KeyAgreement;
 import javax.crypto.spec.HKDFParameterSpec;
 
 /**
- * A worker's X25519 key and the seeds of masks that follow from it (HKDF-SHA256), all by the JDK.
- * Two workers derive the same seed from each other's public key; nobody else can.
+ * A worker's X25519 key and the mask seeds derived from it (HKDF-SHA256), using the JDK. Two
+ * workers derive the same seed from each other's public key; nobody else can.
  */
 final class MaskKeys {
   /** Bytes of a key and of a seed. */
@@ -41,7 +42,7 @@ final class MaskKeys {
       // A public key is the agreement with the curve's base point.
       this.publicKey = agree(BASE);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has " + CURVE, e);
+      throw new IllegalStateException("the JDK lacks " + CURVE, e);
     }
   }
 
@@ -68,7 +69,7 @@ final class MaskKeys {
    * The seed that this worker shares with another in a round.
    *
    * @param other its public key
-   * @throws IllegalArgumentException if that is no key
+   * @throws IllegalArgumentException if the key is invalid
    */
   byte[] shared(byte[] other, long epoch, long round) {
     byte[] known =
@@ -92,8 +93,8 @@ final class MaskKeys {
   private static byte[] derive(byte[] from, String use, long epoch, long round) {
     byte[] info =
         ByteBuffer.allocate(64)
-            .put("estafette mask ".getBytes(java.nio.charset.StandardCharsets.US_ASCII))
-            .put(use.getBytes(java.nio.charset.StandardCharsets.US_ASCII))
+            .put("estafette mask ".getBytes(StandardCharsets.US_ASCII))
+            .put(use.getBytes(StandardCharsets.US_ASCII))
             .putLong(epoch)
             .putLong(round)
             .array();
@@ -101,7 +102,7 @@ final class MaskKeys {
       return KDF.getInstance("HKDF-SHA256")
           .deriveData(HKDFParameterSpec.ofExtract().addIKM(from).thenExpand(info, BYTES));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK from 25 on has HKDF-SHA256", e);
+      throw new IllegalStateException("the JDK lacks HKDF-SHA256", e);
     }
   }
 }

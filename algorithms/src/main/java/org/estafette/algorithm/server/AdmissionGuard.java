@@ -20,17 +20,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates pushes before they change anything, and keeps the statistics behind that. After {@link
  * #push}, the caller reports the result through {@link #recordAndWeigh} or {@link #refused(Header,
- * Outcome.Refused, KnownWorkers, Effects) refused}.
+ * Outcome.Refused, Effects) refused}.
  */
 final class AdmissionGuard {
   private final long run;
   private final FlatVector parameters;
+  private final KnownWorkers knownWorkers;
   private final GuardPlan plan;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
   private double norm = Double.NaN;
 
-  AdmissionGuard(ServerPlan server, FlatVector parameters) {
+  AdmissionGuard(ServerPlan server, FlatVector parameters, KnownWorkers knownWorkers) {
+    this.knownWorkers = knownWorkers;
     this.run = server.run();
     this.parameters = parameters;
     this.plan = server.guard();
@@ -39,7 +41,7 @@ final class AdmissionGuard {
   }
 
   /** Refuses messages of another run or of an outdated incarnation. */
-  Outcome.@Nullable Refused origin(Header h, KnownWorkers.@Nullable Member member) {
+  Outcome.@Nullable Refused checkOrigin(Header h, KnownWorkers.@Nullable Member member) {
     if (h.run() != run) {
       return refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
     }
@@ -55,7 +57,7 @@ final class AdmissionGuard {
   Outcome.@Nullable Refused push(
       PseudoGradient push, KnownWorkers.@Nullable Member member, long epoch, long version) {
     Header h = push.header();
-    Outcome.Refused origin = origin(h, member);
+    Outcome.Refused origin = checkOrigin(h, member);
     if (origin != null) {
       return origin;
     }
@@ -113,8 +115,8 @@ final class AdmissionGuard {
               + member.busySteps
               + " that were assigned)");
     }
-    Outcome.Refused numbers = numbers(push);
-    if (numbers == null && member.standing.quarantined()) {
+    Outcome.Refused badValues = checkValues(push);
+    if (badValues == null && member.standing.quarantined()) {
       return refused(
           Refusal.QUARANTINED,
           "good pushes="
@@ -123,15 +125,15 @@ final class AdmissionGuard {
               + plan.probation()
               + " in a row)");
     }
-    if (numbers == null && member.lent) {
+    if (badValues == null && member.quarantinedRound) {
       return refused(
           Refusal.QUARANTINED, "its round was given out in quarantine (the next one counts again)");
     }
-    return numbers;
+    return badValues;
   }
 
   /** Checks the values in one pass: if the sum of squares is finite, so is every element. */
-  private Outcome.@Nullable Refused numbers(PseudoGradient push) {
+  private Outcome.@Nullable Refused checkValues(PseudoGradient push) {
     FlatVector delta = push.delta().vector();
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
@@ -178,7 +180,7 @@ final class AdmissionGuard {
    *
    * @param by the operator's name
    */
-  Release release(PeerId worker, String by, KnownWorkers knownWorkers, Effects effects) {
+  Release release(PeerId worker, String by, Effects effects) {
     KnownWorkers.Member member = knownWorkers.find(worker);
     if (member == null) {
       return Release.UNKNOWN_WORKER;
@@ -192,7 +194,7 @@ final class AdmissionGuard {
   }
 
   /** Records a refused push, which may quarantine its sender. */
-  void refused(Header h, Outcome.Refused why, KnownWorkers knownWorkers, Effects effects) {
+  void refused(Header h, Outcome.Refused why, Effects effects) {
     KnownWorkers.Member member = knownWorkers.find(h.sender());
     if (member == null) {
       return;
@@ -207,7 +209,7 @@ final class AdmissionGuard {
       if (why.reason() == Refusal.NORM_TOO_LARGE && !standing.quarantined()) {
         history.refused();
       }
-      if (standing.bad(plan) && fewAreQuarantined(knownWorkers)) {
+      if (standing.bad(plan) && mayQuarantineOneMore()) {
         standing.quarantine();
         left(member);
         effects.decided(
@@ -218,24 +220,24 @@ final class AdmissionGuard {
   }
 
   /** Quarantine is only sound for a minority: one worker of three, but never one of two. */
-  private static boolean fewAreQuarantined(KnownWorkers knownWorkers) {
+  private boolean mayQuarantineOneMore() {
     int live = 0;
-    int out = 1;
+    int quarantined = 1;
     for (KnownWorkers.Member m : knownWorkers.all()) {
       live += m.live() ? 1 : 0;
-      out += m.live() && m.standing.quarantined() ? 1 : 0;
+      quarantined += m.live() && m.standing.quarantined() ? 1 : 0;
     }
-    return 2 * out < live;
+    return 2 * quarantined < live;
   }
 
-  GuardState state(KnownWorkers knownWorkers) {
+  GuardState state() {
     Map<Integer, Standing> standings = new TreeMap<>();
     knownWorkers.all().forEach(m -> standings.put(m.id.slot(), m.standing));
     return GuardState.of(history, standings, outliers);
   }
 
   /** Restores a saved state; the workers must be restored first. */
-  void restore(GuardState state, KnownWorkers knownWorkers) {
+  void restore(GuardState state) {
     history.restore(state);
     if (outliers != null) {
       outliers.restore(state.outliers());

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.function.DoubleUnaryOperator;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
@@ -28,10 +29,10 @@ public final class ReferenceTrainer implements LocalTrainer {
   }
 
   private final Objective objective;
-  private final java.util.function.DoubleUnaryOperator rate;
+  private final DoubleUnaryOperator rate;
   private final Float64Vector start;
   private final Float64Vector x;
-  private final Float64Vector brought;
+  private final Float64Vector newBase;
   private final Float64Vector gradient;
   private final List<FlatVector> moments = new ArrayList<>();
   private final InnerOptimizer.Step step;
@@ -46,8 +47,7 @@ public final class ReferenceTrainer implements LocalTrainer {
    * Plain gradient descent: a trainer for {@code dimension} parameters whose learning rate is a
    * function of the schedule step.
    */
-  public ReferenceTrainer(
-      int dimension, Objective objective, java.util.function.DoubleUnaryOperator rate) {
+  public ReferenceTrainer(int dimension, Objective objective, DoubleUnaryOperator rate) {
     this(dimension, objective, rate, new Sgd(0));
   }
 
@@ -56,15 +56,12 @@ public final class ReferenceTrainer implements LocalTrainer {
    * all of them, since there are no tensors to tell apart.
    */
   public ReferenceTrainer(
-      int dimension,
-      Objective objective,
-      java.util.function.DoubleUnaryOperator rate,
-      InnerOptimizer optimizer) {
+      int dimension, Objective objective, DoubleUnaryOperator rate, InnerOptimizer optimizer) {
     this.objective = objective;
     this.rate = rate;
     this.start = Float64Vector.zeros(dimension);
     this.x = Float64Vector.zeros(dimension);
-    this.brought = Float64Vector.zeros(dimension);
+    this.newBase = Float64Vector.zeros(dimension);
     this.gradient = Float64Vector.zeros(dimension);
     for (int i = 0; i < optimizer.moments(); i++) {
       moments.add(Float64Vector.zeros(dimension));
@@ -145,7 +142,7 @@ public final class ReferenceTrainer implements LocalTrainer {
     if (!Double.isFinite(sum)
         || !x.isFinite()
         || !moments.stream().allMatch(FlatVector::isFinite)) {
-      // NaN in the moments would spoil all later rounds.
+      // NaN in the moments would corrupt all later rounds.
       moments.forEach(m -> m.fill(0));
       Arrays.fill(step.numbers(), 0);
       optimizerStep = 0;
@@ -169,15 +166,15 @@ public final class ReferenceTrainer implements LocalTrainer {
 
   @Override
   public PendingCopy bring(FlatVector parameters) {
-    brought.copyFrom(parameters);
+    newBase.copyFrom(parameters);
     return PendingCopy.DONE;
   }
 
   @Override
   public void rebase() {
-    start.difference(brought, start);
+    start.difference(newBase, start);
     x.axpy(1, start);
-    start.copyFrom(brought);
+    start.copyFrom(newBase);
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Optimizers where batches differ, gradients are clipped or a run diverges. */
 class OptimizerStepsTest {
   /** Each batch has the gradient x plus something of its own, which two neighbours cancel. */
-  private record Noisy(int batches, double own, double most) implements Losses {
+  record Noisy(int batches, double own, double most) implements Losses {
     @Override
     public long batch() {
       return 7;
@@ -103,7 +103,7 @@ class OptimizerStepsTest {
     assertThat(x.get(2)).isEqualTo(0.5);
   }
 
-  /** Where it trains on without waiting, the next round starts from there. */
+  /** If it continues without waiting, the next round starts from there. */
   @Test
   void newtonShouldGoWhereItsPushSays() {
     Float64Vector x = Float64Vector.of(1, -2);

@@ -1,22 +1,23 @@
 package org.estafette.algorithm.peer.gossip;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * A tensor of two and more dimensions as a matrix inside the flat vector: its first dimension by
- * the rest.
+ * A tensor of two or more dimensions as a matrix inside the flat vector: its first dimension by the
+ * rest.
  *
  * @param offset its first element
  * @param rows m
  * @param columns c
- * @param rank r, at most the smaller of both
+ * @param rank r, at most min(m, c)
  */
 public record MatrixSlice(long offset, int rows, int columns, int rank) {
-  /** The matrices of a layout, with the same rank where they are large enough. */
+  /** The matrices of a layout, with the rank capped at their shorter side. */
   public static List<MatrixSlice> of(Layout layout, int rank) {
     List<MatrixSlice> matrices = new ArrayList<>();
     for (TensorSpec tensor : layout.tensors()) {
@@ -51,7 +52,7 @@ public record MatrixSlice(long offset, int rows, int columns, int rank) {
 
   /** into (c × r) ← Xᵀ·p (p of shape m × r). */
   public void transposedTimes(FlatVector x, double[] p, double[] into) {
-    java.util.Arrays.fill(into, 0, columns * rank, 0);
+    Arrays.fill(into, 0, columns * rank, 0);
     for (int i = 0; i < rows; i++) {
       long row = offset + (long) i * columns;
       for (int j = 0; j < columns; j++) {
@@ -79,7 +80,7 @@ public record MatrixSlice(long offset, int rows, int columns, int rank) {
 
   /**
    * Modified Gram–Schmidt on the columns of {@code a} (n × r), each divided by its norm + 1e-8: a
-   * column of zeros stays one.
+   * column of zeros stays zero.
    */
   public static void orthonormalise(double[] a, int n, int r) {
     for (int k = 0; k < r; k++) {
