@@ -7,8 +7,8 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * What the faults of a plan do to messages and workers at a moment. Time only goes forward: faults
- * that are over are forgotten.
+ * The faults that are currently active, and their effect on messages and workers. Time must not go
+ * backwards: expired faults are forgotten.
  */
 public final class ActiveFaults {
   /** The reason given for the loss of a corrupted message. */
@@ -19,15 +19,15 @@ public final class ActiveFaults {
 
   private final long seed;
   private final List<Active> active = new ArrayList<>();
-  private final List<Over> past = new ArrayList<>();
+  private final List<Over> unreported = new ArrayList<>();
   private long messages;
 
   private static final class Active {
     private final long id;
     private final double until;
     private final Fault fault;
-    private long met;
-    private boolean told;
+    private long effectCount;
+    private boolean reported;
 
     Active(long id, double until, Fault fault) {
       this.id = id;
@@ -41,16 +41,16 @@ public final class ActiveFaults {
    *
    * @param id its number
    * @param at when it ended
-   * @param met how often it struck
+   * @param met how often it took effect
    */
   public record Over(long id, double at, long met) {}
 
   /**
-   * What becomes of a message.
+   * How a message is delivered.
    *
    * @param lost why it does not arrive; empty if it does
-   * @param later seconds that it takes longer
-   * @param again seconds after it that it arrives a second time; NaN if it does not
+   * @param later additional delay in seconds
+   * @param again seconds between its arrival and that of a duplicate; NaN if there is none
    */
   public record Fate(String lost, double later, double again) {
     /** Whether it arrives. */
@@ -67,45 +67,45 @@ public final class ActiveFaults {
   /**
    * Starts without active faults.
    *
-   * @param seed decides which messages are met
+   * @param seed decides which messages are affected
    */
   public ActiveFaults(long seed) {
     this.seed = seed;
   }
 
   /**
-   * A fault begins. Kills and freezes are their carrier's business and change nothing here.
+   * Activates a fault. Kills and freezes have no effect here: the caller carries them out.
    *
    * @param id its number
    */
   public void begin(double at, long id, Fault fault) {
     collect(at);
     active.removeIf(a -> a.until <= at);
-    active.add(new Active(id, at + lasts(fault), fault));
+    active.add(new Active(id, at + duration(fault), fault));
   }
 
   private void collect(double at) {
     for (Active a : active) {
-      if (!a.told && a.until <= at) {
-        a.told = true;
-        past.add(new Over(a.id, a.until, a.met));
-        a.met = 0;
+      if (!a.reported && a.until <= at) {
+        a.reported = true;
+        unreported.add(new Over(a.id, a.until, a.effectCount));
+        a.effectCount = 0;
       }
     }
-    past.sort(Comparator.comparingDouble(Over::at));
+    unreported.sort(Comparator.comparingDouble(Over::at));
   }
 
   /** The numbered faults that have ended and were not yet reported. */
   public List<Over> over(double at) {
-    if (active.isEmpty() && past.isEmpty()) {
+    if (active.isEmpty() && unreported.isEmpty()) {
       return List.of();
     }
     collect(at);
-    if (past.isEmpty()) {
+    if (unreported.isEmpty()) {
       return List.of();
     }
-    List<Over> over = List.copyOf(past);
-    past.clear();
+    List<Over> over = List.copyOf(unreported);
+    unreported.clear();
     return over;
   }
 
@@ -113,19 +113,19 @@ public final class ActiveFaults {
   public long takeEffectCount(long id) {
     for (Active a : active) {
       if (a.id == id) {
-        long met = a.met;
-        a.met = 0;
-        return met;
+        long count = a.effectCount;
+        a.effectCount = 0;
+        return count;
       }
     }
     return 0;
   }
 
-  private static double lasts(Fault fault) {
+  private static double duration(Fault fault) {
     return fault instanceof Fault.Kill || fault instanceof Fault.Freeze ? 0 : fault.seconds();
   }
 
-  /** What becomes of the next message. */
+  /** Decides how the next message is delivered. */
   public Fate fate(double at, PeerId from, PeerId to) {
     if (active.isEmpty()) {
       return CLEAR;
@@ -140,32 +140,28 @@ public final class ActiveFaults {
       }
       double chance = CounterRandom.uniform(key, i);
       switch (a.fault) {
-        case Fault.Cut c when c.from().equals(from) && c.to().equals(to) -> {
-          a.met++;
-          return lost("cut off");
-        }
-        case Fault.Partition p when p.separates(from, to) -> {
-          a.met++;
+        case Fault f when blocks(f, from, to) -> {
+          a.effectCount++;
           return lost("cut off");
         }
         case Fault.Lose l when chance < l.probability() -> {
-          a.met++;
+          a.effectCount++;
           return lost("lost on the way");
         }
         case Fault.Corrupt c when chance < c.probability() -> {
-          a.met++;
+          a.effectCount++;
           return lost(CHECKSUM);
         }
         case Fault.Delay d -> {
-          a.met++;
+          a.effectCount++;
           later += d.most() * chance;
         }
         case Fault.Reorder r when chance < r.probability() -> {
-          a.met++;
+          a.effectCount++;
           later += r.most() * CounterRandom.uniform(key, 2000 + i);
         }
         case Fault.Duplicate d when chance < d.probability() -> {
-          a.met++;
+          a.effectCount++;
           again = 1e-3 + 3 * CounterRandom.uniform(key, 1000 + i);
         }
         default -> {}
@@ -183,7 +179,7 @@ public final class ActiveFaults {
     double factor = 1;
     for (Active a : active) {
       if (a.until > at && a.fault instanceof Fault.Slow s && s.who().equals(who)) {
-        a.met++;
+        a.effectCount++;
         factor *= s.factor();
       }
     }
@@ -198,7 +194,7 @@ public final class ActiveFaults {
     List<Fault.Corruption> corruptions = new ArrayList<>();
     for (Active a : active) {
       if (a.until > at && a.fault instanceof Fault.Poison p && p.who().equals(who)) {
-        a.met++;
+        a.effectCount++;
         corruptions.add(p.venom());
       }
     }
@@ -208,18 +204,20 @@ public final class ActiveFaults {
   /** Whether a cut or partition blocks this direction; random faults are ignored. */
   public boolean cut(double at, PeerId from, PeerId to) {
     for (Active a : active) {
-      boolean between =
-          switch (a.fault) {
-            case Fault.Cut c -> c.from().equals(from) && c.to().equals(to);
-            case Fault.Partition p -> p.separates(from, to);
-            default -> false;
-          };
-      if (between && a.until > at) {
-        a.met++;
+      if (a.until > at && blocks(a.fault, from, to)) {
+        a.effectCount++;
         return true;
       }
     }
     return false;
+  }
+
+  private static boolean blocks(Fault fault, PeerId from, PeerId to) {
+    return switch (fault) {
+      case Fault.Cut c -> c.from().equals(from) && c.to().equals(to);
+      case Fault.Partition p -> p.separates(from, to);
+      default -> false;
+    };
   }
 
   /** Whether the disk is full; if so, the call counts as a refused write. */
@@ -235,7 +233,7 @@ public final class ActiveFaults {
   private boolean full(double at, Class<? extends Fault> kind) {
     for (Active a : active) {
       if (a.until > at && kind.isInstance(a.fault)) {
-        a.met++;
+        a.effectCount++;
         return true;
       }
     }

@@ -1,14 +1,15 @@
 package org.estafette.fault;
 
+import java.util.Collections;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
 
-/** Something that goes wrong. Times are in seconds, virtual in the simulator. */
+/** A fault to inject. Times are in seconds, virtual in the simulator. */
 public sealed interface Fault {
-  /** How long it lasts; a death's downtime, which may be infinite; 0 for what is done once. */
+  /** Its duration: for a kill the downtime, which may be infinite; 0 if it is instantaneous. */
   default double seconds() {
     return 0;
   }
@@ -17,9 +18,8 @@ public sealed interface Fault {
    * A participant dies at once; its replacement comes after {@code downtime}, never if infinite.
    */
   record Kill(PeerId who, double downtime) implements Fault {
-    /** Checks the number. */
     public Kill {
-      atLeast0("downtime", downtime);
+      checkNonNegative("downtime", downtime);
     }
 
     @Override
@@ -30,40 +30,37 @@ public sealed interface Fault {
 
   /** A participant is suspended for a while and then continues. */
   record Freeze(PeerId who, double seconds) implements Fault {
-    /** Checks the number. */
     public Freeze {
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
     }
   }
 
   /** A worker's local steps take {@code factor} times as long for a while. */
   record Slow(PeerId who, double factor, double seconds) implements Fault {
-    /** Checks the numbers. */
     public Slow {
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
       if (!(factor >= 1 && factor <= 1e6)) {
         throw new IllegalArgumentException("factor=" + factor + " (expected 1 … 1e6)");
       }
     }
   }
 
-  /** Nothing arrives that {@code from} sends to {@code to}: two of them make a partition. */
+  /** All messages from {@code from} to {@code to} are lost; the other direction still works. */
   record Cut(PeerId from, PeerId to, double seconds) implements Fault {
-    /** Checks the number. */
     public Cut {
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
     }
   }
 
-  /** Nothing passes between those on one side and all others, in either direction. */
+  /** All messages between {@code side} and the other participants are lost, in both directions. */
   record Partition(SortedSet<PeerId> side, double seconds) implements Fault {
     /** Copies the set and checks the number. */
     public Partition {
-      side = java.util.Collections.unmodifiableSortedSet(new TreeSet<>(side));
+      side = Collections.unmodifiableSortedSet(new TreeSet<>(side));
       if (side.isEmpty()) {
         throw new IllegalArgumentException("side=[] (expected at least one participant)");
       }
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
     }
 
     /** Isolates the given participants. */
@@ -79,10 +76,9 @@ public sealed interface Fault {
 
   /** Messages are lost, each with this probability. */
   record Lose(double probability, double seconds) implements Fault {
-    /** Checks the numbers. */
     public Lose {
-      chance(probability);
-      finite("seconds", seconds);
+      checkProbability(probability);
+      checkDuration("seconds", seconds);
     }
   }
 
@@ -90,19 +86,17 @@ public sealed interface Fault {
    * Each message is delayed by a random time of up to {@code most} seconds, which reorders them.
    */
   record Delay(double most, double seconds) implements Fault {
-    /** Checks the numbers. */
     public Delay {
-      finite("most", most);
-      finite("seconds", seconds);
+      checkDuration("most", most);
+      checkDuration("seconds", seconds);
     }
   }
 
   /** Messages arrive twice, each with this probability. */
   record Duplicate(double probability, double seconds) implements Fault {
-    /** Checks the numbers. */
     public Duplicate {
-      chance(probability);
-      finite("seconds", seconds);
+      checkProbability(probability);
+      checkDuration("seconds", seconds);
     }
   }
 
@@ -111,55 +105,51 @@ public sealed interface Fault {
    * ones overtake them.
    */
   record Reorder(double probability, double most, double seconds) implements Fault {
-    /** Checks the numbers. */
     public Reorder {
-      chance(probability);
-      finite("most", most);
-      finite("seconds", seconds);
+      checkProbability(probability);
+      checkDuration("most", most);
+      checkDuration("seconds", seconds);
     }
   }
 
-  /** Bits flip on the way, with this probability: the receiver's checksum finds it. */
+  /**
+   * Messages are corrupted in transit with this probability; the receiver's checksum detects it.
+   */
   record Corrupt(double probability, double seconds) implements Fault {
-    /** Checks the numbers. */
     public Corrupt {
-      chance(probability);
-      finite("seconds", seconds);
+      checkProbability(probability);
+      checkDuration("seconds", seconds);
     }
   }
 
   /** A worker's pseudo-gradients are corrupted before it sends them. */
   record Poison(PeerId who, Corruption venom, double seconds) implements Fault {
-    /** Checks the number. */
     public Poison {
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
     }
   }
 
-  /** No checkpoint can be written: the disk under them is full. */
+  /** The disk is full, so no checkpoint can be written. */
   record FillDisk(double seconds) implements Fault {
-    /** Checks the number. */
     public FillDisk {
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
     }
   }
 
   /** The shared memory that tensors travel through is full. */
   record FillShm(double seconds) implements Fault {
-    /** Checks the number. */
     public FillShm {
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
     }
   }
 
-  /** The media driver of the node that has this participant dies. */
+  /** The media driver of the node that hosts this participant dies. */
   record KillDriver(PeerId who) implements Fault {}
 
   /** The wall clock of a participant's node is wrong by {@code offset} seconds for a while. */
   record SkewClock(PeerId who, double offset, double seconds) implements Fault {
-    /** Checks the numbers. */
     public SkewClock {
-      finite("seconds", seconds);
+      checkDuration("seconds", seconds);
       if (!(Math.abs(offset) <= 1e9)) {
         throw new IllegalArgumentException("offset=" + offset + " (expected -1e9 … 1e9)");
       }
@@ -174,7 +164,7 @@ public sealed interface Fault {
     INFINITE,
     /** All elements are a hundred times too large. */
     SCALE,
-    /** All elements have the other sign. */
+    /** All elements are negated. */
     SIGN;
 
     /** Corrupts a vector in place. */
@@ -188,19 +178,19 @@ public sealed interface Fault {
     }
   }
 
-  private static void chance(double p) {
+  private static void checkProbability(double p) {
     if (!(p >= 0 && p <= 1)) {
       throw new IllegalArgumentException("probability=" + p + " (expected 0 … 1)");
     }
   }
 
-  private static void atLeast0(String name, double value) {
+  private static void checkNonNegative(String name, double value) {
     if (!(value >= 0)) {
       throw new IllegalArgumentException(name + "=" + value + " (expected >= 0)");
     }
   }
 
-  private static void finite(String name, double value) {
+  private static void checkDuration(String name, double value) {
     if (!(value >= 0 && Double.isFinite(value))) {
       throw new IllegalArgumentException(name + "=" + value + " (expected >= 0, finite)");
     }

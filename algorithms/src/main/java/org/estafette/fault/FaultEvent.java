@@ -3,13 +3,13 @@ package org.estafette.fault;
 import java.util.Locale;
 
 /**
- * Something that a fault did, or that was done about it.
+ * Reports the start, an effect or the end of a fault.
  *
- * @param id which fault of the run, from 1 on
- * @param fault what it is
- * @param phase where it stands
- * @param text for people
- * @param met how often it has struck so far; 0 where that is not known
+ * @param id number of the fault within the run, from 1
+ * @param fault the fault
+ * @param phase what is reported
+ * @param text human-readable description
+ * @param met how often it has taken effect so far; 0 if unknown
  */
 public record FaultEvent(long id, Fault fault, Phase phase, String text, long met) {
   /** The phase of a fault. */

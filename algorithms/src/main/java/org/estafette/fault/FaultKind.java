@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.PeerId;
 
-/** The kinds of faults, under the names that plans, events and counters have for them. */
+/** The kinds of faults, as named in plans, events and counters. */
 public enum FaultKind {
   /** {@link Fault.Kill}. */
   KILL("times back"),
@@ -37,10 +37,10 @@ public enum FaultKind {
   /** {@link Fault.SkewClock}. */
   SKEW_CLOCK("readings skewed");
 
-  private final String met;
+  private final String effect;
 
-  FaultKind(String met) {
-    this.met = met;
+  FaultKind(String effect) {
+    this.effect = effect;
   }
 
   /** Its name: {@code fill-disk}. */
@@ -50,7 +50,7 @@ public enum FaultKind {
 
   /** Describes the effects of a fault of this kind: "12 messages lost". */
   public String describeEffects(long times) {
-    return times + " " + met;
+    return times + " " + effect;
   }
 
   /** The kind of a fault. */
@@ -101,48 +101,58 @@ public enum FaultKind {
       case Fault.Kill f ->
           f.who()
               + " is killed; its replacement comes "
-              + (Double.isInfinite(f.downtime()) ? "never" : "after " + s(f.downtime()));
-      case Fault.Freeze f -> f.who() + " does nothing for " + s(f.seconds());
+              + (Double.isInfinite(f.downtime()) ? "never" : "after " + seconds(f.downtime()));
+      case Fault.Freeze f -> f.who() + " does nothing for " + seconds(f.seconds());
       case Fault.Slow f ->
-          f.who() + "'s steps take " + n(f.factor()) + " times as long for " + s(f.seconds());
+          f.who()
+              + "'s steps take "
+              + number(f.factor())
+              + " times as long for "
+              + seconds(f.seconds());
       case Fault.Cut f ->
-          "nothing from " + f.from() + " reaches " + f.to() + " for " + s(f.seconds());
+          "nothing from " + f.from() + " reaches " + f.to() + " for " + seconds(f.seconds());
       case Fault.Partition f ->
-          f.side() + " and the others are cut off from each other for " + s(f.seconds());
-      case Fault.Lose f -> share(f.probability()) + " lost for " + s(f.seconds());
-      case Fault.Delay f -> "messages take up to " + s(f.most()) + " longer for " + s(f.seconds());
-      case Fault.Duplicate f -> share(f.probability()) + " arrive twice for " + s(f.seconds());
+          f.side() + " and the others are cut off from each other for " + seconds(f.seconds());
+      case Fault.Lose f -> share(f.probability()) + " lost for " + seconds(f.seconds());
+      case Fault.Delay f ->
+          "messages take up to " + seconds(f.most()) + " longer for " + seconds(f.seconds());
+      case Fault.Duplicate f ->
+          share(f.probability()) + " arrive twice for " + seconds(f.seconds());
       case Fault.Reorder f ->
-          share(f.probability()) + " held back by up to " + s(f.most()) + " for " + s(f.seconds());
-      case Fault.Corrupt f -> share(f.probability()) + " damaged for " + s(f.seconds());
+          share(f.probability())
+              + " held back by up to "
+              + seconds(f.most())
+              + " for "
+              + seconds(f.seconds());
+      case Fault.Corrupt f -> share(f.probability()) + " damaged for " + seconds(f.seconds());
       case Fault.Poison f ->
           f.who()
               + "'s pseudo-gradients are spoiled ("
               + f.venom().name().toLowerCase(Locale.ROOT)
               + ") for "
-              + s(f.seconds());
-      case Fault.FillDisk f -> "the disk under the checkpoints is full for " + s(f.seconds());
-      case Fault.FillShm f -> "shared memory is full for " + s(f.seconds());
+              + seconds(f.seconds());
+      case Fault.FillDisk f -> "the disk under the checkpoints is full for " + seconds(f.seconds());
+      case Fault.FillShm f -> "shared memory is full for " + seconds(f.seconds());
       case Fault.KillDriver f -> "the media driver of " + f.who() + "'s node is killed";
       case Fault.SkewClock f ->
           "the wall clock of "
               + f.who()
               + "'s node is off by "
-              + s(f.offset())
+              + seconds(f.offset())
               + " for "
-              + s(f.seconds());
+              + seconds(f.seconds());
     };
   }
 
   private static String share(double probability) {
-    return n(100 * probability) + " % of the messages";
+    return number(100 * probability) + " % of the messages";
   }
 
-  private static String s(double seconds) {
-    return n(seconds) + " s";
+  private static String seconds(double seconds) {
+    return number(seconds) + " s";
   }
 
-  private static String n(double value) {
+  private static String number(double value) {
     String text = String.format(Locale.ROOT, "%.2f", value);
     return text.replaceFirst("\\.?0+$", "");
   }

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 import org.estafette.algorithm.PeerId;
 
 /**
- * What goes wrong in a run, and when.
+ * The faults of a run, and when each begins.
  *
- * @param seed decides which messages a fault with a probability meets
+ * @param seed decides which messages a probabilistic fault affects
  * @param faults in the order of their times
  * @param versioned in the order of their versions
  */
@@ -22,7 +22,6 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
    * @param at seconds since the run began
    */
   public record Timed(double at, Fault fault) {
-    /** Checks the number. */
     public Timed {
       if (!(at >= 0 && Double.isFinite(at))) {
         throw new IllegalArgumentException("at=" + at + " (expected >= 0, finite)");
@@ -37,7 +36,6 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
    * @param version at least 1
    */
   public record AtVersion(long version, Fault fault) {
-    /** Checks the number. */
     public AtVersion {
       if (version < 1) {
         throw new IllegalArgumentException("version=" + version + " (expected >= 1)");
@@ -45,18 +43,18 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
     }
   }
 
-  /** Sorts the faults; those of one time, or version, keep their order. */
+  /** Sorts the faults; ties keep their order. */
   public FaultPlan {
     faults = faults.stream().sorted(Comparator.comparingDouble(Timed::at)).toList();
     versioned = versioned.stream().sorted(Comparator.comparingLong(AtVersion::version)).toList();
   }
 
-  /** A plan in which everything has a time. */
+  /** A plan with timed faults only. */
   public FaultPlan(long seed, List<Timed> faults) {
     this(seed, faults, List.of());
   }
 
-  /** Whether nothing goes wrong. */
+  /** Whether it has no faults. */
   public boolean isEmpty() {
     return faults.isEmpty() && versioned.isEmpty();
   }
@@ -67,7 +65,7 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
         faults.stream().map(Timed::fault), versioned.stream().map(AtVersion::fault));
   }
 
-  /** The same plan, its times counted from that second on. */
+  /** A copy with all times shifted by {@code second}. */
   public FaultPlan from(double second) {
     return new FaultPlan(
         seed, faults.stream().map(t -> new Timed(t.at() + second, t.fault())).toList(), versioned);

@@ -15,7 +15,7 @@ public final class FaultTracker {
 
   private static final class Entry {
     private final Fault fault;
-    private long met;
+    private long effectCount;
 
     Entry(Fault fault) {
       this.fault = fault;
@@ -30,7 +30,7 @@ public final class FaultTracker {
   }
 
   /**
-   * An empty book of a run that goes on.
+   * Continues the numbering of a resumed run.
    *
    * @param first number of the next fault
    */
@@ -46,13 +46,13 @@ public final class FaultTracker {
     if (fault instanceof Fault.Kill k) {
       dead.put(k.who(), new Death(id, at));
     }
-    tell(at, id, fault, FaultEvent.Phase.BEGAN, FaultKind.text(fault), 0);
+    report(at, id, fault, FaultEvent.Phase.BEGAN, FaultKind.text(fault), 0);
     return id;
   }
 
   /** Reports that a fault cannot be injected, and why. */
   public void refused(double at, Fault fault, String why) {
-    tell(
+    report(
         at,
         next++,
         fault,
@@ -65,7 +65,7 @@ public final class FaultTracker {
   public void addEffects(long id, long times) {
     Entry entry = open.get(id);
     if (entry != null) {
-      entry.met += times;
+      entry.effectCount += times;
     }
   }
 
@@ -75,7 +75,7 @@ public final class FaultTracker {
     if (fault == null) {
       return;
     }
-    tell(
+    report(
         at,
         id,
         fault,
@@ -89,13 +89,13 @@ public final class FaultTracker {
     Entry entry = open.remove(id);
     if (entry != null) {
       past.put(id, entry.fault);
-      tell(
+      report(
           at,
           id,
           entry.fault,
           FaultEvent.Phase.ENDED,
-          "over: " + FaultKind.of(entry.fault).describeEffects(entry.met),
-          entry.met);
+          "over: " + FaultKind.of(entry.fault).describeEffects(entry.effectCount),
+          entry.effectCount);
     }
   }
 
@@ -107,7 +107,7 @@ public final class FaultTracker {
     }
     Entry entry = open.remove(death.id());
     if (entry != null) {
-      tell(
+      report(
           at,
           death.id(),
           entry.fault,
@@ -122,8 +122,8 @@ public final class FaultTracker {
     }
   }
 
-  private void tell(
-      double at, long id, Fault fault, FaultEvent.Phase phase, String text, long met) {
-    listener.happened(at, new FaultEvent(id, fault, phase, text, met));
+  private void report(
+      double at, long id, Fault fault, FaultEvent.Phase phase, String text, long effectCount) {
+    listener.happened(at, new FaultEvent(id, fault, phase, text, effectCount));
   }
 }

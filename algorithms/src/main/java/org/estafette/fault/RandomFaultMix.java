@@ -2,20 +2,21 @@ package org.estafette.fault;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Faults of chosen kinds at random: a pure function of the seed. They come as a Poisson process.
+ * Generates faults of the given kinds as a Poisson process; a pure function of the seed.
  *
- * @param workers slots that faults may meet
+ * @param workers number of slots that faults can affect
  * @param from seconds before which none begins
- * @param seconds length of the time in which faults begin
+ * @param seconds length of the interval in which faults begin
  * @param meanBetween mean seconds between two of them
- * @param least shortest that one lasts; also the shortest downtime
- * @param most longest that one lasts
+ * @param least minimum duration or downtime of a fault
+ * @param most maximum duration or downtime of a fault
  * @param server whether the server may be killed, frozen and cut off too
- * @param kinds what may happen, each as often
+ * @param kinds the kinds to draw from, uniformly
  */
 public record RandomFaultMix(
     int workers,
@@ -26,17 +27,16 @@ public record RandomFaultMix(
     double most,
     boolean server,
     List<FaultKind> kinds) {
-  /** More than a plan can use. */
-  private static final int MOST_FAULTS = 100_000;
+  /** Limit on the expected number of faults in a plan. */
+  private static final int MAX_FAULTS = 100_000;
 
-  /** Checks the numbers. */
   public RandomFaultMix {
     kinds = List.copyOf(kinds);
     if (workers < 1 || kinds.isEmpty()) {
       throw new IllegalArgumentException(
           "workers=" + workers + ", kinds=" + kinds + " (expected >= 1, at least one)");
     }
-    if (!(from >= 0 && seconds > 0 && meanBetween > 0 && seconds / meanBetween <= MOST_FAULTS)) {
+    if (!(from >= 0 && seconds > 0 && meanBetween > 0 && seconds / meanBetween <= MAX_FAULTS)) {
       throw new IllegalArgumentException(
           "from="
               + from
@@ -45,7 +45,7 @@ public record RandomFaultMix(
               + ", meanBetween="
               + meanBetween
               + " (expected >= 0, > 0, > 0, no more than "
-              + MOST_FAULTS
+              + MAX_FAULTS
               + " faults)");
     }
     if (!(least >= 0 && most >= least && Double.isFinite(most))) {
@@ -65,39 +65,37 @@ public record RandomFaultMix(
       if (at >= seconds) {
         return new FaultPlan(seed, faults);
       }
-      add(from + at, own, faults);
+      faults.add(new FaultPlan.Timed(from + at, draw(own)));
     }
   }
 
-  private void add(double at, long key, List<FaultPlan.Timed> to) {
+  private Fault draw(long key) {
     double time = least + (most - least) * CounterRandom.uniform(key, 1);
     double probability = 0.05 + 0.4 * CounterRandom.uniform(key, 2);
     PeerId worker = PeerId.worker((int) CounterRandom.below(key, 3, workers));
     PeerId who =
         server && CounterRandom.below(key, 4, workers + 1L) == workers ? PeerId.SERVER : worker;
-    Fault fault =
-        switch (kinds.get((int) CounterRandom.below(key, 5, kinds.size()))) {
-          case KILL -> new Fault.Kill(who, time);
-          case FREEZE -> new Fault.Freeze(who, time);
-          case SLOW -> new Fault.Slow(worker, 1 + 9 * CounterRandom.uniform(key, 6), time);
-          case CUT ->
-              CounterRandom.below(key, 6, 2) == 0
-                  ? new Fault.Cut(worker, PeerId.SERVER, time)
-                  : new Fault.Cut(PeerId.SERVER, worker, time);
-          case PARTITION -> new Fault.Partition(java.util.Set.of(worker), time);
-          case LOSE -> new Fault.Lose(probability, time);
-          case DELAY -> new Fault.Delay(time / 2, time);
-          case DUPLICATE -> new Fault.Duplicate(probability, time);
-          case REORDER -> new Fault.Reorder(probability, time / 2, time);
-          case CORRUPT -> new Fault.Corrupt(probability, time);
-          case POISON -> new Fault.Poison(worker, corruption(key), time);
-          case FILL_DISK -> new Fault.FillDisk(time);
-          case FILL_SHM -> new Fault.FillShm(time);
-          case KILL_DRIVER -> new Fault.KillDriver(worker);
-          case SKEW_CLOCK ->
-              new Fault.SkewClock(who, 7200 * CounterRandom.uniform(key, 6) - 3600, time);
-        };
-    to.add(new FaultPlan.Timed(at, fault));
+    return switch (kinds.get((int) CounterRandom.below(key, 5, kinds.size()))) {
+      case KILL -> new Fault.Kill(who, time);
+      case FREEZE -> new Fault.Freeze(who, time);
+      case SLOW -> new Fault.Slow(worker, 1 + 9 * CounterRandom.uniform(key, 6), time);
+      case CUT ->
+          CounterRandom.below(key, 6, 2) == 0
+              ? new Fault.Cut(worker, PeerId.SERVER, time)
+              : new Fault.Cut(PeerId.SERVER, worker, time);
+      case PARTITION -> new Fault.Partition(Set.of(worker), time);
+      case LOSE -> new Fault.Lose(probability, time);
+      case DELAY -> new Fault.Delay(time / 2, time);
+      case DUPLICATE -> new Fault.Duplicate(probability, time);
+      case REORDER -> new Fault.Reorder(probability, time / 2, time);
+      case CORRUPT -> new Fault.Corrupt(probability, time);
+      case POISON -> new Fault.Poison(worker, corruption(key), time);
+      case FILL_DISK -> new Fault.FillDisk(time);
+      case FILL_SHM -> new Fault.FillShm(time);
+      case KILL_DRIVER -> new Fault.KillDriver(worker);
+      case SKEW_CLOCK ->
+          new Fault.SkewClock(who, 7200 * CounterRandom.uniform(key, 6) - 3600, time);
+    };
   }
 
   private static Fault.Corruption corruption(long key) {

@@ -6,10 +6,10 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Fault plans at random: a pure function of the seed.
+ * Generates the fault plans of simulated chaos runs; a pure function of the seed.
  *
- * @param workers slots that faults may meet
- * @param seconds length of the time in which faults begin
+ * @param workers number of slots that faults can affect
+ * @param seconds length of the interval in which faults begin
  * @param meanBetween mean seconds between two faults; they come as a Poisson process
  * @param server whether the server may be killed, frozen and cut off too
  * @param poison whether workers may be poisoned
@@ -18,7 +18,6 @@ public record RandomFaultPlans(
     int workers, double seconds, double meanBetween, boolean server, boolean poison) {
   private static final int KINDS = 9;
 
-  /** Checks the numbers. */
   public RandomFaultPlans {
     if (workers < 1 || !(seconds > 0 && meanBetween > 0)) {
       throw new IllegalArgumentException(
@@ -42,45 +41,42 @@ public record RandomFaultPlans(
       if (at >= seconds) {
         return new FaultPlan(seed, faults);
       }
-      fault(at, CounterRandom.key(key, i), faults);
+      for (Fault fault : draw(CounterRandom.key(key, i))) {
+        faults.add(new FaultPlan.Timed(at, fault));
+      }
     }
   }
 
-  private void fault(double at, long key, List<FaultPlan.Timed> to) {
+  private List<Fault> draw(long key) {
     PeerId who = who(key);
     double time = meanBetween * (0.2 + 3 * CounterRandom.uniform(key, 2));
     double probability = 0.05 + 0.4 * CounterRandom.uniform(key, 3);
-    switch ((int) CounterRandom.below(key, 4, KINDS)) {
-      case 0, 1 -> to.add(new FaultPlan.Timed(at, new Fault.Kill(who, time)));
-      case 2 -> to.add(new FaultPlan.Timed(at, new Fault.Freeze(who, time)));
-      case 3 ->
-          to.add(
-              new FaultPlan.Timed(
-                  at, new Fault.Slow(worker(key), 1 + 9 * CounterRandom.uniform(key, 5), time)));
-      case 4 -> cut(at, who, CounterRandom.below(key, 6, 3), time, to);
-      case 5 -> to.add(new FaultPlan.Timed(at, new Fault.Lose(probability, time)));
-      case 6 -> to.add(new FaultPlan.Timed(at, new Fault.Delay(time / 2, time)));
-      case 7 -> to.add(new FaultPlan.Timed(at, new Fault.Duplicate(probability, time)));
+    return switch ((int) CounterRandom.below(key, 4, KINDS)) {
+      case 0, 1 -> List.of(new Fault.Kill(who, time));
+      case 2 -> List.of(new Fault.Freeze(who, time));
+      case 3 -> List.of(new Fault.Slow(worker(key), 1 + 9 * CounterRandom.uniform(key, 5), time));
+      case 4 -> cuts(who, (int) CounterRandom.below(key, 6, 3), time);
+      case 5 -> List.of(new Fault.Lose(probability, time));
+      case 6 -> List.of(new Fault.Delay(time / 2, time));
+      case 7 -> List.of(new Fault.Duplicate(probability, time));
       default ->
-          to.add(
-              new FaultPlan.Timed(
-                  at,
-                  poison && CounterRandom.below(key, 7, 2) == 0
-                      ? new Fault.Poison(worker(key), Fault.Corruption.NAN, time)
-                      : new Fault.Corrupt(probability, time)));
-    }
+          List.of(
+              poison && CounterRandom.below(key, 7, 2) == 0
+                  ? new Fault.Poison(worker(key), Fault.Corruption.NAN, time)
+                  : new Fault.Corrupt(probability, time));
+    };
   }
 
   /** Cuts a worker's outgoing messages, its incoming ones, or both. */
-  private void cut(double at, PeerId who, long way, double time, List<FaultPlan.Timed> to) {
-    PeerId other = PeerId.SERVER;
-    PeerId one = who.isServer() ? PeerId.worker(0) : who;
-    if (way != 1) {
-      to.add(new FaultPlan.Timed(at, new Fault.Cut(one, other, time)));
-    }
-    if (way != 2) {
-      to.add(new FaultPlan.Timed(at, new Fault.Cut(other, one, time)));
-    }
+  private static List<Fault> cuts(PeerId who, int direction, double time) {
+    PeerId worker = who.isServer() ? PeerId.worker(0) : who;
+    Fault outgoing = new Fault.Cut(worker, PeerId.SERVER, time);
+    Fault incoming = new Fault.Cut(PeerId.SERVER, worker, time);
+    return switch (direction) {
+      case 1 -> List.of(incoming);
+      case 2 -> List.of(outgoing);
+      default -> List.of(outgoing, incoming);
+    };
   }
 
   private PeerId who(long key) {

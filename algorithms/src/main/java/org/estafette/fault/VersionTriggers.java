@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The faults of a plan that wait for a version. Each begins once: a server that goes on from an
- * older state does not bring them back.
+ * The faults of a plan that are triggered by a version. Each fires once, even if the server resumes
+ * from an older state.
  */
 public final class VersionTriggers {
   private final List<FaultPlan.AtVersion> waiting;

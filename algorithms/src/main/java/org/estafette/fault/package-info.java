@@ -1,7 +1,6 @@
 /**
- * Faults as values: what is to go wrong, when, and for how long; made by hand or at random from a
- * seed; what a network under these faults does to each message; and the account that is kept of
- * them. The simulator and the nodes of a cluster carry them out.
+ * Faults as values: plans, written by hand or generated from a seed, their effect on each message,
+ * and the events that report them. The simulator and the nodes of a cluster inject them.
  *
  * <p>May enter: names of participants, pure functions of (seed, counter). May not enter: clocks,
  * threads, sockets, files, participants.

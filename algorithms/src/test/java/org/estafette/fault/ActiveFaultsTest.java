@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +19,7 @@ final class ActiveFaultsTest {
   private final ActiveFaults activeFaults = new ActiveFaults(7);
 
   @Test
-  void shouldMeetAShareOfTheMessagesAndCountEachOfThem() {
+  void shouldAffectAShareOfTheMessagesAndCountThem() {
     activeFaults.begin(0, 1, new Fault.Lose(0.25, 10));
     long lost = 0;
     for (int i = 0; i < 4000; i++) {
@@ -64,7 +65,7 @@ final class ActiveFaultsTest {
   }
 
   @Test
-  void shouldPartTheSidesOfAPartitionBothWaysAndNobodyElse() {
+  void shouldBlockOnlyMessagesThatCrossAPartition() {
     activeFaults.begin(0, 1, new Fault.Partition(Set.of(A), 5));
     assertThat(activeFaults.fate(1, A, S).lost()).isEqualTo("cut off");
     assertThat(activeFaults.fate(1, S, A).arrives()).isFalse();
@@ -94,8 +95,8 @@ final class ActiveFaultsTest {
   }
 
   @Test
-  void shouldTellBeginningEffectAndEndOfEachFaultAndHowLongAWorkerWasAway() {
-    List<String> told = new java.util.ArrayList<>();
+  void shouldReportStartEffectAndEndOfEachFaultAndTheDowntime() {
+    List<String> told = new ArrayList<>();
     FaultTracker book =
         new FaultTracker(
             (at, e) -> told.add(at + " " + e.id() + " " + e.phase() + ": " + e.text()));
@@ -119,7 +120,7 @@ final class ActiveFaultsTest {
   }
 
   @Test
-  void shouldBringAFaultOfAVersionOnceAlsoWhereTheModelGoesBack() {
+  void shouldFireAVersionTriggerOnceEvenAfterARollback() {
     Fault first = new Fault.Kill(A, 1);
     Fault second = new Fault.FillDisk(1);
     VersionTriggers triggers =
