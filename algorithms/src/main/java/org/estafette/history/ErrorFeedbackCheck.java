@@ -27,20 +27,20 @@ import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 
 /**
- * Checks that error feedback loses nothing: at any time, what a slot's workers have pushed is what
- * they know to be applied, plus what is kept for the next pushes (e) and the pushes whose outcome
- * is open. So x − mean(e) is where the run would be without the codec. And what a worker takes for
- * applied was applied, and what it sends again was not.
+ * Checks that error feedback loses nothing. At any time, the sum of a slot's pseudo-gradients
+ * equals the pushes known to be applied, plus the error buffer e, plus the unanswered pushes. So x
+ * − mean(e) is where the run would be without the codec. Also checks that a push that the worker
+ * considers applied was applied, and that one returned to the error buffer was not.
  */
 public final class ErrorFeedbackCheck {
-  private static final double ROUNDING = 1e-4;
+  private static final double TOLERANCE = 1e-4;
 
   private final long run;
   private final Map<Integer, Account> accounts = new TreeMap<>();
   private final List<Violation> violations = new ArrayList<>();
 
-  /** What became of a push, as far as its worker knows. */
-  private enum Fate {
+  /** The outcome of a push, as far as its worker knows. */
+  private enum Status {
     OPEN,
     APPLIED,
     RETURNED,
@@ -49,7 +49,7 @@ public final class ErrorFeedbackCheck {
 
   /** The pushes of one slot, over all its workers. */
   private static final class Account {
-    final Map<PushId, Fate> fates = new LinkedHashMap<>();
+    final Map<PushId, Status> statuses = new LinkedHashMap<>();
     double[] pushed = {};
     double[] applied = {};
     double largest;
@@ -88,30 +88,30 @@ public final class ErrorFeedbackCheck {
 
     @Override
     public void on(Event event, Effects effects) {
-      boolean damaged = damaged(event);
+      boolean corrupt = corrupt(event);
       boolean answered = event instanceof Event.Received r && r.message() instanceof GlobalModel;
-      if (!damaged && !answered) {
+      if (!corrupt && !answered) {
         super.on(event, effects);
         if (event instanceof Event.RoundTrained || event instanceof Event.Started) {
-          balance(event.at()); // Of what was just encoded, or of what a predecessor has left.
+          checkBalance(event.at()); // Covers a new push, or errors inherited from a predecessor.
         }
         return;
       }
       double[] before = errors();
       Map<PushId, double[]> open = open();
       super.on(event, effects);
-      if (damaged && encoder.unanswered().isEmpty() && isZero(errors())) {
-        // The codec has forgotten what may have been the reason.
-        open.keySet().forEach(push -> account.fates.put(push, Fate.FORGOTTEN));
+      if (corrupt && encoder.unanswered().isEmpty() && isZero(errors())) {
+        // The codec has cleared its state, which may have caused the corruption.
+        open.keySet().forEach(push -> account.statuses.put(push, Status.FORGOTTEN));
         account.pushed = new double[before.length];
         account.applied = new double[before.length];
       } else if (answered) {
         settle(before, open);
       }
-      balance(event.at());
+      checkBalance(event.at());
     }
 
-    private static boolean damaged(Event event) {
+    private static boolean corrupt(Event event) {
       return switch (event) {
         case Event.RoundTrained t -> t.diverged();
         case Event.Received r ->
@@ -141,7 +141,7 @@ public final class ErrorFeedbackCheck {
       return open;
     }
 
-    /** Finds out what has become of the pushes that are no longer open. */
+    /** Infers the outcome of the pushes that were just answered. */
     private void settle(double[] before, Map<PushId, double[]> open) {
       if (open.isEmpty()) {
         return;
@@ -152,19 +152,19 @@ public final class ErrorFeedbackCheck {
         if (still.containsKey(push) || isZero(sent)) {
           return;
         }
-        account.fates.put(push, returned ? Fate.RETURNED : Fate.APPLIED);
+        account.statuses.put(push, returned ? Status.RETURNED : Status.APPLIED);
         if (!returned) {
           add(account.applied, sent);
         }
       });
     }
 
-    private void balance(double at) {
+    private void checkBalance(double at) {
       double[] kept = errors();
       open().values().forEach(push -> add(kept, push));
       for (int i = 0; i < kept.length; i++) {
         double expected = account.pushed[i] - account.applied[i];
-        if (!(Math.abs(kept[i] - expected) <= ROUNDING * Math.max(1, account.largest))) {
+        if (!(Math.abs(kept[i] - expected) <= TOLERANCE * Math.max(1, account.largest))) {
           violations.add(
               new Violation(
                   Guarantee.MASS_CONSERVED,
@@ -210,7 +210,7 @@ public final class ErrorFeedbackCheck {
                   account.pushed[i] += delta.get(i);
                   account.largest = Math.max(account.largest, Math.abs(account.pushed[i]));
                 }
-                account.fates.put(PushId.of(push.header()), Fate.OPEN);
+                account.statuses.put(PushId.of(push.header()), Status.OPEN);
               }
               super.send(to, message);
             }
@@ -229,33 +229,33 @@ public final class ErrorFeedbackCheck {
   }
 
   /**
-   * What was lost or counted twice.
+   * Reports everything that was lost or counted twice.
    *
-   * @param history of the run, at whose end nothing is under way
+   * @param history of the run, which must end with no push in flight
    */
   public List<Violation> violations(History history) {
     List<Violation> all = new ArrayList<>(violations);
-    Set<PushId> ever = new HashSet<>();
-    for (HistoryEvent fact : history.facts()) {
-      if (fact instanceof HistoryEvent.Applied a) {
-        ever.add(a.name());
+    Set<PushId> everApplied = new HashSet<>();
+    for (HistoryEvent event : history.facts()) {
+      if (event instanceof HistoryEvent.Applied a) {
+        everApplied.add(a.name());
       }
     }
     Map<PushId, Double> present = new HashMap<>();
     HistoryChecker.lineage(history).forEach(a -> present.put(a.name(), a.at()));
     for (Account account : accounts.values()) {
-      account.fates.forEach((push, fate) -> {
+      account.statuses.forEach((push, status) -> {
         Double at = present.get(push);
-        if (fate == Fate.RETURNED && at != null) {
+        if (status == Status.RETURNED && at != null) {
           all.add(
               new Violation(
                   Guarantee.MASS_CONSERVED, at, push + " was applied, and sent again with others"));
-        } else if (fate == Fate.APPLIED && !ever.contains(push)) {
+        } else if (status == Status.APPLIED && !everApplied.contains(push)) {
           all.add(
               new Violation(
                   Guarantee.MASS_CONSERVED,
                   Double.NaN,
-                  push + " was never applied (expected, as its worker does not keep it)"));
+                  push + " was never applied, but its worker no longer keeps it"));
         }
       });
     }

@@ -16,8 +16,8 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes down what happens to every push of a run with a server. Its owner, who sees everything,
- * calls it at the moment; whatever is no push of a worker to the server is passed over.
+ * Records what happens to every push in a run with a server. Events must be reported in order;
+ * other kinds of updates are ignored.
  */
 public final class History implements HistoryListener {
   private final List<HistoryEvent> facts = new ArrayList<>();
@@ -137,7 +137,7 @@ public final class History implements HistoryListener {
     return List.copyOf(facts);
   }
 
-  /** The pseudo-gradient of that name; null if it was never sent or is not kept. */
+  /** The pseudo-gradient of a push; null if it was never sent or is not kept. */
   public @Nullable FlatVector vector(PushId name) {
     return vectors.get(name);
   }

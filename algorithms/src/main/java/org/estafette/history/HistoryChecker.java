@@ -36,35 +36,36 @@ public final class HistoryChecker {
    * Checks a history.
    *
    * @param oneByOne whether each push makes a version of its own; false for synchronous rounds
-   * @param underWay pushes that are under way at its end, the same name once for each copy
+   * @param inFlight pushes still in flight at the end, listed once per copy
    */
-  public static List<Violation> check(History history, boolean oneByOne, List<PushId> underWay) {
-    return check(history.facts(), oneByOne, underWay);
+  public static List<Violation> check(History history, boolean oneByOne, List<PushId> inFlight) {
+    return check(history.facts(), oneByOne, inFlight);
   }
 
   /** Checks what happened, in order; see {@link #check(History, boolean, List)}. */
   public static List<Violation> check(
-      List<HistoryEvent> facts, boolean oneByOne, List<PushId> underWay) {
+      List<HistoryEvent> facts, boolean oneByOne, List<PushId> inFlight) {
     HistoryChecker checker = new HistoryChecker(oneByOne);
     facts.forEach(checker::accept);
-    checker.account(underWay);
+    checker.checkAccounting(inFlight);
     return List.copyOf(checker.violations);
   }
 
-  /** The pushes behind the present parameters: those that no restart of the server has undone. */
+  /** The applied pushes that no server restart has rolled back. */
   static List<HistoryEvent.Applied> lineage(History history) {
     HistoryChecker checker = new HistoryChecker(false);
     history.facts().forEach(checker::accept);
     return List.copyOf(checker.lineage);
   }
 
-  private void accept(HistoryEvent fact) {
-    switch (fact) {
+  private void accept(HistoryEvent event) {
+    switch (event) {
       case HistoryEvent.Sent f -> {
         copies(f.name()).sent++;
         Long before = digests.putIfAbsent(f.name(), f.digest());
         if (before != null && before != f.digest()) {
-          violation(Guarantee.UNALTERED, f.at(), f.name() + " was sent again with another vector");
+          violation(
+              Guarantee.UNALTERED, f.at(), f.name() + " was sent again with a different vector");
         }
       }
       case HistoryEvent.Doubled f -> copies(f.name()).sent++;
@@ -74,15 +75,17 @@ public final class HistoryChecker {
         Long sent = digests.get(f.name());
         if (sent == null) {
           violation(
-              Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " came but was never sent");
+              Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " arrived but was never sent");
         } else if (sent != f.digest()) {
           violation(
-              Guarantee.UNALTERED, f.at(), f.name() + " came with another vector than was sent");
+              Guarantee.UNALTERED,
+              f.at(),
+              f.name() + " arrived with a different vector than was sent");
         }
       }
       case HistoryEvent.Applied f -> applied(f);
       case HistoryEvent.Refused f -> {
-        if (digests.containsKey(f.name())) { // Otherwise a question without a vector.
+        if (digests.containsKey(f.name())) { // Otherwise it was a pull.
           copies(f.name()).ended++;
         }
       }
@@ -96,7 +99,7 @@ public final class HistoryChecker {
     c.ended++;
     if (c.received == 0) {
       violation(
-          Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " was applied but had not come");
+          Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.name() + " was applied but never arrived");
     }
     if (!applied.add(f.name())) {
       violation(Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.name() + " was applied again");
@@ -139,20 +142,20 @@ public final class HistoryChecker {
       violation(
           Guarantee.VERSIONS_INCREASE,
           f.at(),
-          "a server goes on from version " + f.version() + " (expected at most " + version + ")");
+          "a server resumes from version " + f.version() + " (expected at most " + version + ")");
     }
     serving = true;
     epoch = f.epoch();
     version = f.version();
-    // What came after the state that was saved is undone.
+    // Roll back everything after the saved state.
     while (!lineage.isEmpty() && lineage.getLast().version() > version) {
       applied.remove(lineage.removeLast().name());
     }
   }
 
-  private void account(List<PushId> underWay) {
+  private void checkAccounting(List<PushId> inFlight) {
     Map<PushId, Integer> left = new HashMap<>();
-    underWay.forEach(name -> left.merge(name, 1, Integer::sum));
+    inFlight.forEach(name -> left.merge(name, 1, Integer::sum));
     copies.forEach((name, c) -> {
       int open = c.sent - c.ended;
       int known = left.getOrDefault(name, 0);
@@ -176,7 +179,7 @@ public final class HistoryChecker {
     return copies.computeIfAbsent(name, n -> new Copies());
   }
 
-  private void violation(Guarantee promise, double at, String detail) {
-    violations.add(new Violation(promise, at, detail));
+  private void violation(Guarantee guarantee, double at, String detail) {
+    violations.add(new Violation(guarantee, at, detail));
   }
 }

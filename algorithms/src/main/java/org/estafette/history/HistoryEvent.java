@@ -14,7 +14,7 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * A worker handed it to the channel: once for its sending, again for each time it asks again.
+   * A worker passed it to the channel; recorded again for each retransmission.
    *
    * @param base version that its round began from
    * @param digest of its vector
@@ -24,7 +24,7 @@ public sealed interface HistoryEvent {
   /** The network duplicated it. */
   record Doubled(double at, PushId name) implements OfPush {}
 
-  /** It will not arrive, or what had arrived is gone with the server. */
+  /** It will not arrive, or the server died before processing it. */
   record Lost(double at, PushId name, String why) implements OfPush {}
 
   /** It has reached the server's mailbox. */
@@ -33,10 +33,10 @@ public sealed interface HistoryEvent {
   /**
    * It was applied.
    *
-   * @param epoch that its sender followed
+   * @param epoch the server epoch known to its sender
    * @param version of the model after it
    * @param weight that it was multiplied by
-   * @param turn which of the server's turns: pushes of one turn were applied in one pass
+   * @param turn number of the server event; pushes with the same turn were applied in one pass
    */
   record Applied(double at, PushId name, long epoch, long version, double weight, long turn)
       implements OfPush {}

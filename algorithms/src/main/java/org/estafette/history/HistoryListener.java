@@ -9,7 +9,7 @@ import org.estafette.algorithm.Update;
 import org.estafette.memory.FlatVector;
 
 /**
- * Hears what happens to updates between participants, and what the participants do. Times are in
+ * Observes what happens to updates between participants, and what the participants do. Times are in
  * seconds since the run began.
  */
 public interface HistoryListener {

@@ -9,25 +9,29 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies a history's pushes once more, from the first parameters on, with an outer optimizer of
- * its own, and compares the result bit for bit.
+ * Reapplies a history's pushes to the initial parameters with a fresh outer optimizer, and compares
+ * the result bit for bit.
  */
 public final class Replay {
   private Replay() {}
 
   /**
-   * Replays a history whose vectors are kept; not for delay compensation, which alters pushes by
-   * the parameters of the moment.
+   * Replays a history whose vectors were kept. Does not support delay compensation, which alters
+   * each push depending on the current parameters.
    *
-   * @param first parameters that the run began from; the result when this returns
-   * @param outer an optimizer that has seen nothing, of the run's rule
+   * @param initial the run's initial parameters; overwritten with the result
+   * @param outer a fresh optimizer with the run's rule
    * @param rounds whether a turn's pushes were averaged before the outer step, as synchronous
    *     rounds do
-   * @param present the parameters of the run
+   * @param actual the parameters of the run
    * @return the violation; null if both are equal
    */
   public static @Nullable Violation compare(
-      History history, FlatVector first, OuterOptimizer outer, boolean rounds, FlatVector present) {
+      History history,
+      FlatVector initial,
+      OuterOptimizer outer,
+      boolean rounds,
+      FlatVector actual) {
     List<HistoryEvent.Applied> turn = new ArrayList<>();
     for (HistoryEvent.Applied a : HistoryChecker.lineage(history)) {
       if (history.vector(a.name()) == null) {
@@ -36,21 +40,19 @@ public final class Replay {
             a.at(),
             a.name() + " was applied (expected one whose vector is in the history)");
       }
-    }
-    for (HistoryEvent.Applied a : HistoryChecker.lineage(history)) {
       if (!turn.isEmpty() && turn.getLast().turn() != a.turn()) {
-        apply(history, turn, first, outer, rounds);
+        apply(history, turn, initial, outer, rounds);
         turn.clear();
       }
       turn.add(a);
     }
-    apply(history, turn, first, outer, rounds);
-    for (long i = 0; i < present.length(); i++) {
-      if (Double.doubleToLongBits(first.get(i)) != Double.doubleToLongBits(present.get(i))) {
+    apply(history, turn, initial, outer, rounds);
+    for (long i = 0; i < actual.length(); i++) {
+      if (Double.doubleToLongBits(initial.get(i)) != Double.doubleToLongBits(actual.get(i))) {
         return new Violation(
             Guarantee.PARAMETERS_ARE_THE_REPLAY,
             Double.NaN,
-            "element " + i + " is " + present.get(i) + " (expected " + first.get(i) + ")");
+            "element " + i + " is " + actual.get(i) + " (expected " + initial.get(i) + ")");
       }
     }
     return null;

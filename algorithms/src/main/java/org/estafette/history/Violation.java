@@ -1,10 +1,10 @@
 package org.estafette.history;
 
 /**
- * A promise that a history breaks.
+ * A violation of a guarantee.
  *
- * @param promise which
- * @param at when; NaN if it is a matter of the whole run
+ * @param promise the violated guarantee
+ * @param at when; NaN if it concerns the whole run
  * @param detail what was seen, and what was expected
  */
 public record Violation(Guarantee promise, double at, String detail) {
@@ -22,23 +22,23 @@ public record Violation(Guarantee promise, double at, String detail) {
      * One server accepts at a time, each under a higher epoch, and only pushes of its own epoch.
      */
     ONE_EPOCH_ACCEPTS,
-    /** Every push was applied, refused with a reason, lost with a reason, or is under way. */
+    /** Every push was applied, refused with a reason, lost with a reason, or is in flight. */
     ACCOUNTED_FOR,
     /** The parameters are those that the applied pushes, or the averaged messages, give. */
     PARAMETERS_ARE_THE_REPLAY,
-    /** Between workers: what enters an average is of the graph's present epoch and its edges. */
+    /** Between workers: only messages of the current epoch, sent along an edge, are averaged. */
     EPOCHS_FENCE,
     /** Between workers: only models are superseded, and only by newer ones. */
     SUPERSEDED_BY_NEWER,
-    /** RelaySum: nobody's contribution is in a sum twice, and the sum says how many it has. */
+    /** RelaySum: no sum contains a contribution twice, and each sum's count is correct. */
     COUNTED_ONCE,
-    /** RelaySum: when all is quiet everybody's contribution is in every sum. */
+    /** RelaySum: once faults have ceased, every sum contains every worker's contribution. */
     ALL_COUNTED,
     /** RelaySum: sums and averages are those of the contributions in them. */
     SUMS_OF_CONTRIBUTIONS,
     /**
-     * Push-sum and averages in pairs: what a worker has is what it kept and was given. Error
-     * feedback: what a worker has pushed was applied, or is kept.
+     * Push-sum and pairwise averaging: a worker's mass is what it kept plus what it received. Error
+     * feedback: everything that a worker pushed was applied or is still buffered.
      */
     MASS_CONSERVED,
     /** Push-sum: weights stay above 0. */

@@ -1,6 +1,6 @@
 /**
- * The history of a run: of each push when it was sent, lost, received, applied or refused; and the
- * checker that holds a history against what Estafette promises.
+ * The history of a run, which records when each push was sent, lost, received, applied or refused,
+ * and the checker that verifies it against Estafette's guarantees.
  *
  * <p>May enter: names and decisions of participants, vectors, outer optimizers (for the replay).
  * May not enter: clocks, files, the simulator, anything that takes part in a run.

@@ -29,7 +29,7 @@ class HistoryCheckerTest {
   private final History history = new History(true);
 
   @AfterEach
-  void everyVectorIsGivenBack() {
+  void everyVectorIsReleased() {
     assertThat(pool.outstanding()).isZero();
   }
 
@@ -83,7 +83,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aPushAppliedTwiceShouldBeNoticed() {
+  void aPushAppliedTwiceShouldBeDetected() {
     history.serverStarted(0, 1, 0);
     sent(1, 1);
     sent(1, 1);
@@ -109,7 +109,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void anAlteredVectorShouldBeNoticed() {
+  void anAlteredVectorShouldBeDetected() {
     history.serverStarted(0, 1, 0);
     sent(1, 1);
     received(1, 1 + 1e-15);
@@ -118,7 +118,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aSkippedVersionShouldBeNoticed() {
+  void aSkippedVersionShouldBeDetected() {
     history.serverStarted(0, 1, 0);
     sent(1, 1);
     received(1, 1);
@@ -127,14 +127,14 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void twoServersAtATimeShouldBeNoticed() {
+  void twoServersAtATimeShouldBeDetected() {
     history.serverStarted(0, 1, 0);
     history.serverStarted(1, 2, 0);
     assertThat(broken()).containsExactly(Guarantee.ONE_EPOCH_ACCEPTS);
   }
 
   @Test
-  void aServerUnderAnOldEpochShouldBeNoticed() {
+  void aServerUnderAnOldEpochShouldBeDetected() {
     history.serverStarted(0, 3, 0);
     history.died(1, PeerId.SERVER, 1);
     history.serverStarted(2, 3, 0);
@@ -142,7 +142,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aPushOfAnotherEpochShouldBeNoticed() {
+  void aPushOfAnotherEpochShouldBeDetected() {
     history.serverStarted(0, 2, 0);
     sent(1, 1);
     received(1, 1);
@@ -151,14 +151,14 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aPushThatVanishesShouldBeNoticed() {
+  void aPushThatVanishesShouldBeDetected() {
     history.serverStarted(0, 1, 0);
     sent(1, 1);
     assertThat(broken()).containsExactly(Guarantee.ACCOUNTED_FOR);
   }
 
   @Test
-  void aPushThatCameFromNowhereShouldBeNoticed() {
+  void aPushThatCameFromNowhereShouldBeDetected() {
     history.serverStarted(0, 1, 0);
     received(1, 1);
     history.decided(1, PeerId.SERVER, applied(1, 1, 1));

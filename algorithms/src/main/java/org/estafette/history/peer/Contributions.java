@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.memory.FlatVector;
 
-/** What workers put into relayed sums, and which of it each message holds. */
+/** The workers' contributions to relayed sums, and which of them each message contains. */
 final class Contributions {
   private final Map<Name, FlatVector> vectors = new HashMap<>();
   private final Map<WorkerIncarnation, Name> newest = new HashMap<>();
-  private final Map<MessageId, List<Name>> inside = new HashMap<>();
+  private final Map<MessageId, List<Name>> byMessage = new HashMap<>();
 
   /** Identifies a contribution by its worker's incarnation and its number, counted from 0. */
   record Name(WorkerIncarnation who, long number) {
@@ -54,17 +54,17 @@ final class Contributions {
 
   /** Records the contributions in a message. */
   void put(MessageId messageId, Collection<Name> names) {
-    inside.put(messageId, List.copyOf(names));
+    byMessage.put(messageId, List.copyOf(names));
   }
 
   /** The contributions in a message; empty if it is not a relayed sum. */
   List<Name> in(MessageId messageId) {
-    return inside.getOrDefault(messageId, List.of());
+    return byMessage.getOrDefault(messageId, List.of());
   }
 
   /** Their sum. */
-  FlatVector sum(Collection<Name> names, FlatVector form) {
-    FlatVector sum = form.precision().zeros(form.length());
+  FlatVector sum(Collection<Name> names, FlatVector template) {
+    FlatVector sum = template.precision().zeros(template.length());
     names.forEach(name -> sum.axpy(1, vector(name)));
     return sum;
   }
@@ -79,14 +79,14 @@ final class Contributions {
   }
 
   /** Workers that contribute more than once. */
-  static List<Integer> twice(Collection<Name> names) {
+  static List<Integer> duplicates(Collection<Name> names) {
     Set<Integer> seen = new HashSet<>();
-    List<Integer> twice = new ArrayList<>();
+    List<Integer> duplicates = new ArrayList<>();
     for (Name n : names) {
       if (!seen.add(n.who().id().slot())) {
-        twice.add(n.who().id().slot());
+        duplicates.add(n.who().id().slot());
       }
     }
-    return twice;
+    return duplicates;
   }
 }

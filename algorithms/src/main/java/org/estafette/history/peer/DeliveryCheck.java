@@ -1,6 +1,7 @@
 package org.estafette.history.peer;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,16 +11,18 @@ import java.util.Set;
 import org.estafette.algorithm.Ending;
 import org.estafette.history.VectorDigest;
 import org.estafette.history.Violation.Guarantee;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that each message is sent, then received, and has exactly one outcome. */
 final class DeliveryCheck implements PeerHistoryCheck {
   private final Findings findings;
-  private final boolean questions;
+  private final boolean requests;
   private final Map<WorkerIncarnation, Integer> held;
   private final Map<MessageId, Copies> copies = new LinkedHashMap<>();
   private final Map<WorkerIncarnation, List<MessageId>> waiting = new HashMap<>();
   private final Map<Edge, PeerHistoryEvent.Sent> newest = new HashMap<>();
   private final Set<MessageId> averaged = new HashSet<>();
+  private @Nullable MessageId lastEnded;
   private double last;
 
   private record Edge(int from, WorkerIncarnation to, int part) {}
@@ -39,22 +42,22 @@ final class DeliveryCheck implements PeerHistoryCheck {
   }
 
   /**
-   * @param questions whether a message may be a question that is asked again
+   * @param requests whether messages can be requests, which may be retransmitted
    * @param held messages that each worker holds at the end
    */
-  DeliveryCheck(Findings findings, boolean questions, Map<WorkerIncarnation, Integer> held) {
+  DeliveryCheck(Findings findings, boolean requests, Map<WorkerIncarnation, Integer> held) {
     this.findings = findings;
-    this.questions = questions;
+    this.requests = requests;
     this.held = held;
   }
 
-  /** What was sent under that name. */
   PeerHistoryEvent.Sent sending(MessageId messageId) {
-    Copies c = copies.get(messageId);
-    if (c == null) {
-      throw new IllegalArgumentException(messageId + " was never sent");
-    }
-    return c.sending;
+    return sent(messageId).sending;
+  }
+
+  /** The message that a {@code Taken} event refers to: the last one to end. */
+  @Nullable MessageId lastEnded() {
+    return lastEnded;
   }
 
   boolean known(MessageId messageId) {
@@ -62,27 +65,27 @@ final class DeliveryCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    last = fact.at();
-    switch (fact) {
+  public void accept(PeerHistoryEvent event) {
+    last = event.at();
+    switch (event) {
       case PeerHistoryEvent.Sent f -> {
         Copies c = copies.get(f.messageId());
         if (c == null) {
           copies.put(f.messageId(), new Copies(f));
         } else {
           c.sent++;
-          findings.hold(
+          findings.check(
               c.digest == VectorDigest.of(f.vector()),
               Guarantee.UNALTERED,
               f.at(),
-              () -> f.messageId() + " was sent again with another vector");
+              () -> f.messageId() + " was sent again with a different vector");
         }
       }
       case PeerHistoryEvent.Doubled f -> sent(f.messageId()).sent++;
       case PeerHistoryEvent.Lost f -> sent(f.messageId()).ended++;
       case PeerHistoryEvent.Received f -> received(f);
       case PeerHistoryEvent.Refused f -> {
-        if (known(f.messageId())) { // Otherwise a call for parameters, or the worker's own steps.
+        if (known(f.messageId())) { // Otherwise a parameter request, or the worker's own steps.
           end(f.messageId(), f.by(), f.at());
         }
       }
@@ -111,15 +114,15 @@ final class DeliveryCheck implements PeerHistoryCheck {
   private void received(PeerHistoryEvent.Received f) {
     Copies c = copies.get(f.messageId());
     if (c == null) {
-      findings.broken(
-          Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.messageId() + " came but was never sent");
+      findings.report(
+          Guarantee.APPLIED_ONLY_WHAT_CAME, f.at(), f.messageId() + " arrived but was never sent");
       return;
     }
-    findings.hold(
+    findings.check(
         c.digest == f.digest(),
         Guarantee.UNALTERED,
         f.at(),
-        () -> f.messageId() + " came with another vector than was sent");
+        () -> f.messageId() + " arrived with a different vector than was sent");
     c.waiting++;
     waiting.computeIfAbsent(f.by(), k -> new ArrayList<>()).add(f.messageId());
     Edge edge = edge(c.sending, f.by());
@@ -132,12 +135,12 @@ final class DeliveryCheck implements PeerHistoryCheck {
 
   /** Whether the first belongs to a later incarnation, epoch, round or exchange. */
   private static boolean newer(PeerHistoryEvent.Sent a, PeerHistoryEvent.Sent b) {
-    long[] x = place(a);
-    long[] y = place(b);
-    return java.util.Arrays.compare(x, y) > 0;
+    long[] x = position(a);
+    long[] y = position(b);
+    return Arrays.compare(x, y) > 0;
   }
 
-  private static long[] place(PeerHistoryEvent.Sent s) {
+  private static long[] position(PeerHistoryEvent.Sent s) {
     return new long[] {
       s.header().incarnation(),
       s.header().epoch(),
@@ -152,10 +155,10 @@ final class DeliveryCheck implements PeerHistoryCheck {
     Copies c = copies.get(messageId);
     List<MessageId> there = waiting.get(by);
     if (c == null || there == null || !there.remove(messageId)) {
-      findings.broken(
+      findings.report(
           Guarantee.APPLIED_ONLY_WHAT_CAME,
           at,
-          messageId + " had an end but does not wait at " + by);
+          messageId + " has an outcome but was not queued at " + by);
       return;
     }
     c.waiting--;
@@ -163,8 +166,9 @@ final class DeliveryCheck implements PeerHistoryCheck {
   }
 
   private void ended(PeerHistoryEvent.Ended f) {
+    lastEnded = f.messageId();
     if (f.ending() == Ending.AVERAGED && averaged.contains(f.messageId())) {
-      findings.broken(
+      findings.report(
           Guarantee.APPLIED_AT_MOST_ONCE, f.at(), f.messageId() + " was averaged again");
       return;
     }
@@ -176,36 +180,36 @@ final class DeliveryCheck implements PeerHistoryCheck {
     PeerHistoryEvent.Sent s = c.sending;
     switch (f.ending()) {
       case Ending.AVERAGED ->
-          findings.hold(
+          findings.check(
               averaged.add(f.messageId()),
               Guarantee.APPLIED_AT_MOST_ONCE,
               f.at(),
               () -> f.messageId() + " was averaged again");
       case Ending.SUPERSEDED -> {
         PeerHistoryEvent.Sent by = newest.get(edge(s, f.by()));
-        findings.hold(
+        findings.check(
             s.conflatable() && by != null && newer(by, s),
             Guarantee.SUPERSEDED_BY_NEWER,
             f.at(),
             () ->
                 f.messageId()
                     + (s.conflatable()
-                        ? " made way, but nothing newer has come"
-                        : " is a share and made way for another (expected it to count)"));
+                        ? " was superseded, but nothing newer has arrived"
+                        : " is a share and was superseded (expected it to count)"));
       }
       case Ending.HEARD ->
-          findings.hold(
-              s.tag().isAnswer() || questions,
+          findings.check(
+              s.tag().isAnswer() || requests,
               Guarantee.ACCOUNTED_FOR,
               f.at(),
-              () -> f.messageId() + " was heard and nothing else (expected it in an average)");
+              () -> f.messageId() + " was read but not used (expected it in an average)");
     }
   }
 
   @Override
   public void end() {
     copies.forEach((messageId, c) ->
-        findings.hold(
+        findings.check(
             c.sent == c.ended + c.waiting,
             Guarantee.ACCOUNTED_FOR,
             last,
@@ -218,9 +222,9 @@ final class DeliveryCheck implements PeerHistoryCheck {
                     + ", waiting "
                     + c.waiting
                     + " (expected the first to be the sum of the others)"));
-    waiting.forEach((who, letters) ->
-        findings.hold(
-            letters.size() == held.getOrDefault(who, 0),
+    waiting.forEach((who, queued) ->
+        findings.check(
+            queued.size() == held.getOrDefault(who, 0),
             Guarantee.ACCOUNTED_FOR,
             last,
             () ->
@@ -228,9 +232,9 @@ final class DeliveryCheck implements PeerHistoryCheck {
                     + " holds "
                     + held.getOrDefault(who, 0)
                     + " messages (expected "
-                    + letters.size()
+                    + queued.size()
                     + ", such as "
-                    + letters.getFirst()
+                    + queued.getFirst()
                     + ")"));
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.history.peer;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import org.estafette.algorithm.Ending;
@@ -9,24 +10,24 @@ import org.estafette.history.Violation.Guarantee;
 /** Checks that averaged messages belong to the current graph, and that rounds never go back. */
 final class EpochCheck implements PeerHistoryCheck {
   private final Findings findings;
-  private final DeliveryCheck letters;
+  private final DeliveryCheck deliveries;
   private final Map<WorkerIncarnation, PeerHistoryEvent.Wired> graphs = new HashMap<>();
-  private final Map<WorkerIncarnation, long[]> places = new HashMap<>();
+  private final Map<WorkerIncarnation, long[]> positions = new HashMap<>();
   private final Map<Edge, long[]> averaged = new HashMap<>();
 
   private record Edge(int from, WorkerIncarnation to, int part) {}
 
-  EpochCheck(Findings findings, DeliveryCheck letters) {
+  EpochCheck(Findings findings, DeliveryCheck deliveries) {
     this.findings = findings;
-    this.letters = letters;
+    this.deliveries = deliveries;
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    switch (fact) {
+  public void accept(PeerHistoryEvent event) {
+    switch (event) {
       case PeerHistoryEvent.Wired f -> {
         PeerHistoryEvent.Wired before = graphs.put(f.who(), f);
-        findings.hold(
+        findings.check(
             before == null || f.epoch() >= before.epoch(),
             Guarantee.EPOCHS_FENCE,
             f.at(),
@@ -34,16 +35,17 @@ final class EpochCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> {
         long[] now = {f.header().epoch(), f.header().version(), f.tag().exchange()};
-        long[] before = places.put(f.who(), now);
-        findings.hold(
-            before == null || java.util.Arrays.compare(before, now) <= 0,
+        long[] before = positions.put(f.who(), now);
+        findings.check(
+            before == null || Arrays.compare(before, now) <= 0,
             Guarantee.VERSIONS_INCREASE,
             f.at(),
-            () -> f.messageId() + " is of an earlier round than its sender's message before it");
+            () ->
+                f.messageId() + " belongs to an earlier round than its sender's previous message");
       }
       case PeerHistoryEvent.Ended f
-          when f.ending() == Ending.AVERAGED && letters.known(f.messageId()) ->
-          averaged(f, letters.sending(f.messageId()));
+          when f.ending() == Ending.AVERAGED && deliveries.known(f.messageId()) ->
+          averaged(f, deliveries.sending(f.messageId()));
       default -> {}
     }
   }
@@ -52,7 +54,7 @@ final class EpochCheck implements PeerHistoryCheck {
     Header h = s.header();
     PeerHistoryEvent.Wired graph = graphs.get(f.by());
     boolean fenced =
-        findings.hold(
+        findings.check(
             graph != null && graph.epoch() == h.epoch(),
             Guarantee.EPOCHS_FENCE,
             f.at(),
@@ -66,7 +68,7 @@ final class EpochCheck implements PeerHistoryCheck {
     if (!fenced) {
       return;
     }
-    findings.hold(
+    findings.check(
         graph == null
             || graph.around().from().contains(h.sender())
                 && graph.around().carries(h.sender(), s.tag().part()),
@@ -77,8 +79,8 @@ final class EpochCheck implements PeerHistoryCheck {
       Edge edge = new Edge(h.sender().slot(), f.by(), s.tag().part());
       long[] now = {h.epoch(), h.incarnation(), h.version(), s.tag().exchange()};
       long[] before = averaged.put(edge, now);
-      findings.hold(
-          before == null || java.util.Arrays.compare(before, now) < 0,
+      findings.check(
+          before == null || Arrays.compare(before, now) < 0,
           Guarantee.VERSIONS_INCREASE,
           f.at(),
           () -> f.messageId() + " was averaged after a newer one of its edge");

@@ -7,7 +7,7 @@ public sealed interface Invariant {
   /**
    * Sums of models are relayed.
    *
-   * @param fill what stands for the models that have not come
+   * @param fill the substitute for models that have not arrived
    */
   record RelayedModels(Fill fill) implements Invariant {}
 
@@ -17,8 +17,8 @@ public sealed interface Invariant {
   /**
    * Mass (x, w) is kept or given away.
    *
-   * @param weighted whether a step of z is one of w times its length in x
-   * @param cumulative whether a message is the sum of all that was given over its edge
+   * @param weighted whether a step in z is multiplied by w when applied to x
+   * @param cumulative whether a message is the sum of everything sent so far over its edge
    */
   record PushSum(boolean weighted, boolean cumulative) implements Invariant {}
 
@@ -30,7 +30,7 @@ public sealed interface Invariant {
    */
   record Mixing(boolean corrected, boolean tracked) implements Invariant {}
 
-  /** Averages in pairs: what one gives the other takes. */
+  /** Pairwise averaging: one worker adds what the other subtracts. */
   record Pairs() implements Invariant {}
 
   /** No observable invariant, as with asynchronous mixing. */

@@ -10,32 +10,34 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Synchronous rounds with doubly stochastic weights: an exchange in which everybody heard all
- * neighbours leaves the mean of all models where it was. Corrections keep that only as long as
- * nothing was missed since the graph's epoch began.
+ * Checks synchronous rounds with doubly stochastic weights: an exchange in which no message was
+ * missed preserves the mean of all models. With corrections this holds only if nothing was missed
+ * since the start of the epoch.
  */
 final class MixingCheck implements PeerHistoryCheck {
   private final Findings findings;
-  private final DeliveryCheck letters;
+  private final DeliveryCheck deliveries;
   private final Invariant.Mixing invariant;
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
   private final Map<Position, Exchange> exchanges = new HashMap<>();
 
-  /** The last round up to which nothing was missed, of each epoch. */
-  private final Map<Long, Long> whole = new HashMap<>();
+  /** The last round up to which nothing was missed, per epoch. */
+  private final Map<Long, Long> complete = new HashMap<>();
 
-  private @Nullable MessageId ended;
-
-  private record Position(long epoch, long round, int exchange) {}
+  private record Position(long epoch, long round, int exchange) {
+    String describe() {
+      return "round " + round + " of epoch " + epoch;
+    }
+  }
 
   private static final class Worker {
     PeerHistoryEvent.@Nullable Wired graph;
-    @Nullable Position place;
+    @Nullable Position position;
     @Nullable FlatVector in;
     @Nullable FlatVector step;
     @Nullable FlatVector message;
     @Nullable FlatVector tracker;
-    final Set<Integer> heard = new HashSet<>();
+    final Set<Integer> received = new HashSet<>();
   }
 
   private static final class Exchange {
@@ -45,20 +47,20 @@ final class MixingCheck implements PeerHistoryCheck {
     final FlatVector messages;
     final FlatVector trackers;
     final FlatVector steps;
-    boolean whole = true;
+    boolean complete = true;
 
-    Exchange(FlatVector form) {
-      in = form.precision().zeros(form.length());
-      out = form.precision().zeros(form.length());
-      messages = form.precision().zeros(form.length());
-      trackers = form.precision().zeros(form.length());
-      steps = form.precision().zeros(form.length());
+    Exchange(FlatVector template) {
+      in = template.precision().zeros(template.length());
+      out = template.precision().zeros(template.length());
+      messages = template.precision().zeros(template.length());
+      trackers = template.precision().zeros(template.length());
+      steps = template.precision().zeros(template.length());
     }
   }
 
-  MixingCheck(Findings findings, DeliveryCheck letters, Invariant.Mixing invariant) {
+  MixingCheck(Findings findings, DeliveryCheck deliveries, Invariant.Mixing invariant) {
     this.findings = findings;
-    this.letters = letters;
+    this.deliveries = deliveries;
     this.invariant = invariant;
   }
 
@@ -67,8 +69,8 @@ final class MixingCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    switch (fact) {
+  public void accept(PeerHistoryEvent event) {
+    switch (event) {
       case PeerHistoryEvent.Wired f -> worker(f.who()).graph = f;
       case PeerHistoryEvent.Trained f -> {
         Worker w = worker(f.who());
@@ -79,21 +81,21 @@ final class MixingCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> {
         Worker w = worker(f.who());
-        w.place = new Position(f.header().epoch(), f.header().version(), f.tag().exchange());
+        w.position = new Position(f.header().epoch(), f.header().version(), f.tag().exchange());
         if (f.tag().part() == 1) {
           w.tracker = f.vector();
         } else {
           w.message = f.vector();
         }
       }
-      case PeerHistoryEvent.Ended f -> ended = f.messageId();
       case PeerHistoryEvent.Taken f -> {
         Worker w = worker(f.who());
-        if (ended != null && letters.known(ended)) {
-          PeerHistoryEvent.Sent s = letters.sending(ended);
+        MessageId ended = deliveries.lastEnded();
+        if (ended != null && deliveries.known(ended)) {
+          PeerHistoryEvent.Sent s = deliveries.sending(ended);
           Position p = new Position(s.header().epoch(), s.header().version(), s.tag().exchange());
-          if (p.equals(w.place)) {
-            w.heard.add(key(f.from(), f.part()));
+          if (p.equals(w.position)) {
+            w.received.add(key(f.from(), f.part()));
           }
         }
       }
@@ -107,10 +109,10 @@ final class MixingCheck implements PeerHistoryCheck {
   }
 
   private void averaged(PeerHistoryEvent.Averaged f, Worker w) {
-    Position place = w.place;
+    Position position = w.position;
     FlatVector in = w.in;
-    if (w.graph != null && place != null && in != null && place.epoch() == w.graph.epoch()) {
-      Exchange e = exchanges.computeIfAbsent(place, k -> new Exchange(f.x()));
+    if (w.graph != null && position != null && in != null && position.epoch() == w.graph.epoch()) {
+      Exchange e = exchanges.computeIfAbsent(position, k -> new Exchange(f.x()));
       if (e.who.add(f.who())) {
         e.in.axpy(1, in);
         e.out.axpy(1, f.x());
@@ -124,64 +126,50 @@ final class MixingCheck implements PeerHistoryCheck {
       }
       for (PeerId from : w.graph.around().from()) {
         for (int part = 0; part < (invariant.tracked() ? 2 : 1); part++) {
-          e.whole &= w.heard.contains(key(from, part));
+          e.complete &= w.received.contains(key(from, part));
         }
       }
       if (e.who.size() == w.graph.around().workers()) {
-        closed(place, e, f.at());
+        closed(position, e, f.at());
       }
     }
-    w.heard.clear();
-    w.place = null;
+    w.received.clear();
+    w.position = null;
     w.in = PeerHistory.copy(f.x());
   }
 
-  private void closed(Position place, Exchange e, double at) {
-    exchanges.remove(place);
-    boolean since = whole.getOrDefault(place.epoch(), 0L) == place.round() - 1;
-    if (!e.whole || invariant.corrected() && !since) {
+  private void closed(Position position, Exchange e, double at) {
+    exchanges.remove(position);
+    boolean completeSoFar = complete.getOrDefault(position.epoch(), 0L) == position.round() - 1;
+    if (!e.complete || invariant.corrected() && !completeSoFar) {
       return;
     }
     boolean cancelled =
         !invariant.corrected()
             || e.who.size() == 1
-            || cancel("models with corrections", e.messages, e.in, place, at)
-                && (!invariant.tracked() || cancel("trackers", e.trackers, e.steps, place, at));
+            || cancel("models with corrections", e.messages, e.in, position, at)
+                && (!invariant.tracked() || cancel("trackers", e.trackers, e.steps, position, at));
     if (!cancelled) {
       return; // Then the mean moves too.
     }
-    long i = PeerHistoryCheck.differs(e.out, e.in);
-    findings.hold(
-        i < 0,
+    findings.checkClose(
+        e.out,
+        e.in,
         Guarantee.MEAN_CONSERVED,
         at,
-        () ->
-            "round "
-                + place.round()
-                + " of epoch "
-                + place.epoch()
-                + ": of the sum of all models "
-                + PeerHistoryCheck.difference(i, e.out, e.in));
-    if (since && place.exchange() == 0) {
-      whole.put(place.epoch(), place.round());
+        () -> position.describe() + ", sum of all models: ");
+    if (completeSoFar && position.exchange() == 0) {
+      complete.put(position.epoch(), position.round());
     }
   }
 
   private boolean cancel(
-      String what, FlatVector sum, FlatVector expected, Position place, double at) {
-    long i = PeerHistoryCheck.differs(sum, expected);
-    return findings.hold(
-        i < 0,
+      String what, FlatVector sum, FlatVector expected, Position position, double at) {
+    return findings.checkClose(
+        sum,
+        expected,
         Guarantee.CORRECTIONS_CANCEL,
         at,
-        () ->
-            "round "
-                + place.round()
-                + " of epoch "
-                + place.epoch()
-                + ": of the sum of all "
-                + what
-                + " "
-                + PeerHistoryCheck.difference(i, sum, expected));
+        () -> position.describe() + ", sum of all " + what + ": ");
   }
 }

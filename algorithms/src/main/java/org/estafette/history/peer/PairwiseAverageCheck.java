@@ -10,30 +10,31 @@ import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
 
 /**
- * Averages in pairs: a question is answered once, its answer taken once, and what a worker has is
- * what it had less its steps, less the halves that it gave, plus those that it took.
+ * Checks pairwise averaging: each request is answered once and each answer applied once, and a
+ * worker's parameters change only by its own steps and by the half differences that it sends and
+ * receives.
  */
 final class PairwiseAverageCheck implements PeerHistoryCheck {
   private static final int ANSWER = 1;
 
   private final Findings findings;
-  private final DeliveryCheck letters;
+  private final DeliveryCheck deliveries;
   private final Map<WorkerIncarnation, FlatVector> expected = new HashMap<>();
   private final Map<RequestId, Long> answers = new HashMap<>();
   private final Set<RequestId> taken = new HashSet<>();
   private final Set<WorkerIncarnation> joined = new HashSet<>();
 
   /** Identifies a request by sender, incarnation, number and recipient. */
-  private record RequestId(int probe, long incarnation, long number, WorkerIncarnation of) {}
+  private record RequestId(int sender, long incarnation, long number, WorkerIncarnation of) {}
 
-  PairwiseAverageCheck(Findings findings, DeliveryCheck letters) {
+  PairwiseAverageCheck(Findings findings, DeliveryCheck deliveries) {
     this.findings = findings;
-    this.letters = letters;
+    this.deliveries = deliveries;
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    switch (fact) {
+  public void accept(PeerHistoryEvent event) {
+    switch (event) {
       case PeerHistoryEvent.Joined f -> joined.add(f.who());
       case PeerHistoryEvent.Stepped f -> {
         FlatVector x = expected.get(f.who());
@@ -44,8 +45,8 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() && f.tag().exchange() == ANSWER ->
           answered(f);
       case PeerHistoryEvent.Ended f
-          when f.ending() == Ending.AVERAGED && letters.known(f.messageId()) ->
-          averaged(f, letters.sending(f.messageId()));
+          when f.ending() == Ending.AVERAGED && deliveries.known(f.messageId()) ->
+          averaged(f, deliveries.sending(f.messageId()));
       case PeerHistoryEvent.ParametersChanged f -> parametersChanged(f);
       default -> {}
     }
@@ -62,11 +63,11 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
         x.axpy(-1, f.vector());
       }
     } else {
-      findings.hold(
+      findings.check(
           before == digest,
           Guarantee.MASS_CONSERVED,
           f.at(),
-          () -> f.messageId() + " repeats an answer with another half");
+          () -> f.messageId() + " repeats an answer with a different vector");
     }
   }
 
@@ -76,11 +77,11 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
     }
     RequestId q =
         new RequestId(f.by().id().slot(), s.header().version(), s.header().round(), s.who());
-    findings.hold(
+    findings.check(
         taken.add(q),
         Guarantee.APPLIED_AT_MOST_ONCE,
         f.at(),
-        () -> f.messageId() + " answers a question whose answer was taken before");
+        () -> f.messageId() + " answers a request whose answer was already applied");
     FlatVector x = expected.get(f.by());
     if (x != null) {
       x.axpy(1, s.vector());
@@ -90,12 +91,7 @@ final class PairwiseAverageCheck implements PeerHistoryCheck {
   private void parametersChanged(PeerHistoryEvent.ParametersChanged f) {
     FlatVector x = expected.get(f.who());
     if (x != null && !joined.remove(f.who())) {
-      long i = PeerHistoryCheck.differs(f.x(), x);
-      findings.hold(
-          i < 0,
-          Guarantee.MASS_CONSERVED,
-          f.at(),
-          () -> f.who() + ": " + PeerHistoryCheck.difference(i, f.x(), x));
+      findings.checkClose(f.x(), x, Guarantee.MASS_CONSERVED, f.at(), () -> f.who() + ": ");
     }
     expected.put(f.who(), PeerHistory.copy(f.x()));
   }

@@ -17,23 +17,23 @@ public final class PeerChecker {
   /**
    * What is known of the run besides its history.
    *
-   * @param invariant what its method keeps true
-   * @param methods makes a method as each worker had it, for the replay; null if workers have none
+   * @param invariant the invariant of its method
+   * @param methods recreates a worker's method for the replay; null if workers have none
    * @param held messages that each worker holds at the end
-   * @param calm second from which on nothing has gone wrong for so long that relayed sums are whole
-   *     again; infinite where that does not come
+   * @param stableFrom time from which relayed sums must be complete again after the last fault;
+   *     infinite if never
    */
   public record Run(
       Invariant invariant,
       @Nullable Function<WorkerIncarnation, PeerMethod> methods,
       Map<WorkerIncarnation, Integer> held,
-      double calm) {}
+      double stableFrom) {}
 
   /**
-   * What was found.
+   * The result of a check.
    *
-   * @param violations of promises; of each the first few
-   * @param held how many things were held against each promise
+   * @param violations the first few violations of each guarantee
+   * @param held number of checks made per guarantee
    */
   public record Result(List<Violation> violations, Map<Guarantee, Long> held) {}
 
@@ -41,63 +41,67 @@ public final class PeerChecker {
   public static Result check(List<PeerHistoryEvent> facts, Run run) {
     PeerHistoryCheck.Findings findings = new PeerHistoryCheck.Findings();
     boolean pairs = run.invariant() instanceof Invariant.Pairs;
-    DeliveryCheck letters = new DeliveryCheck(findings, pairs, run.held());
-    List<PeerHistoryCheck> watches = new ArrayList<>();
-    watches.add(letters);
+    DeliveryCheck deliveries = new DeliveryCheck(findings, pairs, run.held());
+    List<PeerHistoryCheck> checks = new ArrayList<>();
+    checks.add(deliveries);
     if (!pairs) {
-      watches.add(new EpochCheck(findings, letters));
-      watches.add(new TakenCheck(findings, letters));
+      checks.add(new EpochCheck(findings, deliveries));
+      checks.add(new TakenCheck(findings, deliveries));
     }
     switch (run.invariant()) {
       case Invariant.RelayedModels l ->
-          watches.add(new RelaySumCheck(findings, l.fill(), run.calm()));
-      case Invariant.RelayedGradients l -> watches.add(new RelayedGradientsCheck(findings));
-      case Invariant.PushSum l -> watches.add(new PushSumMassCheck(findings, letters, l));
-      case Invariant.Mixing l -> watches.add(new MixingCheck(findings, letters, l));
-      case Invariant.Pairs l -> watches.add(new PairwiseAverageCheck(findings, letters));
+          checks.add(new RelaySumCheck(findings, deliveries, l.fill(), run.stableFrom()));
+      case Invariant.RelayedGradients l ->
+          checks.add(new RelayedGradientsCheck(findings, deliveries));
+      case Invariant.PushSum l -> checks.add(new PushSumMassCheck(findings, deliveries, l));
+      case Invariant.Mixing l -> checks.add(new MixingCheck(findings, deliveries, l));
+      case Invariant.Pairs l -> checks.add(new PairwiseAverageCheck(findings, deliveries));
       case Invariant.None l -> {}
     }
     if (run.methods() != null) {
-      watches.add(new ReplayCheck(findings, letters, run.methods()));
+      checks.add(new ReplayCheck(findings, deliveries, run.methods()));
     }
-    for (PeerHistoryEvent fact : facts) {
-      watches.forEach(w -> w.accept(fact));
+    for (PeerHistoryEvent event : facts) {
+      checks.forEach(w -> w.accept(event));
     }
-    watches.forEach(PeerHistoryCheck::end);
-    return new Result(findings.violations(), findings.held());
+    checks.forEach(PeerHistoryCheck::end);
+    return new Result(findings.violations(), findings.checked());
   }
 
   /** Checks that a method receives the message that its worker reports as averaged. */
   private static final class TakenCheck implements PeerHistoryCheck {
     private final Findings findings;
-    private final DeliveryCheck letters;
+    private final DeliveryCheck deliveries;
     private PeerHistoryEvent.@Nullable Ended ended;
 
-    TakenCheck(Findings findings, DeliveryCheck letters) {
+    TakenCheck(Findings findings, DeliveryCheck deliveries) {
       this.findings = findings;
-      this.letters = letters;
+      this.deliveries = deliveries;
     }
 
     @Override
-    public void accept(PeerHistoryEvent fact) {
-      if (fact instanceof PeerHistoryEvent.Ended e) {
+    public void accept(PeerHistoryEvent event) {
+      if (event instanceof PeerHistoryEvent.Ended e) {
         ended = e;
-      } else if (fact instanceof PeerHistoryEvent.Taken t) {
+      } else if (event instanceof PeerHistoryEvent.Taken t) {
         PeerHistoryEvent.Ended e = ended;
         ended = null;
-        if (e == null || !letters.known(e.messageId())) {
-          findings.broken(
+        if (e == null || !deliveries.known(e.messageId())) {
+          findings.report(
               Guarantee.APPLIED_AT_MOST_ONCE,
               t.at(),
-              t.who() + " takes something of " + t.from() + " that is no message's first use");
+              t.who()
+                  + " uses a message from "
+                  + t.from()
+                  + " that is unknown or was already used");
           return;
         }
-        PeerHistoryEvent.Sent s = letters.sending(e.messageId());
-        findings.hold(
+        PeerHistoryEvent.Sent s = deliveries.sending(e.messageId());
+        findings.check(
             VectorDigest.of(s.vector()) == t.digest() && s.tag().mass() == t.mass(),
             Guarantee.UNALTERED,
             t.at(),
-            () -> e.messageId() + " is averaged with another vector, or mass, than was sent");
+            () -> e.messageId() + " is averaged with a different vector or mass than was sent");
       }
     }
   }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.DoubleFunction;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Ending;
 import org.estafette.algorithm.Event;
@@ -22,26 +23,25 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes down all that happens in a run without a server, vectors included: for small models. Its
- * owner, who sees everything, calls it at the moment, and puts a {@linkplain #recording witness}
- * around each worker's method.
+ * Records a run without a server, including all vectors, so it suits small models only. Events must
+ * be reported in order, and each worker's method wrapped with {@link #recording}.
  */
 public final class PeerHistory implements HistoryListener {
   private final List<PeerHistoryEvent> facts = new ArrayList<>();
   private final Map<PeerId, Integer> incarnations = new HashMap<>();
-  private final Map<WorkerIncarnation, FlatVector> stood = new HashMap<>();
-  private final Set<WorkerIncarnation> witnessed = new HashSet<>();
+  private final Map<WorkerIncarnation, FlatVector> lastParameters = new HashMap<>();
+  private final Set<WorkerIncarnation> recorded = new HashSet<>();
   private double now;
 
   /** Wraps a method so that its inputs and results are recorded. */
   public PeerMethod recording(PeerId who, int incarnation, PeerMethod method) {
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
-    witnessed.add(self);
+    recorded.add(self);
     return new RecordingPeerMethod(method, self, this);
   }
 
-  void write(java.util.function.DoubleFunction<PeerHistoryEvent> fact) {
-    facts.add(fact.apply(now));
+  void write(DoubleFunction<PeerHistoryEvent> event) {
+    facts.add(event.apply(now));
   }
 
   static FlatVector copy(FlatVector v) {
@@ -97,7 +97,7 @@ public final class PeerHistory implements HistoryListener {
     if (decision instanceof Decision.Refused r) {
       facts.add(
           new PeerHistoryEvent.Refused(at, MessageId.of(r.header(), who), self(who), r.reason()));
-    } else if (decision instanceof Decision.Joined && !witnessed.contains(self(who))) {
+    } else if (decision instanceof Decision.Joined && !recorded.contains(self(who))) {
       facts.add(new PeerHistoryEvent.Joined(at, self(who)));
     }
   }
@@ -107,7 +107,7 @@ public final class PeerHistory implements HistoryListener {
     now = at;
     incarnations.put(who, incarnation);
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
-    if (event instanceof Event.RoundTrained t && !witnessed.contains(self)) {
+    if (event instanceof Event.RoundTrained t && !recorded.contains(self)) {
       facts.add(new PeerHistoryEvent.Stepped(at, self, copy(t.delta().vector())));
     }
   }
@@ -115,13 +115,13 @@ public final class PeerHistory implements HistoryListener {
   @Override
   public void afterEvent(double at, PeerId who, int incarnation, FlatVector x) {
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
-    if (witnessed.contains(self)) {
+    if (recorded.contains(self)) {
       return;
     }
-    FlatVector before = stood.get(self);
+    FlatVector before = lastParameters.get(self);
     if (before == null || VectorDigest.of(before) != VectorDigest.of(x)) {
       FlatVector copy = copy(x);
-      stood.put(self, copy);
+      lastParameters.put(self, copy);
       facts.add(new PeerHistoryEvent.ParametersChanged(at, self, copy));
     }
   }

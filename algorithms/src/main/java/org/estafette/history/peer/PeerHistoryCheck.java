@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.estafette.history.Violation;
 import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.FlatVector;
@@ -11,9 +12,9 @@ import org.estafette.memory.FlatVector;
 /** A check of a history, which is given each event once, in order. */
 interface PeerHistoryCheck {
   /** Most violations reported per guarantee: one wrong sum breaks all that depend on it. */
-  int MOST = 10;
+  int MAX_VIOLATIONS = 10;
 
-  void accept(PeerHistoryEvent fact);
+  void accept(PeerHistoryEvent event);
 
   /** The history is over. */
   default void end() {}
@@ -22,59 +23,65 @@ interface PeerHistoryCheck {
   final class Findings {
     private final List<Violation> violations = new ArrayList<>();
     private final Map<Guarantee, Integer> found = new EnumMap<>(Guarantee.class);
-    private final long[] held = new long[Guarantee.values().length];
+    private final long[] checked = new long[Guarantee.values().length];
 
-    void broken(Guarantee promise, double at, String detail) {
-      if (found.merge(promise, 1, Integer::sum) <= MOST) {
-        violations.add(new Violation(promise, at, detail));
+    void report(Guarantee guarantee, double at, String detail) {
+      if (found.merge(guarantee, 1, Integer::sum) <= MAX_VIOLATIONS) {
+        violations.add(new Violation(guarantee, at, detail));
       }
     }
 
     /** Checks one instance of a guarantee; returns whether it holds. */
-    boolean hold(
-        boolean kept, Guarantee promise, double at, java.util.function.Supplier<String> detail) {
-      held[promise.ordinal()]++;
-      if (!kept) {
-        broken(promise, at, detail.get());
+    boolean check(boolean holds, Guarantee guarantee, double at, Supplier<String> detail) {
+      checked[guarantee.ordinal()]++;
+      if (!holds) {
+        report(guarantee, at, detail.get());
       }
-      return kept;
+      return holds;
+    }
+
+    /** Checks that two vectors are equal up to rounding; NaN differs from everything. */
+    boolean checkClose(
+        FlatVector seen,
+        FlatVector expected,
+        Guarantee guarantee,
+        double at,
+        Supplier<String> prefix) {
+      double scale = Math.max(largest(seen), largest(expected));
+      return checkClose(seen, expected, scale, guarantee, at, prefix);
+    }
+
+    /** Compares sums, whose rounding error depends on {@code scale}, the largest summand. */
+    boolean checkClose(
+        FlatVector seen,
+        FlatVector expected,
+        double scale,
+        Guarantee guarantee,
+        double at,
+        Supplier<String> prefix) {
+      checked[guarantee.ordinal()]++;
+      for (long i = 0; i < seen.length(); i++) {
+        if (!(Math.abs(seen.get(i) - expected.get(i)) <= 1e-9 * (1 + scale))) {
+          report(guarantee, at, prefix.get() + difference(i, seen, expected));
+          return false;
+        }
+      }
+      return true;
     }
 
     List<Violation> violations() {
       return List.copyOf(violations);
     }
 
-    Map<Guarantee, Long> held() {
+    Map<Guarantee, Long> checked() {
       Map<Guarantee, Long> all = new EnumMap<>(Guarantee.class);
       for (Guarantee p : Guarantee.values()) {
-        if (held[p.ordinal()] > 0) {
-          all.put(p, held[p.ordinal()]);
+        if (checked[p.ordinal()] > 0) {
+          all.put(p, checked[p.ordinal()]);
         }
       }
       return all;
     }
-  }
-
-  /**
-   * The first element in which two vectors differ by more than roundings do; −1 for none. NaN
-   * differs from everything.
-   */
-  static long differs(FlatVector a, FlatVector b) {
-    return differs(a, b, Math.max(largest(a), largest(b)));
-  }
-
-  /**
-   * The same for sums.
-   *
-   * @param scale largest element of what was summed
-   */
-  static long differs(FlatVector a, FlatVector b, double scale) {
-    for (long i = 0; i < a.length(); i++) {
-      if (!(Math.abs(a.get(i) - b.get(i)) <= 1e-9 * (1 + scale))) {
-        return i;
-      }
-    }
-    return -1;
   }
 
   /** The largest absolute value. */

@@ -10,7 +10,7 @@ import org.estafette.memory.FlatVector;
 
 /**
  * Something that happened to a message between workers, or that a worker computed. Vectors are
- * copies of that moment. Times are seconds since the run began.
+ * snapshots. Times are seconds since the run began.
  */
 public sealed interface PeerHistoryEvent {
   /** The time of the event. */
@@ -31,7 +31,7 @@ public sealed interface PeerHistoryEvent {
   /**
    * A worker handed it to the channel.
    *
-   * @param conflatable whether a newer one may take its place
+   * @param conflatable whether a newer one may supersede it
    */
   record Sent(
       double at,
@@ -89,7 +89,7 @@ public sealed interface PeerHistoryEvent {
   /**
    * The method has averaged.
    *
-   * @param mass that its average rests on
+   * @param mass the total weight in its average
    * @param more whether it wants another exchange in this round
    */
   record Averaged(double at, WorkerIncarnation who, FlatVector x, double mass, boolean more)

@@ -7,15 +7,14 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Push-sum's mass: what a worker has is what it kept, trained and was given. With each message
- * counted once, or lost with a reason, the sum over workers and messages follows.
+ * Checks that a push-sum worker's mass is what it kept, trained and received. Since each message is
+ * counted once or reported lost, conservation over all workers and messages follows.
  */
 final class PushSumMassCheck implements PeerHistoryCheck {
   private final Findings findings;
-  private final DeliveryCheck letters;
+  private final DeliveryCheck deliveries;
   private final Invariant.PushSum invariant;
   private final Map<WorkerIncarnation, Account> accounts = new HashMap<>();
-  private @Nullable MessageId ended;
 
   /** A worker's mass, and what went over its edges in this epoch. */
   private static final class Account {
@@ -39,15 +38,15 @@ final class PushSumMassCheck implements PeerHistoryCheck {
     }
   }
 
-  PushSumMassCheck(Findings findings, DeliveryCheck letters, Invariant.PushSum invariant) {
+  PushSumMassCheck(Findings findings, DeliveryCheck deliveries, Invariant.PushSum invariant) {
     this.findings = findings;
-    this.letters = letters;
+    this.deliveries = deliveries;
     this.invariant = invariant;
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    switch (fact) {
+  public void accept(PeerHistoryEvent event) {
+    switch (event) {
       case PeerHistoryEvent.Began f -> {
         Account former = accounts.put(f.who(), new Account(f.x()));
         if (former != null) {
@@ -68,7 +67,6 @@ final class PushSumMassCheck implements PeerHistoryCheck {
           a.move(-1, f, invariant.cumulative() ? before : null);
         }
       }
-      case PeerHistoryEvent.Ended f -> ended = f.messageId();
       case PeerHistoryEvent.Taken f -> taken(f);
       case PeerHistoryEvent.Averaged f -> averaged(f);
       default -> {}
@@ -86,10 +84,11 @@ final class PushSumMassCheck implements PeerHistoryCheck {
 
   private void taken(PeerHistoryEvent.Taken f) {
     Account a = accounts.get(f.who());
-    if (a == null || ended == null || !letters.known(ended)) {
+    MessageId ended = deliveries.lastEnded();
+    if (a == null || ended == null || !deliveries.known(ended)) {
       return;
     }
-    PeerHistoryEvent.Sent s = letters.sending(ended);
+    PeerHistoryEvent.Sent s = deliveries.sending(ended);
     if (!invariant.cumulative()) {
       a.move(1, s, null);
       return;
@@ -106,19 +105,15 @@ final class PushSumMassCheck implements PeerHistoryCheck {
     if (a == null) {
       return;
     }
-    long i = PeerHistoryCheck.differs(f.x(), a.x);
-    findings.hold(
-        i < 0,
-        Guarantee.MASS_CONSERVED,
-        f.at(),
-        () -> f.who() + ": of its numerators " + PeerHistoryCheck.difference(i, f.x(), a.x));
+    findings.checkClose(
+        f.x(), a.x, Guarantee.MASS_CONSERVED, f.at(), () -> f.who() + "'s numerators: ");
     double weight = a.weight;
-    findings.hold(
+    findings.check(
         Math.abs(f.mass() - weight) <= 1e-9 * (1 + weight),
         Guarantee.MASS_CONSERVED,
         f.at(),
         () -> f.who() + ": weight=" + f.mass() + " (expected " + weight + ")");
-    findings.hold(
+    findings.check(
         f.mass() > 0,
         Guarantee.WEIGHTS_POSITIVE,
         f.at(),

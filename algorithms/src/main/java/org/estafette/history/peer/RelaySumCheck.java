@@ -12,16 +12,16 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * RelaySum of models, seen by one who sees everything: which half steps are in each message follows
- * from which messages its sender had averaged, and so do the sum and the count that it should have.
+ * Checks RelaySum of models. The messages that a sender has averaged determine which half steps its
+ * own message contains, and hence the expected sum and count.
  */
 final class RelaySumCheck implements PeerHistoryCheck {
   private final Findings findings;
+  private final DeliveryCheck deliveries;
   private final Fill fill;
-  private final double calm;
-  private final Contributions halves = new Contributions();
+  private final double stableFrom;
+  private final Contributions halfSteps = new Contributions();
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
-  private @Nullable MessageId ended;
 
   /** What a worker holds of each part and neighbour, and what it needs to average. */
   private static final class Worker {
@@ -34,12 +34,13 @@ final class RelaySumCheck implements PeerHistoryCheck {
   private record Held(MessageId messageId, boolean fresh) {}
 
   /**
-   * @param calm second from which on every average rests on everybody
+   * @param stableFrom time from which every average must include all workers
    */
-  RelaySumCheck(Findings findings, Fill fill, double calm) {
+  RelaySumCheck(Findings findings, DeliveryCheck deliveries, Fill fill, double stableFrom) {
     this.findings = findings;
+    this.deliveries = deliveries;
     this.fill = fill;
-    this.calm = calm;
+    this.stableFrom = stableFrom;
   }
 
   private Worker worker(WorkerIncarnation who) {
@@ -47,8 +48,8 @@ final class RelaySumCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    switch (fact) {
+  public void accept(PeerHistoryEvent event) {
+    switch (event) {
       case PeerHistoryEvent.Wired f -> {
         Worker w = worker(f.who());
         if (w.graph == null || f.epoch() > w.graph.epoch()) {
@@ -58,17 +59,17 @@ final class RelaySumCheck implements PeerHistoryCheck {
       }
       case PeerHistoryEvent.Began f -> {
         worker(f.who()).start = f.x();
-        halves.add(f.who(), f.x());
+        halfSteps.add(f.who(), f.x());
       }
       case PeerHistoryEvent.Trained f -> {
         FlatVector half = PeerHistory.copy(f.x());
         half.axpy(-1, f.delta());
-        halves.add(f.who(), half);
+        halfSteps.add(f.who(), half);
         worker(f.who()).before = f.x();
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> sent(f);
-      case PeerHistoryEvent.Ended f -> ended = f.messageId();
       case PeerHistoryEvent.Taken f -> {
+        MessageId ended = deliveries.lastEnded();
         if (ended != null) {
           worker(f.who())
               .held
@@ -83,47 +84,50 @@ final class RelaySumCheck implements PeerHistoryCheck {
 
   private void sent(PeerHistoryEvent.Sent f) {
     WorkerIncarnation who = f.who();
-    if (!halves.known(who)) {
+    if (!halfSteps.known(who)) {
       return;
     }
     List<Contributions.Name> names = new ArrayList<>();
-    names.add(halves.newest(who));
+    names.add(halfSteps.newest(who));
     worker(who)
         .held
         .getOrDefault(f.tag().part(), Map.of())
         .forEach((from, held) -> {
           if (from.slot() != f.messageId().to()) {
-            names.addAll(halves.in(held.messageId()));
+            names.addAll(halfSteps.in(held.messageId()));
           }
         });
-    halves.put(f.messageId(), names);
+    halfSteps.put(f.messageId(), names);
     if (!counted(f.messageId().toString(), names, f.tag().mass(), f.at())) {
       return;
     }
-    FlatVector sum = halves.sum(names, f.vector());
-    long i = PeerHistoryCheck.differs(f.vector(), sum, halves.scale(names));
-    findings.hold(
-        i < 0,
+    FlatVector sum = halfSteps.sum(names, f.vector());
+    findings.checkClose(
+        f.vector(),
+        sum,
+        halfSteps.scale(names),
         Guarantee.SUMS_OF_CONTRIBUTIONS,
         f.at(),
-        () -> f.messageId() + ": " + PeerHistoryCheck.difference(i, f.vector(), sum));
+        () -> f.messageId() + ": ");
   }
 
   private boolean counted(String what, List<Contributions.Name> names, double mass, double at) {
-    List<Integer> twice = Contributions.twice(names);
-    return findings.hold(
-        twice.isEmpty() && mass == names.size(),
+    List<Integer> duplicates = Contributions.duplicates(names);
+    return findings.check(
+        duplicates.isEmpty() && mass == names.size(),
         Guarantee.COUNTED_ONCE,
         at,
         () ->
             what
-                + " says it rests on "
+                + " has a count of "
                 + mass
                 + " (expected "
                 + names.size()
                 + ": "
                 + names
-                + (twice.isEmpty() ? ")" : ", of which the slots " + twice + " are there twice)"));
+                + (duplicates.isEmpty()
+                    ? ")"
+                    : ", of which the slots " + duplicates + " occur twice)"));
   }
 
   private void averaged(PeerHistoryEvent.Averaged f, Worker w) {
@@ -139,24 +143,24 @@ final class RelaySumCheck implements PeerHistoryCheck {
     for (int part = 0; part < parts; part++) {
       List<Contributions.Name> names = names(f.who(), w, part);
       mass = Math.min(mass, names.size());
-      List<Integer> twice = Contributions.twice(names);
-      findings.hold(
-          twice.isEmpty(),
+      List<Integer> duplicates = Contributions.duplicates(names);
+      findings.check(
+          duplicates.isEmpty(),
           Guarantee.COUNTED_ONCE,
           f.at(),
-          () -> f.who() + "'s average has the slots " + twice + " twice: " + names);
-      findings.hold(
-          f.at() < calm || names.size() == graph.around().workers(),
+          () -> f.who() + "'s average has the slots " + duplicates + " twice: " + names);
+      findings.check(
+          f.at() < stableFrom || names.size() == graph.around().workers(),
           Guarantee.ALL_COUNTED,
           f.at(),
           () ->
               f.who()
-                  + "'s average rests on "
+                  + "'s average includes "
                   + names
                   + " (expected all "
                   + graph.around().workers()
                   + ")");
-      scale = Math.max(scale, Math.max(halves.scale(names), PeerHistoryCheck.largest(before)));
+      scale = Math.max(scale, Math.max(halfSteps.scale(names), PeerHistoryCheck.largest(before)));
       FlatVector x = average(names, f, w, before);
       for (long c = part; c < x.length(); c += parts) {
         expected.set(c, x.get(c));
@@ -165,42 +169,43 @@ final class RelaySumCheck implements PeerHistoryCheck {
     w.before = f.x();
     double least = mass;
     boolean counted =
-        findings.hold(
+        findings.check(
             f.mass() == least,
             Guarantee.COUNTED_ONCE,
             f.at(),
-            () -> f.who() + "'s average rests on " + f.mass() + " (expected " + least + ")");
+            () -> f.who() + "'s average includes " + f.mass() + " (expected " + least + ")");
     if (counted) {
-      long i = PeerHistoryCheck.differs(f.x(), expected, scale);
-      findings.hold(
-          i < 0,
+      findings.checkClose(
+          f.x(),
+          expected,
+          scale,
           Guarantee.SUMS_OF_CONTRIBUTIONS,
           f.at(),
-          () -> f.who() + "'s average: " + PeerHistoryCheck.difference(i, f.x(), expected));
+          () -> f.who() + "'s average: ");
     }
   }
 
-  /** What an average has, after what was not renewed is forgotten where it is. */
+  /** The contributions in an average. Stale messages are dropped unless the fill is HOLD. */
   private List<Contributions.Name> names(WorkerIncarnation who, Worker w, int part) {
     Map<PeerId, Held> held = w.held.computeIfAbsent(part, k -> new TreeMap<>());
     if (fill != Fill.HOLD) {
       held.values().removeIf(h -> !h.fresh());
     }
     List<Contributions.Name> names = new ArrayList<>();
-    names.add(halves.newest(who));
-    held.values().forEach(h -> names.addAll(halves.in(h.messageId())));
+    names.add(halfSteps.newest(who));
+    held.values().forEach(h -> names.addAll(halfSteps.in(h.messageId())));
     held.replaceAll((from, h) -> new Held(h.messageId(), false));
     return names;
   }
 
   private FlatVector average(
       List<Contributions.Name> names, PeerHistoryEvent.Averaged f, Worker w, FlatVector before) {
-    FlatVector x = halves.sum(names, f.x());
+    FlatVector x = halfSteps.sum(names, f.x());
     int n = w.graph == null ? 1 : w.graph.around().workers();
     int missing = n - names.size();
     FlatVector start = w.start;
     switch (fill) {
-      case HOLD, HALF -> x.axpy(missing, halves.vector(halves.newest(f.who())));
+      case HOLD, HALF -> x.axpy(missing, halfSteps.vector(halfSteps.newest(f.who())));
       case PREVIOUS -> x.axpy(missing, before);
       case START -> x.axpy(missing, start == null ? before : start);
       case COUNT -> {}

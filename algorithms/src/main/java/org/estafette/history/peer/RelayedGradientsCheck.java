@@ -12,20 +12,20 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * RelaySum of pseudo-gradients: within an epoch of the tree each is handed to each neighbour once,
- * and applied once by everybody whom it reaches.
+ * Checks RelaySum of pseudo-gradients: within an epoch each is forwarded to each neighbour once,
+ * and applied once by every worker that it reaches.
  */
 final class RelayedGradientsCheck implements PeerHistoryCheck {
   private final Findings findings;
+  private final DeliveryCheck deliveries;
   private final Contributions steps = new Contributions();
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
-  private @Nullable MessageId ended;
 
   private static final class Worker {
     PeerHistoryEvent.@Nullable Wired graph;
     @Nullable FlatVector x;
 
-    /** What has come and is to be handed on, by neighbour. */
+    /** Received contributions that are still to be forwarded, by neighbour. */
     final Map<Integer, List<Contributions.Name>> toPass = new HashMap<>();
 
     final Map<Integer, Set<Contributions.Name>> passed = new HashMap<>();
@@ -33,8 +33,9 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     final Set<Contributions.Name> applied = new HashSet<>();
   }
 
-  RelayedGradientsCheck(Findings findings) {
+  RelayedGradientsCheck(Findings findings, DeliveryCheck deliveries) {
     this.findings = findings;
+    this.deliveries = deliveries;
   }
 
   private Worker worker(WorkerIncarnation who) {
@@ -42,8 +43,8 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    switch (fact) {
+  public void accept(PeerHistoryEvent event) {
+    switch (event) {
       case PeerHistoryEvent.Wired f -> {
         Worker w = worker(f.who());
         if (w.graph == null || f.epoch() > w.graph.epoch()) {
@@ -59,7 +60,6 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
         worker(f.who()).x = f.x();
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> sent(f);
-      case PeerHistoryEvent.Ended f -> ended = f.messageId();
       case PeerHistoryEvent.Taken f -> taken(f, worker(f.who()));
       case PeerHistoryEvent.Averaged f -> averaged(f, worker(f.who()));
       default -> {}
@@ -67,6 +67,7 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
   }
 
   private void taken(PeerHistoryEvent.Taken f, Worker w) {
+    MessageId ended = deliveries.lastEnded();
     if (ended == null || w.graph == null) {
       return;
     }
@@ -87,9 +88,9 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     Worker w = worker(who);
     List<Contributions.Name> names = new ArrayList<>();
     names.add(steps.newest(who));
-    List<Contributions.Name> come = w.toPass.remove(f.messageId().to());
-    if (come != null) {
-      names.addAll(come);
+    List<Contributions.Name> received = w.toPass.remove(f.messageId().to());
+    if (received != null) {
+      names.addAll(received);
     }
     steps.put(f.messageId(), names);
     Set<Contributions.Name> before =
@@ -99,13 +100,13 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
       once &= before.add(n);
     }
     boolean counted =
-        findings.hold(
+        findings.check(
             once && f.tag().mass() == names.size(),
             Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
                 f.messageId()
-                    + " says it rests on "
+                    + " has a count of "
                     + f.tag().mass()
                     + " (expected "
                     + names.size()
@@ -116,12 +117,13 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
       return;
     }
     FlatVector sum = steps.sum(names, f.vector());
-    long i = PeerHistoryCheck.differs(f.vector(), sum, steps.scale(names));
-    findings.hold(
-        i < 0,
+    findings.checkClose(
+        f.vector(),
+        sum,
+        steps.scale(names),
         Guarantee.SUMS_OF_CONTRIBUTIONS,
         f.at(),
-        () -> f.messageId() + ": " + PeerHistoryCheck.difference(i, f.vector(), sum));
+        () -> f.messageId() + ": ");
   }
 
   private void averaged(PeerHistoryEvent.Averaged f, Worker w) {
@@ -136,13 +138,13 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
       once &= w.applied.add(n);
     }
     boolean counted =
-        findings.hold(
+        findings.check(
             once && f.mass() == names.size(),
             Guarantee.COUNTED_ONCE,
             f.at(),
             () ->
                 f.who()
-                    + "'s step says it rests on "
+                    + "'s step has a count of "
                     + f.mass()
                     + " (expected "
                     + names.size()
@@ -155,11 +157,12 @@ final class RelayedGradientsCheck implements PeerHistoryCheck {
     FlatVector expected = PeerHistory.copy(w.x);
     expected.axpy(-1.0 / w.graph.around().workers(), steps.sum(names, f.x()));
     double scale = Math.max(PeerHistoryCheck.largest(w.x), steps.scale(names));
-    long i = PeerHistoryCheck.differs(f.x(), expected, scale);
-    findings.hold(
-        i < 0,
+    findings.checkClose(
+        f.x(),
+        expected,
+        scale,
         Guarantee.SUMS_OF_CONTRIBUTIONS,
         f.at(),
-        () -> f.who() + "'s step: " + PeerHistoryCheck.difference(i, f.x(), expected));
+        () -> f.who() + "'s step: ");
   }
 }

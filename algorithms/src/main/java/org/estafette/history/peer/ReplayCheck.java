@@ -14,16 +14,15 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes every worker's way once more: another instance of its method is told the same graphs, local
- * steps and messages in the same order, and must send and average the same, bit for bit.
+ * Replays every worker: a fresh instance of its method is given the same graphs, local steps and
+ * messages in the same order, and must produce the same messages and averages, bit for bit.
  */
 final class ReplayCheck implements PeerHistoryCheck {
   private final Findings findings;
-  private final DeliveryCheck letters;
+  private final DeliveryCheck deliveries;
   private final Function<WorkerIncarnation, PeerMethod> methods;
   private final Map<WorkerIncarnation, Replica> replicas = new HashMap<>();
-  private final Set<WorkerIncarnation> unregistered = new HashSet<>();
-  private @Nullable MessageId ended;
+  private final Set<WorkerIncarnation> unreplayable = new HashSet<>();
 
   /** The replica on which a worker's history is replayed. */
   private static final class Replica {
@@ -40,9 +39,11 @@ final class ReplayCheck implements PeerHistoryCheck {
   }
 
   ReplayCheck(
-      Findings findings, DeliveryCheck letters, Function<WorkerIncarnation, PeerMethod> methods) {
+      Findings findings,
+      DeliveryCheck deliveries,
+      Function<WorkerIncarnation, PeerMethod> methods) {
     this.findings = findings;
-    this.letters = letters;
+    this.deliveries = deliveries;
     this.methods = methods;
   }
 
@@ -51,12 +52,12 @@ final class ReplayCheck implements PeerHistoryCheck {
   }
 
   @Override
-  public void accept(PeerHistoryEvent fact) {
-    if (fact instanceof PeerHistoryEvent.OfWorker f && unregistered.contains(f.who())
-        || fact instanceof PeerHistoryEvent.Sent s && unregistered.contains(s.who())) {
+  public void accept(PeerHistoryEvent event) {
+    if (event instanceof PeerHistoryEvent.OfWorker f && unreplayable.contains(f.who())
+        || event instanceof PeerHistoryEvent.Sent s && unreplayable.contains(s.who())) {
       return;
     }
-    switch (fact) {
+    switch (event) {
       case PeerHistoryEvent.Wired f -> of(f.who()).method.rewire(f.around(), f.epoch());
       case PeerHistoryEvent.Began f -> {
         FlatVector x = PeerHistory.copy(f.x());
@@ -69,12 +70,12 @@ final class ReplayCheck implements PeerHistoryCheck {
         d.method.trained(PeerHistory.copy(f.x()), PeerHistory.copy(f.delta()), f.rate());
       }
       case PeerHistoryEvent.Sent f when !f.tag().isAnswer() -> sent(f);
-      case PeerHistoryEvent.Ended f -> ended = f.messageId();
       case PeerHistoryEvent.Taken f -> {
-        if (ended != null && letters.known(ended)) {
-          FlatVector values = PeerHistory.copy(letters.sending(ended).vector());
+        MessageId ended = deliveries.lastEnded();
+        if (ended != null && deliveries.known(ended)) {
+          FlatVector values = PeerHistory.copy(deliveries.sending(ended).vector());
           if (VectorDigest.of(values) != f.digest()) {
-            unregistered.add(f.who()); // Another promise's matter; its way cannot be taken again.
+            unreplayable.add(f.who()); // Reported as a violation of UNALTERED.
           }
           of(f.who()).method.receive(f.from(), f.part(), f.mass(), Lease.unpooled(values));
         }
@@ -119,7 +120,7 @@ final class ReplayCheck implements PeerHistoryCheck {
     if (expected != null) {
       for (long i = 0; i < seen.length(); i++) {
         if (Double.doubleToLongBits(seen.get(i)) != Double.doubleToLongBits(expected.get(i))) {
-          findings.broken(
+          findings.report(
               Guarantee.PARAMETERS_ARE_THE_REPLAY,
               at,
               what + ": " + PeerHistoryCheck.difference(i, seen, expected));
@@ -127,11 +128,11 @@ final class ReplayCheck implements PeerHistoryCheck {
         }
       }
     }
-    findings.hold(true, Guarantee.PARAMETERS_ARE_THE_REPLAY, at, () -> what);
+    findings.check(true, Guarantee.PARAMETERS_ARE_THE_REPLAY, at, () -> what);
   }
 
   private void equal(double seen, double expected, double at, String what) {
-    findings.hold(
+    findings.check(
         Double.doubleToLongBits(seen) == Double.doubleToLongBits(expected),
         Guarantee.PARAMETERS_ARE_THE_REPLAY,
         at,

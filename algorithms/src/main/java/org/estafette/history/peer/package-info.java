@@ -1,9 +1,9 @@
 /**
- * Histories of runs without a server: what happened to each message between workers and what each
- * worker computed from it, and the checkers that hold both against what the methods promise. A
- * checker knows the method's law only, never its code; the replay knows its code only.
+ * Histories of runs without a server: what happened to each message and what each worker computed,
+ * and the checks of both. A check relies only on a method's invariant, never on its code; the
+ * replay relies only on its code.
  *
- * <p>May enter: messages, methods as vectors go in and out, vectors. May not enter: simulators,
+ * <p>May enter: messages, the inputs and outputs of methods, vectors. May not enter: simulators,
  * clocks, files, and the inside of a participant.
  */
 @NullMarked

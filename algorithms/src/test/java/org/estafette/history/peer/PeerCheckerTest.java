@@ -17,7 +17,7 @@ import org.estafette.history.Violation.Guarantee;
 import org.estafette.memory.Float64Vector;
 import org.junit.jupiter.api.Test;
 
-/** Histories without a server, written by hand: each breaks one promise, or none. */
+/** Histories without a server, written by hand: each violates one guarantee, or none. */
 class PeerCheckerTest {
   private static final WorkerIncarnation ZERO = new WorkerIncarnation(PeerId.worker(0), 1);
   private static final WorkerIncarnation ONE = new WorkerIncarnation(PeerId.worker(1), 1);
@@ -83,7 +83,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void aWeightThatIsNotAbove0ShouldBeNoticed() {
+  void aWeightThatIsNotAbove0ShouldBeDetected() {
     graph(1);
     facts.add(new PeerHistoryEvent.Began(0, ONE, vector(4)));
     MessageId messageId = sent(1, 1, 1, false);
@@ -96,7 +96,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void aWeightThatIsLostShouldBeNoticed() {
+  void aWeightThatIsLostShouldBeDetected() {
     begin();
     MessageId messageId = sent(1, 1, 1, false);
     received(messageId);
@@ -107,7 +107,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void aModelMayMakeWayForANewerOneOnly() {
+  void onlyANewerModelMaySupersedeAnother() {
     begin();
     MessageId older = sent(1, 1, 1, true);
     MessageId newer = sent(2, 1, 2, true);
@@ -124,7 +124,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void anOlderModelAfterANewerOneShouldBeNoticed() {
+  void anOlderModelAfterANewerOneShouldBeDetected() {
     begin();
     MessageId older = sent(1, 1, 1, true);
     MessageId newer = sent(2, 1, 2, true);
@@ -136,7 +136,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void aMessageOfAnotherEpochOrOfNoNeighbourShouldBeNoticed() {
+  void aMessageOfAnotherEpochOrOfNoNeighbourShouldBeDetected() {
     begin();
     MessageId messageId = sent(1, 1, 1, true);
     received(messageId);
@@ -156,7 +156,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void aDuplicateShouldHaveAnEndOfItsOwn() {
+  void aDuplicateShouldHaveItsOwnOutcome() {
     begin();
     MessageId messageId = sent(1, 1, 1, true);
     facts.add(new PeerHistoryEvent.Doubled(1, messageId));
