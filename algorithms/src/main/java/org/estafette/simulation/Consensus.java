@@ -9,14 +9,14 @@ final class Consensus {
   private final FlatVector difference;
 
   /**
-   * @param form a vector of the model's form
+   * @param template a vector of the model's length and precision
    */
-  Consensus(FlatVector form) {
-    this.mean = form.precision().zeros(form.length());
-    this.difference = form.precision().zeros(form.length());
+  Consensus(FlatVector template) {
+    this.mean = template.precision().zeros(template.length());
+    this.difference = template.precision().zeros(template.length());
   }
 
-  /** x̄, the mean of the workers' parameters; live until the next call. */
+  /** x̄, the mean of the workers' parameters; valid until the next call. */
   FlatVector mean(List<FlatVector> all) {
     mean.fill(0);
     for (FlatVector x : all) {

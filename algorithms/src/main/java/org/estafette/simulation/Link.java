@@ -10,17 +10,16 @@ import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.memory.Lease;
 
 /**
- * The way between two who exchange messages.
+ * A network link between two participants.
  *
  * @param latency seconds that any message takes
- * @param secondsPerElement further seconds for each element of its tensor; 0 for infinite
- *     bandwidth. A tensor that is encoded takes as much less as its bytes are fewer
+ * @param secondsPerElement additional seconds per tensor element; 0 for infinite bandwidth. For an
+ *     encoded tensor the time shrinks in proportion to its size
  */
 public record Link(double latency, double secondsPerElement) {
   /** Messages arrive at once. */
   public static final Link INSTANT = new Link(0, 0);
 
-  /** Checks the numbers. */
   public Link {
     if (!(latency >= 0 && secondsPerElement >= 0)) {
       throw new IllegalArgumentException(
@@ -50,7 +49,7 @@ public record Link(double latency, double secondsPerElement) {
     return encoded == null ? FrontOfVector.bytes(tensor) : encoded.bytes();
   }
 
-  /** As many as take its bytes where nothing is encoded. */
+  /** The tensor's size on the wire, in units of one unencoded element. */
   private static double elements(Lease tensor) {
     return (double) bytes(tensor) / tensor.vector().precision().bytes();
   }

@@ -11,13 +11,14 @@ import org.estafette.algorithm.peer.Neighbourhood;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
 
 /**
- * All workers of a decentralised method in step, without a clock and without anything between the
- * method and its vectors: each round all take their local work, all send, all receive, all average.
- * What the papers' simulations do, for thousands of short runs a second.
+ * Runs the workers of a decentralised method in lock step, without clock, participants or
+ * mailboxes: in each round all train, send, receive and average. This matches the papers'
+ * simulations and allows thousands of short runs per second.
  */
 public final class LockStep implements AutoCloseable {
   /** A worker's local work of one round. */
@@ -35,7 +36,7 @@ public final class LockStep implements AutoCloseable {
   private final List<PeerMethod> methods;
   private final GraphView graph;
   private final SortedSet<PeerId> workers;
-  private final Neighbourhood[] places;
+  private final Neighbourhood[] neighbourhoods;
   private final PeerPlan.Pace pace;
   private final Work work;
   private final MessageLoss losses;
@@ -46,21 +47,21 @@ public final class LockStep implements AutoCloseable {
   private final List<Sent> sent = new ArrayList<>();
   private long rounds;
   private long averagings;
-  private int onTheWay;
+  private int inFlight;
 
-  /** A message between composition and delivery; used again. */
+  /** A message between composition and delivery; instances are reused. */
   private static final class Sent {
     int from;
     int to;
     int part;
     double mass;
-    Lease values = Lease.unpooled(org.estafette.memory.Float64Vector.zeros(0));
+    Lease values = Lease.unpooled(Float64Vector.zeros(0));
   }
 
   /**
    * Workers that all start from the same point.
    *
-   * @param methods one a worker; closed with this
+   * @param methods one per worker; closed by {@link #close}
    * @param pace synchronous, or overlapped: what is sent in a round is used in the next one
    * @param start x⁰, copied
    */
@@ -82,7 +83,7 @@ public final class LockStep implements AutoCloseable {
     }
     this.graph = graph;
     this.workers = graph.shared(all);
-    this.places = new Neighbourhood[methods.size()];
+    this.neighbourhoods = new Neighbourhood[methods.size()];
     this.pace = pace;
     this.work = work;
     this.losses = losses;
@@ -138,8 +139,8 @@ public final class LockStep implements AutoCloseable {
   private void rewire() {
     if (averagings == 0 || graph.varying()) {
       for (int i = 0; i < x.length; i++) {
-        places[i] = graph.around(PeerId.worker(i), workers, averagings + 1, 0);
-        methods.get(i).rewire(places[i], 1);
+        neighbourhoods[i] = graph.around(PeerId.worker(i), workers, averagings + 1, 0);
+        methods.get(i).rewire(neighbourhoods[i], 1);
       }
     }
   }
@@ -152,7 +153,7 @@ public final class LockStep implements AutoCloseable {
 
   private void compose(int i) {
     PeerMethod method = methods.get(i);
-    Neighbourhood around = places[i];
+    Neighbourhood around = neighbourhoods[i];
     List<PeerId> to = around.to();
     for (int part = 0; part < method.parts(); part++) {
       Lease shared = null;
@@ -176,10 +177,10 @@ public final class LockStep implements AutoCloseable {
   }
 
   private void add(int from, int to, int part, double mass, Lease values) {
-    if (onTheWay == sent.size()) {
+    if (inFlight == sent.size()) {
       sent.add(new Sent());
     }
-    Sent s = sent.get(onTheWay++);
+    Sent s = sent.get(inFlight++);
     s.from = from;
     s.to = to;
     s.part = part;
@@ -188,19 +189,19 @@ public final class LockStep implements AutoCloseable {
   }
 
   private void deliver() {
-    for (int m = 0; m < onTheWay; m++) {
+    for (int m = 0; m < inFlight; m++) {
       Sent s = sent.get(m);
-      // All parts of an exchange share one fate: they are one message.
+      // The parts of an exchange form one message, so they are lost together.
       if (losses.loses(s.from, s.to, averagings)) {
         s.values.close();
       } else {
         methods.get(s.to).receive(PeerId.worker(s.from), s.part, s.mass, s.values);
       }
     }
-    onTheWay = 0;
+    inFlight = 0;
   }
 
-  /** n. */
+  /** The number of workers, n. */
   public int workers() {
     return x.length;
   }
@@ -210,7 +211,7 @@ public final class LockStep implements AutoCloseable {
     return x[worker];
   }
 
-  /** x̄, the mean of the workers' parameters; live until the next call. */
+  /** x̄, the mean of the workers' parameters; valid until the next call. */
   public FlatVector mean() {
     return consensus.mean(Arrays.asList(x));
   }
@@ -223,10 +224,10 @@ public final class LockStep implements AutoCloseable {
   /** Releases the methods' leases. */
   @Override
   public void close() {
-    for (int m = 0; m < onTheWay; m++) {
+    for (int m = 0; m < inFlight; m++) {
       sent.get(m).values.close();
     }
-    onTheWay = 0;
+    inFlight = 0;
     methods.forEach(PeerMethod::close);
   }
 }

@@ -21,9 +21,9 @@ final class Network {
 
   /**
    * Sends a message. It reaches a worker only in the incarnation that the sender knows, and a
-   * server in whichever is there when it arrives.
+   * server in whichever incarnation is running when it arrives.
    */
-  void carry(SimulatedNode<?> from, PeerId to, Message message) {
+  void send(SimulatedNode<?> from, PeerId to, Message message) {
     SimulationPlan plan = simulator.plan;
     int incarnation = to.isServer() ? 0 : simulator.node(to).knownIncarnation;
     double delay = plan.links().between(from.id.slot(), to.slot()).delay(message);
@@ -75,16 +75,16 @@ final class Network {
   }
 
   private void duplicate(double at, PeerId to, int incarnation, Update update) {
-    Update twin =
+    Update copy =
         switch (update) {
           case PseudoGradient p -> new PseudoGradient(p.header(), p.delta().retain(), p.report());
           case NeighbourModel m -> new NeighbourModel(m.header(), m.tag(), m.parameters().retain());
           case NeighbourShare s -> new NeighbourShare(s.header(), s.tag(), s.values().retain());
           default -> null; // Workers ignore a repeated answer of the server.
         };
-    if (twin != null) {
+    if (copy != null) {
       simulator.history.duplicated(simulator.now, to, update);
-      simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(twin));
+      simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(copy));
     }
   }
 }

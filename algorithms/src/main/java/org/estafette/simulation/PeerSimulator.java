@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Simulates workers without a server.
  *
- * <p>Membership is one truth with a number: a death is announced {@code detection} seconds after
- * it, a join at once, and every announcement raises the epoch and is told to all live workers at
- * the same moment.
+ * <p>All workers share one view of the membership. A death is announced after {@code detection}
+ * seconds, a join immediately. Each announcement increments the epoch and reaches all live workers
+ * at the same time.
  */
 public final class PeerSimulator extends Simulator<Peer> {
   private final Consensus consensus;
@@ -28,9 +28,9 @@ public final class PeerSimulator extends Simulator<Peer> {
   private long rounds;
 
   /**
-   * A simulation that has not begun.
+   * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's form
+   * @param leases gives vectors of the model's length and precision
    */
   public PeerSimulator(
       SimulationPlan plan,
@@ -41,11 +41,11 @@ public final class PeerSimulator extends Simulator<Peer> {
   }
 
   /**
-   * A simulation that has not begun.
+   * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's form
+   * @param leases gives vectors of the model's length and precision
    * @param history records each message
-   * @param faultListener hears of each fault
+   * @param faultListener is notified of each fault
    * @throws IllegalArgumentException if a fault names the server
    */
   public PeerSimulator(
@@ -89,27 +89,27 @@ public final class PeerSimulator extends Simulator<Peer> {
 
   @Override
   void rejoin(SimulatedNode<Peer> node) {
-    // The others are told first, so that they are ready for the new worker's messages.
+    // The others are notified first, so that they are ready for the new worker's messages.
     revive(node);
-    tellOthers(node);
+    notifyWorkers(node);
     startWorker(node);
   }
 
-  /** For the server's node this tells all workers, if the set of live ones has changed. */
+  /** For the server's node this notifies all workers, if the set of live ones has changed. */
   @Override
   void announceMembers(SimulatedNode<Peer> node) {
     if (node != serverNode) {
       super.announceMembers(node);
     } else if (!living().equals(members)) {
-      tellOthers(null);
+      notifyWorkers(null);
     }
   }
 
-  private void tellOthers(@Nullable SimulatedNode<Peer> but) {
+  private void notifyWorkers(@Nullable SimulatedNode<Peer> except) {
     members = living();
     epoch++;
     for (SimulatedNode<Peer> n : nodes) {
-      if (n.live && n != but) {
+      if (n.live && n != except) {
         if (now < n.frozenUntil) {
           schedule(now, n.id, n.incarnation, new ScheduledEvent.Membership());
         } else {
@@ -122,7 +122,9 @@ public final class PeerSimulator extends Simulator<Peer> {
   @Override
   void deliver(SimulatedNode<Peer> node, Event event) {
     if (event instanceof Event.RoundTrained t) {
-      activeFaults.corruptions(now, node.id).forEach(venom -> venom.apply(t.delta().vector()));
+      activeFaults
+          .corruptions(now, node.id)
+          .forEach(corruption -> corruption.apply(t.delta().vector()));
     }
     Peer peer = node.setup().participant();
     history.beforeEvent(now, node.id, node.incarnation, event);
@@ -156,7 +158,7 @@ public final class PeerSimulator extends Simulator<Peer> {
   /**
    * The worker of that slot.
    *
-   * @throws IllegalStateException if nobody is there
+   * @throws IllegalStateException if the slot has no live worker
    */
   public Peer peer(int slot) {
     if (!live(slot)) {
@@ -189,7 +191,7 @@ public final class PeerSimulator extends Simulator<Peer> {
     return peers().stream().mapToLong(Peer::round).min().orElse(Long.MAX_VALUE);
   }
 
-  /** x̄, the mean of the live workers' parameters; live until the next call. */
+  /** x̄, the mean of the live workers' parameters; valid until the next call. */
   public FlatVector mean() {
     return consensus.mean(peers().stream().map(Peer::parameters).toList());
   }

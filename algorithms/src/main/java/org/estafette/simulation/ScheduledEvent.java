@@ -8,12 +8,13 @@ import org.estafette.fault.Fault;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that will happen, in the order of (time, sequence).
+ * An entry in the event queue, which is ordered by (time, sequence).
  *
  * @param time virtual seconds
- * @param sequence order among those of one time: first scheduled, first to happen
- * @param target to whom
- * @param life incarnation of the target at which this is aimed; a later one never sees it
+ * @param sequence breaks ties between simultaneous events, in the order of scheduling
+ * @param target the participant concerned
+ * @param life the only incarnation of the target that receives the event; 0 for any. Checkpoints
+ *     store this name
  * @param what what will happen
  */
 public record ScheduledEvent(double time, long sequence, PeerId target, int life, What what)
@@ -25,13 +26,13 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
   /** A message arrives. */
   public record Arrival(Message message) implements What {}
 
-  /** Local steps are done; {@code era} tells them from those that have been given up. */
+  /** Local steps are done; {@code era} distinguishes them from abandoned ones. */
   public record Trained(long round, TrainOrder order, double seconds, int era) implements What {}
 
   /** A provisional round has been abandoned. */
   public record Dropped(long round, TrainedRound result, String why) implements What {}
 
-  /** A timer is due; {@code setting} tells it from earlier settings of the same timer. */
+  /** A timer is due; {@code setting} distinguishes it from earlier settings of the same timer. */
   public record Timer(String name, long setting) implements What {}
 
   /** The server has finished processing an update. */

@@ -15,7 +15,6 @@ import org.estafette.algorithm.server.Server;
  */
 public record ServerSetup(
     Supplier<Server> servers, UpdateQueue mailbox, double secondsPerUpdate, double saveEvery) {
-  /** Checks the numbers. */
   public ServerSetup {
     if (!(secondsPerUpdate >= 0 && saveEvery > 0)) {
       throw new IllegalArgumentException(

@@ -32,9 +32,9 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
   private @Nullable ServerState saved;
 
   /**
-   * A simulation that has not begun.
+   * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's form
+   * @param leases gives vectors of the model's length and precision
    */
   public ServerSimulator(
       SimulationPlan plan,
@@ -46,11 +46,11 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
   }
 
   /**
-   * A simulation that has not begun.
+   * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's form
+   * @param leases gives vectors of the model's length and precision
    * @param history records each push
-   * @param faultListener hears of each fault
+   * @param faultListener is notified of each fault
    * @throws IllegalArgumentException if the plan has losses of its own besides the faults
    */
   public ServerSimulator(
@@ -63,7 +63,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
       FaultEvent.Listener faultListener) {
     super(plan, factory, leases, listener, history, faultListener);
     if (!plan.losses().equals(MessageLoss.NONE)) {
-      // Losses go by a message's number, and a worker repeats a lost push under the same number.
+      // Losses depend on the sequence number, so a lost push would be lost on every retry.
       throw new IllegalArgumentException(
           plan.losses()
               + " in a run with a server (expected none; Fault.Lose loses messages there)");
@@ -99,7 +99,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
     }
   }
 
-  /** A new server continues from the saved state in a higher epoch; the workers are told. */
+  /** A new server continues from the saved state in a higher epoch; the workers are notified. */
   private void takeOver() {
     server = setup.servers().get();
     if (saved != null) {
@@ -197,7 +197,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
 
   /**
    * Whether the simulation can be saved at this moment: the mailbox is empty, the server at rest,
-   * and no worker keeps a push for asking again.
+   * and no worker keeps a push for retransmission.
    */
   public boolean atRest() {
     return setup.mailbox().size() == 0

@@ -108,12 +108,10 @@ final class SimulatedNode<P extends Participant> implements Effects {
     if (message instanceof PseudoGradient push) {
       poison(push);
     }
-    network.carry(this, to, message);
+    network.send(this, to, message);
   }
 
-  /**
-   * Corrupts the pushes of a poisoned worker without its knowledge; once, if it sends one again.
-   */
+  /** Silently corrupts the pushes of a poisoned worker; a retransmission is not corrupted again. */
   private void poison(PseudoGradient push) {
     Header h = push.header();
     if (h.incarnation() == sentIncarnation && h.sequence() <= sentSequence) {
@@ -121,8 +119,8 @@ final class SimulatedNode<P extends Participant> implements Effects {
     }
     sentIncarnation = h.incarnation();
     sentSequence = h.sequence();
-    for (Fault.Corruption venom : simulator.activeFaults.corruptions(simulator.now, id)) {
-      venom.apply(push.delta().vector());
+    for (Fault.Corruption corruption : simulator.activeFaults.corruptions(simulator.now, id)) {
+      corruption.apply(push.delta().vector());
       EncodedVector.changed(push.delta());
     }
   }
@@ -157,17 +155,17 @@ final class SimulatedNode<P extends Participant> implements Effects {
   }
 
   @Override
-  public void train(long round, TrainOrder order, TrainOrder ahead) {
+  public void train(long round, TrainOrder order, TrainOrder prefetched) {
     // The trainer now keeps its parameters between rounds, so rounds of a former server must not
     // run any more.
     era++;
-    begin(false, round, order, ahead, Math.max(simulator.now, freeAt));
+    begin(false, round, order, prefetched, Math.max(simulator.now, freeAt));
   }
 
-  /** Begins the next round where an overlapped one has ended; returns whether it has. */
+  /** Starts the prefetched round after an overlapped one; returns whether it was started. */
   boolean continueFrom(SimulatedOverlap ended, TrainedRound result) {
     overlapped = null;
-    TrainOrder next = ended.ahead;
+    TrainOrder next = ended.prefetched;
     if (next == null || !Double.isFinite(result.meanLoss())) {
       return false;
     }
@@ -176,23 +174,27 @@ final class SimulatedNode<P extends Participant> implements Effects {
   }
 
   private void begin(
-      boolean provisional, long round, TrainOrder order, @Nullable TrainOrder ahead, double at) {
+      boolean provisional,
+      long round,
+      TrainOrder order,
+      @Nullable TrainOrder prefetched,
+      double at) {
     double seconds = seconds(round, order);
     SimulatedOverlap begun =
-        new SimulatedOverlap(provisional, round, order, ahead, at, seconds, era);
+        new SimulatedOverlap(provisional, round, order, prefetched, at, seconds, era);
     simulator.schedule(at + seconds, id, incarnation, begun.end);
     overlapped = begun;
   }
 
   @Override
-  public void rebase(long round, @Nullable TrainOrder ahead) {
+  public void rebase(long round, @Nullable TrainOrder prefetched) {
     SimulatedOverlap c = overlapped;
     if (c == null || c.round != round || !c.awaitsBase()) {
       throw new IllegalStateException(
           id + " got the base of round " + round + ", which it has not begun provisionally");
     }
-    c.baseArrived(simulator.now, ahead);
-    if (c.late) {
+    c.baseArrived(simulator.now, prefetched);
+    if (c.stalled) {
       simulator.schedule(simulator.now, id, incarnation, c.end);
     }
   }
@@ -207,13 +209,13 @@ final class SimulatedNode<P extends Participant> implements Effects {
     era++;
     int steps = c.stepsBy(simulator.now);
     if (c.awaitsBase() && steps > 0) {
-      freeAt = c.late ? simulator.now : c.doneAt(steps);
+      freeAt = c.stalled ? simulator.now : c.doneAt(steps);
       TrainedRound result = c.trainAbandoned(setup().trainer(), steps);
       simulator.schedule(freeAt, id, incarnation, new ScheduledEvent.Dropped(c.round, result, why));
     }
   }
 
-  /** Whether that round has not been given up. */
+  /** Whether that round has not been abandoned. */
   boolean awaits(ScheduledEvent.Trained t) {
     return t.era() == era;
   }

@@ -7,9 +7,8 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A round of a worker that goes on to the next one without waiting. Its steps are computed when it
- * ends, as all steps of a simulation are; where the base came between two of them, it is taken up
- * there.
+ * A round of a worker that overlaps training and exchange. Like all simulated steps, its steps are
+ * computed when it ends; the rebase is applied at the step at which the base parameters arrived.
  */
 final class SimulatedOverlap {
   final long round;
@@ -17,49 +16,49 @@ final class SimulatedOverlap {
   final ScheduledEvent.Trained end;
   private final double began;
 
-  /** Whether it began before it was assigned, from what the round before led to. */
+  /** Whether it started from the previous round's result, before the server answered. */
   private final boolean provisional;
 
-  /** The round after it; null if the worker waits then. */
-  @Nullable TrainOrder ahead;
+  /** The prefetched next round; null if the worker has to wait for one. */
+  @Nullable TrainOrder prefetched;
 
-  /** Steps taken before the base came; −1 while it has not. */
-  private int before = -1;
+  /** Steps taken before the base arrived; −1 until it does. */
+  private int stepsBeforeBase = -1;
 
   /** Whether all its steps are done, and only the base is missing. */
-  boolean late;
+  boolean stalled;
 
   SimulatedOverlap(
       boolean provisional,
       long round,
       TrainOrder order,
-      @Nullable TrainOrder ahead,
+      @Nullable TrainOrder prefetched,
       double began,
       double seconds,
       int era) {
     this.provisional = provisional;
     this.round = round;
     this.order = order;
-    this.ahead = ahead;
+    this.prefetched = prefetched;
     this.began = began;
     this.end = new ScheduledEvent.Trained(round, order, seconds, era);
   }
 
   /** Whether it still waits for its base parameters. */
   boolean awaitsBase() {
-    return provisional && before < 0;
+    return provisional && stepsBeforeBase < 0;
   }
 
   /** Its base parameters have arrived at virtual second {@code now}. */
   void baseArrived(double now, @Nullable TrainOrder next) {
-    before = stepsBy(now);
-    ahead = next;
+    stepsBeforeBase = stepsBy(now);
+    prefetched = next;
   }
 
   /** Steps that are done at the first step boundary from {@code now} on. */
   int stepsBy(double now) {
     double steps = (now - began) / end.seconds() * order.steps();
-    return late ? order.steps() : (int) Math.clamp(Math.ceil(steps - 1e-9), 0, order.steps());
+    return stalled ? order.steps() : (int) Math.clamp(Math.ceil(steps - 1e-9), 0, order.steps());
   }
 
   /** When that many steps are done. */
@@ -67,7 +66,7 @@ final class SimulatedOverlap {
     return began + end.seconds() * steps / order.steps();
   }
 
-  /** All steps, from {@code loaded}: where it began, or what its base is. */
+  /** Takes all steps; {@code loaded} is the starting point or, if provisional, the base. */
   TrainedRound train(LocalTrainer trainer, FlatVector loaded) {
     if (!provisional) {
       trainer.load(loaded);
@@ -79,12 +78,12 @@ final class SimulatedOverlap {
         trainer.train(
             order,
             () -> {
-              if (taken[0]++ == before) {
+              if (taken[0]++ == stepsBeforeBase) {
                 rebase(trainer, loaded);
               }
               return false;
             });
-    if (before == order.steps()) {
+    if (stepsBeforeBase == order.steps()) {
       rebase(trainer, loaded);
     }
     return result;

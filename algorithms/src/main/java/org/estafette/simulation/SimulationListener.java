@@ -3,7 +3,7 @@ package org.estafette.simulation;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 
-/** Sees what participants decide. */
+/** Receives the participants' decisions. */
 @FunctionalInterface
 public interface SimulationListener {
   /** {@code who} decided this at virtual second {@code at}. */

@@ -13,7 +13,7 @@ import org.estafette.fault.FaultPlan;
  *     arrive
  * @param detection seconds after which the others, or the server, learn of a death
  * @param deaths workers that die
- * @param joins workers that are not there at the start but join later
+ * @param joins workers that join after the start
  * @param faults what else goes wrong
  */
 public record SimulationPlan(
@@ -34,7 +34,7 @@ public record SimulationPlan(
   public record Death(double at, int slot, double downtime) {}
 
   /**
-   * A worker that joins a run under way.
+   * A worker that joins a run in progress.
    *
    * @param at virtual second
    * @param slot its slot
@@ -85,23 +85,23 @@ public record SimulationPlan(
         workers, Links.uniform(link), MessageLoss.NONE, 0, List.of(), List.of(), FaultPlan.NONE);
   }
 
-  /** The same with these losses. */
-  public SimulationPlan losing(MessageLoss some) {
-    return new SimulationPlan(workers, links, some, detection, deaths, joins, faults);
+  /** A copy with these losses. */
+  public SimulationPlan losing(MessageLoss value) {
+    return new SimulationPlan(workers, links, value, detection, deaths, joins, faults);
   }
 
-  /** The same with these deaths, of which the others learn after {@code seconds}. */
-  public SimulationPlan dying(double seconds, List<Death> some) {
-    return new SimulationPlan(workers, links, losses, seconds, some, joins, faults);
+  /** A copy with these deaths, of which the others learn after {@code seconds}. */
+  public SimulationPlan dying(double seconds, List<Death> value) {
+    return new SimulationPlan(workers, links, losses, seconds, value, joins, faults);
   }
 
-  /** The same with these joins. */
-  public SimulationPlan joining(List<Join> some) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, some, faults);
+  /** A copy with these joins. */
+  public SimulationPlan joining(List<Join> value) {
+    return new SimulationPlan(workers, links, losses, detection, deaths, value, faults);
   }
 
-  /** The same with these faults. */
-  public SimulationPlan faulty(FaultPlan some) {
-    return new SimulationPlan(workers, links, losses, detection, deaths, joins, some);
+  /** A copy with these faults. */
+  public SimulationPlan faulty(FaultPlan value) {
+    return new SimulationPlan(workers, links, losses, detection, deaths, joins, value);
   }
 }

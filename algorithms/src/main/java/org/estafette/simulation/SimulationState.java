@@ -8,8 +8,8 @@ import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole simulation between two events: taken up again, it goes on bit for bit as if it had not
- * been interrupted.
+ * A snapshot of a simulation between two events. Resuming from it gives the same bits as an
+ * uninterrupted run.
  *
  * @param now virtual seconds
  * @param sequence events scheduled so far

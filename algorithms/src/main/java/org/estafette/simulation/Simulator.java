@@ -119,7 +119,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       queue.remove();
       SimulatedNode<P> node = node(next.target());
       if (next.what() instanceof ScheduledEvent.Timer t && !node.current(t)) {
-        continue; // The timer was cancelled or set anew.
+        continue; // The timer was cancelled or reset.
       }
       injector.endExpired(next.time());
       now = next.time();
@@ -227,7 +227,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     SimulatedOverlap overlapped =
         node.overlapped != null && node.overlapped.end == t ? node.overlapped : null;
     if (overlapped != null && overlapped.awaitsBase()) {
-      overlapped.late = true;
+      overlapped.stalled = true;
       return;
     }
     LocalTrainer trainer = node.setup().trainer();
@@ -241,8 +241,8 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     }
     Lease delta = leases.get();
     trainer.pseudoGradient(delta.vector());
-    boolean goesOn = overlapped != null && node.continueFrom(overlapped, result);
-    tell(node, new Event.RoundTrained(t.round(), result, t.seconds(), delta, goesOn, now));
+    boolean continues = overlapped != null && node.continueFrom(overlapped, result);
+    tell(node, new Event.RoundTrained(t.round(), result, t.seconds(), delta, continues, now));
   }
 
   final void schedule(double time, PeerId target, int incarnation, ScheduledEvent.What what) {
@@ -270,7 +270,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
     }
   }
 
-  /** Tells the server, or the other workers where there is none, once the death is detected. */
+  /** Tells the server, or the other workers if there is none, once the death is detected. */
   final void announceDeath() {
     schedule(now + plan.detection(), PeerId.SERVER, 0, new ScheduledEvent.Membership());
   }

@@ -4,7 +4,7 @@ package org.estafette.conformance;
  * One replayed trace.
  *
  * @param name trace
- * @param worst largest difference seen, relative to max(1, |expected|); infinite where the form
+ * @param worst largest difference seen, relative to max(1, |expected|); infinite if the form
  *     differs
  * @param tolerance what is allowed
  * @param remark where the worst was seen, or why the trace was not replayed

@@ -81,11 +81,11 @@ final class CompressionReplays {
           for (int k = 0; k < (name.startsWith("central") ? 1 : workers); k++) {
             senders.add(
                 name.endsWith("_x")
-                    ? LossySender.remembering(
+                    ? LossySender.withFeedback(
                         n, Compressors.coordinates((call, i) -> i % 2 == call % 2, 1))
                     : name.endsWith("_bias_corrected")
                         ? LossySender.shifted(n, compressor(name), (v, call) -> {}, learned)
-                        : LossySender.remembering(n, compressor(name)));
+                        : LossySender.withFeedback(n, compressor(name)));
           }
           checks.add(run(t, name, e.getValue(), senders, 0, rate, 0));
         });
@@ -104,7 +104,7 @@ final class CompressionReplays {
           for (int k = 0; k < t.inputs().get("A").size(); k++) {
             senders.add(
                 name.startsWith("plain")
-                    ? LossySender.remembering(n, compressor(name))
+                    ? LossySender.withFeedback(n, compressor(name))
                     : LossySender.steppingAhead(n, compressor(name)));
           }
           Matcher m = MOMENTUM.matcher(name);
@@ -215,7 +215,7 @@ final class CompressionReplays {
     return rows;
   }
 
-  /** Four bits, a block a row. */
+  /** Four bits, a block per row. */
   static List<Check> floatingPoint(Trace t) {
     Compare c = t.compare();
     int row = 0;

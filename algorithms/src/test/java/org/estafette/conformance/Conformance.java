@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class Conformance {
   private static final double TOLERANCE = 1e-9;
 
-  /** By what a trace's name looks like; the first that fits replays it. */
+  /** Replays by name pattern; the first match is used. */
   private static final Map<Pattern, Trace.Replay> REPLAYS = new LinkedHashMap<>();
 
   static {

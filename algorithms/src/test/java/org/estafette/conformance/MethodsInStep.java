@@ -27,7 +27,7 @@ public final class MethodsInStep {
     boolean lost(long round, int from, int to);
   }
 
-  private record Letter(int from, int to, int part, double mass, Lease values) {}
+  private record InFlight(int from, int to, int part, double mass, Lease values) {}
 
   private final List<? extends PeerMethod> methods;
   private final List<? extends LocalTrainer> trainers;
@@ -103,13 +103,13 @@ public final class MethodsInStep {
         methods.get(i).rewire(place, 1);
       }
     }
-    List<Letter> letters = new ArrayList<>();
+    List<InFlight> letters = new ArrayList<>();
     for (int i : active) {
       for (int part = 0; part < methods.get(i).parts(); part++) {
         compose(i, part, places.get(i), letters);
       }
     }
-    for (Letter messageId : letters) {
+    for (InFlight messageId : letters) {
       if (loss.lost(round, messageId.from(), messageId.to())) {
         messageId.values().close();
       } else {
@@ -125,7 +125,7 @@ public final class MethodsInStep {
     active.removeIf(i -> !methods.get(i).average(x.get(i)));
   }
 
-  private void compose(int i, int part, Neighbourhood place, List<Letter> letters) {
+  private void compose(int i, int part, Neighbourhood place, List<InFlight> letters) {
     PeerMethod method = methods.get(i);
     Lease shared = null;
     double mass = 0;
@@ -141,7 +141,7 @@ public final class MethodsInStep {
         mass = method.compose(to, part, lease.vector());
         shared = method.alike() ? lease : null;
       }
-      letters.add(new Letter(i, to.slot(), part, mass, lease));
+      letters.add(new InFlight(i, to.slot(), part, mass, lease));
     }
   }
 
@@ -150,7 +150,7 @@ public final class MethodsInStep {
     return exchanges;
   }
 
-  /** Where messages are written; none is on loan between rounds. */
+  /** Where messages are written; none is leased between rounds. */
   public VectorPool pool() {
     return pool;
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.ShardChoice;
@@ -69,7 +70,7 @@ final class PaceReplays {
     return checks;
   }
 
-  /** One worker whose every scalar decreases by a fixed amount a step. */
+  /** One worker whose every scalar decreases by a fixed amount per step. */
   static List<Check> streaming(Trace t) {
     List<Check> checks = new ArrayList<>();
     int row = 0;
@@ -119,7 +120,7 @@ final class PaceReplays {
   }
 
   private static double decrease(String sentence) {
-    var m = java.util.regex.Pattern.compile("decreases by ([0-9.eE+-]+)").matcher(sentence);
+    var m = Pattern.compile("decreases by ([0-9.eE+-]+)").matcher(sentence);
     if (!m.find()) {
       throw new IllegalArgumentException(
           "inner_step=" + sentence + " (expected '… decreases by NUMBER …')");

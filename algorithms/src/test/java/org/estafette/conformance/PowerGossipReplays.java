@@ -13,7 +13,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 
-/** Traces of PowerGossip: pure consensus on one matrix a worker, on a chain. */
+/** Traces of PowerGossip: pure consensus on one matrix per worker, on a chain. */
 final class PowerGossipReplays {
   private static final Pattern WEIGHT = Pattern.compile("edge weight (\\d+)/(\\d+)");
   private static final double HIGHER_RANK_TOLERANCE = 1e-8;

@@ -1,6 +1,7 @@
 package org.estafette.conformance;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.mailbox.FifoQueue;
@@ -27,7 +28,7 @@ import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
 import org.estafette.simulation.WorkerSetup;
 
-/** Simulated runs on diagonal quadratics f_i = ½ Σ A_i (x − B_i)²: one a worker. */
+/** Simulated runs on diagonal quadratics f_i = ½ Σ A_i (x − B_i)²: one per worker. */
 final class QuadraticRun {
   /** What a push or a round left. */
   record Point(
@@ -94,7 +95,7 @@ final class QuadraticRun {
 
   private ServerPlan plan(double weight, LocalSteps steps, GraceWindow grace) {
     long[] sizes = new long[a.length];
-    java.util.Arrays.fill(sizes, 1);
+    Arrays.fill(sizes, 1);
     return new ServerPlan(
         1,
         weight,

@@ -2,6 +2,9 @@ package org.estafette.conformance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -61,14 +64,14 @@ final class RegionReplays {
   }
 
   /** A server with what its workers send by hand. */
-  private static final class ByHand implements AutoCloseable {
+  private static final class ManualServer implements AutoCloseable {
     final PooledEffects effects;
     final Participant server;
     final LinearOuter outer;
-    private final Map<Integer, Long> sequences = new java.util.HashMap<>();
+    private final Map<Integer, Long> sequences = new HashMap<>();
     double now;
 
-    ByHand(Participant server, LinearOuter outer, long length) {
+    ManualServer(Participant server, LinearOuter outer, long length) {
       this.effects = new PooledEffects(VectorPool.unbounded("trace", Precision.FLOAT64, length));
       this.server = server;
       this.outer = outer;
@@ -125,11 +128,11 @@ final class RegionReplays {
     LinearOuter merging =
         new LinearOuter(delayedNesterov(e.get("global")), length, Precision.FLOAT64);
     Float64Vector global = Float64Vector.of(start.toArray());
-    ByHand above =
-        new ByHand(
+    ManualServer above =
+        new ManualServer(
             new ParameterServer(plan(MANY, GraceWindow.NONE), global, merging), merging, length);
     above.start(PeerId.SERVER);
-    List<ByHand> regions = new ArrayList<>();
+    List<ManualServer> regions = new ArrayList<>();
     for (int r = 0; r < e.get("regions").asInt(); r++) {
       LinearOuter outer =
           new LinearOuter(delayedNesterov(e.get("regional")), length, Precision.FLOAT64);
@@ -139,7 +142,8 @@ final class RegionReplays {
       ParameterServer own =
           new ParameterServer(plan(1, GraceWindow.NONE), Float64Vector.zeros(length), outer);
       LocalSgdWorker worker = new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1);
-      ByHand region = new ByHand(new RegionServer(worker, own, exchange), outer, length);
+      ManualServer region =
+          new ManualServer(new RegionServer(worker, own, exchange), outer, length);
       regions.add(region);
       region.start(PeerId.worker(r));
       above.receive(region.effects.sent.removeLast().message());
@@ -152,7 +156,7 @@ final class RegionReplays {
     for (JsonNode event : e.get("events")) {
       String at = "event " + ++number;
       if (event.has("push")) {
-        ByHand region = regions.get(event.get("push").asInt());
+        ManualServer region = regions.get(event.get("push").asInt());
         region.push(0, event.get("delta"), 1);
         c.vector(at + " params", event.get("params"), parameters(region));
         c.vector(at + " momentum", event.get("momentum"), region.momentum());
@@ -177,12 +181,12 @@ final class RegionReplays {
         c.vector(at + " merged", event.get("params"), parameters(regions.get(r)));
       }
     }
-    regions.forEach(ByHand::close);
+    regions.forEach(ManualServer::close);
     above.close();
     return List.of(c.done());
   }
 
-  private static FlatVector parameters(ByHand region) {
+  private static FlatVector parameters(ManualServer region) {
     return ((RegionServer) region.server).parameters();
   }
 
@@ -199,7 +203,8 @@ final class RegionReplays {
     LinearOuter outer = new LinearOuter(new Rules.Sgd(gamma), length, Precision.FLOAT64);
     ServerPlan plan = plan(1, new GraceWindow(0, false).after(group, together));
     Compare c = t.compare();
-    try (ByHand server = new ByHand(new ParameterServer(plan, w, outer), outer, length)) {
+    try (ManualServer server =
+        new ManualServer(new ParameterServer(plan, w, outer), outer, length)) {
       server.start(PeerId.SERVER);
       Float64Vector[] views = new Float64Vector[workers];
       for (int k = 0; k < workers; k++) {
@@ -249,14 +254,14 @@ final class RegionReplays {
       LinearOuter outer = new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT64);
       ParameterServer parameters =
           new ParameterServer(plan(1, window), Float64Vector.zeros(1), outer);
-      try (ByHand server = new ByHand(parameters, outer, 1)) {
+      try (ManualServer server = new ManualServer(parameters, outer, 1)) {
         server.start(PeerId.SERVER);
         List<Integer> order = new ArrayList<>();
         for (int k = 0; k < arrivals.length; k++) {
           server.pull(k);
           order.add(k);
         }
-        order.sort(java.util.Comparator.comparing(k -> arrivals[k]));
+        order.sort(Comparator.comparing(k -> arrivals[k]));
         int before = server.effects.sent.size();
         double ends = Double.POSITIVE_INFINITY;
         for (int k : order) {
@@ -301,8 +306,8 @@ final class RegionReplays {
   }
 
   private static FlatVector merged(Aggregation rule, List<FlatVector> deltas, double[] weights) {
-    double sum = java.util.Arrays.stream(weights).sum();
-    double[] shares = java.util.Arrays.stream(weights).map(w -> w / sum).toArray();
+    double sum = Arrays.stream(weights).sum();
+    double[] shares = Arrays.stream(weights).map(w -> w / sum).toArray();
     FlatVector into = Float64Vector.zeros(deltas.getFirst().length());
     rule.aggregate(into, deltas.toArray(FlatVector[]::new), shares, shares.length);
     return into;

@@ -22,7 +22,7 @@ import org.estafette.topology.TopologyOptions;
 final class RelayGossipFile {
   static final double TOLERANCE = 1e-12;
 
-  /** By what an entry's name looks like; the first that fits replays it. */
+  /** Replays by name pattern; the first match is used. */
   private static final Map<Pattern, Replay> REPLAYS = new LinkedHashMap<>();
 
   static {
@@ -54,7 +54,7 @@ final class RelayGossipFile {
     List<Check> run(RelayGossipFile file, String name, JsonNode entry);
   }
 
-  /** Entries beside the traces that say something of the file and are no traces. */
+  /** Entries that hold metadata instead of traces. */
   private static final Set<String> PROSE = Set.of("description", "inputs", "traces");
 
   private final JsonNode root;

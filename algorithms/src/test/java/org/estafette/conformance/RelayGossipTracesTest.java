@@ -31,7 +31,7 @@ class RelayGossipTracesTest {
   }
 
   @Test
-  void shouldNoticeAChangedNumber(@TempDir Path folder) throws Exception {
+  void shouldDetectAChangedNumber(@TempDir Path folder) throws Exception {
     // A half step of the first round, and what two messages of the last one say.
     String text = Files.readString(file());
     Path changed = folder.resolve("changed.json");

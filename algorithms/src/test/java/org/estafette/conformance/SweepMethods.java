@@ -1,6 +1,7 @@
 package org.estafette.conformance;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -53,7 +54,7 @@ record SweepMethods(
     List<PeerMethod> workers = methods.get();
     Float64Vector start = Float64Vector.zeros(length(task.dimension()));
     FlatVector[] momentum = new FlatVector[workers.size()];
-    java.util.Arrays.setAll(momentum, i -> Float64Vector.zeros(start.length()));
+    Arrays.setAll(momentum, i -> Float64Vector.zeros(start.length()));
     return new LockStep(
         workers,
         graph,
@@ -83,7 +84,7 @@ record SweepMethods(
     return Layout.of("x", dimension).length();
   }
 
-  /** The algorithm of those names; null where it is not known. */
+  /** The algorithm of those names; null if it is not known. */
   static @Nullable SweepMethods of(String algorithm, String variant, String topology, int n) {
     if (algorithm.equals("sgp")) {
       int averagings = averagings(variant);
@@ -151,9 +152,9 @@ record SweepMethods(
       GraphView even = gossiping(trees.a());
       GraphView odd = gossiping(trees.b());
       return new SweepMethods(
-          Halves.both(even, odd),
+          EvenOddGossip.both(even, odd),
           Pace.SYNCHRONOUS,
-          () -> Halves.of(made(n, method), made(n, method), even, odd),
+          () -> EvenOddGossip.of(made(n, method), made(n, method), even, odd),
           step);
     }
     String kind = Topologies.canonical(topology);

@@ -57,9 +57,9 @@ final class SweepRelays {
       GraphView even = SweepMethods.gossiping(trees.a());
       GraphView odd = SweepMethods.gossiping(trees.b());
       return new SweepMethods(
-          Halves.both(even, odd),
+          EvenOddGossip.both(even, odd),
           pace,
-          () -> Halves.of(methods.get(), methods.get(), even, odd),
+          () -> EvenOddGossip.of(methods.get(), methods.get(), even, odd),
           SweepMethods.LocalStep.GRADIENT);
     }
     GraphView graph = tree(topology, n);

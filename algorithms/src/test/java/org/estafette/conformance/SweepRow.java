@@ -27,7 +27,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
 
   private static final int HIGHEST = 8;
 
-  /** The replay of a row; null where its algorithm, variant or graph is not known here. */
+  /** The replay of a row; null if its algorithm, variant or graph is not known here. */
   static @Nullable SweepRow of(JsonNode row) {
     SweepMethods method =
         SweepMethods.of(
@@ -149,7 +149,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
     /** Steps that were needed at best; one more than could count where it was not reached. */
     final int steps;
 
-    /** The rate that did; NaN where none did. */
+    /** The rate that did; NaN if none did. */
     final double rate;
 
     Target(String error, JsonNode entry, int length) {
@@ -161,7 +161,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
 
   /**
    * The tuned entries: at the stated rate exactly the stated steps, at no other rate of the grid
-   * fewer; and the best error of all, at its rate. All targets are followed in one run a rate.
+   * fewer; and the best error of all, at its rate. All targets are followed in one run per rate.
    */
   private Check tuned(RandomQuadratics task, double tolerance) {
     JsonNode tuned = row.get("tuned");
@@ -203,7 +203,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
    * One run, as far as it may still tell something.
    *
    * @param whole whether its last error is wanted
-   * @return the last error; NaN where the run was given up
+   * @return the last error; NaN if the run was given up
    */
   private double run(
       Worst worst,

@@ -30,7 +30,7 @@ class SweepTracesTest {
   }
 
   @Test
-  void shouldNoticeAChangedErrorAndAChangedCountOfSteps(@TempDir Path folder) throws Exception {
+  void shouldDetectAChangedErrorAndAChangedCountOfSteps(@TempDir Path folder) throws Exception {
     Files.copy(FOLDER.resolve("quadratics-tasks.json"), folder.resolve("tasks.json"));
     String text = Files.readString(FOLDER.resolve("quadratics-reference-n8.json"));
     Path changed = folder.resolve("changed.json");

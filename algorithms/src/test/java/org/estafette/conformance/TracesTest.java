@@ -64,7 +64,7 @@ class TracesTest {
   }
 
   @Test
-  void shouldNoticeAChangedGraph(@TempDir Path folder) throws Exception {
+  void shouldDetectAChangedGraph(@TempDir Path folder) throws Exception {
     String text =
         java.nio.file.Files.readString(Path.of("src/test/resources/oracles/topologies.json"));
     Path changed = folder.resolve("changed.json");
@@ -82,7 +82,7 @@ class TracesTest {
   }
 
   @Test
-  void shouldNoticeAChangedNumber(@TempDir Path folder) throws Exception {
+  void shouldDetectAChangedNumber(@TempDir Path folder) throws Exception {
     String text = java.nio.file.Files.readString(file());
     Path changed = folder.resolve("changed.json");
     java.nio.file.Files.writeString(

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One of eight workers of a logistic regression is wrong: the rules that are to bear it end within
- * a tenth of the loss of eight honest workers that are averaged; the mean does not.
+ * One of eight workers of a logistic regression is Byzantine. Robust rules end within 10 % of the
+ * loss of eight honest, averaged workers; the plain mean does not.
  */
 class AttackTest {
   private static final int WORKERS = 8;
@@ -76,7 +76,7 @@ class AttackTest {
 
   @ParameterizedTest
   @EnumSource
-  void robustRulesShouldBearOneOfEight(Attack attack) {
+  void robustRulesShouldTolerateOneOfEight(Attack attack) {
     for (long seed : SEEDS) {
       for (Aggregation rule :
           List.of(new CoordinateMedian(), new TrimmedMean(0.125), new Krum(1, 1), new Krum(1, 0))) {
@@ -92,7 +92,7 @@ class AttackTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SIGN", "SCALE"})
-  void theMeanShouldNotBearOneOfEight(Attack attack) {
+  void theMeanShouldNotTolerateOneOfEight(Attack attack) {
     for (long seed : SEEDS) {
       assertThat(ratio(seed, attack, rounds(new Mean(), GuardPlan.LENIENT)))
           .as("%s, seed %d", attack, seed)
@@ -101,7 +101,7 @@ class AttackTest {
   }
 
   @Test
-  void clippingShouldBearWhatIsTooLongWithAndWithoutRounds() {
+  void clippingShouldTolerateOversizedPushesWithAndWithoutRounds() {
     for (long seed : SEEDS) {
       assertThat(ratio(seed, Attack.SCALE, rounds(new Mean(), CLIPPING)))
           .as("rounds, seed %d", seed)
@@ -116,7 +116,7 @@ class AttackTest {
   }
 
   @Test
-  void theStandardGuardShouldBearWhatIsTooLongOnceItKnowsWhatIsUsual() {
+  void theStandardGuardShouldTolerateOversizedPushesOnceItHasABaseline() {
     for (long seed : SEEDS) {
       for (Server server :
           List.of(oneByOne(GuardPlan.STANDARD), rounds(new Mean(), GuardPlan.STANDARD))) {

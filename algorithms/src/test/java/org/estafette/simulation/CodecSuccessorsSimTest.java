@@ -65,9 +65,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Error feedback while servers and workers die and messages are lost: what was pushed is in the
- * server's parameters, went with a server after its worker knew it was applied, or is still kept by
- * a worker or its successor. Nothing is missing, and nothing is there twice.
+ * Error feedback while servers and workers die and messages are lost. Everything pushed is in the
+ * server's parameters, was acknowledged and then lost with a server, or is still buffered by a
+ * worker or its successor. Nothing is missing or counted twice.
  */
 class CodecSuccessorsSimTest {
   private static final int LENGTH = 64;
@@ -80,10 +80,10 @@ class CodecSuccessorsSimTest {
   private final List<Server> servers = new ArrayList<>();
 
   /** A codec that notes which pushes come back. */
-  private final class Noting implements CodecProvider {
+  private final class RecordingCodec implements CodecProvider {
     private final CodecProvider codec;
 
-    Noting(CodecProvider codec) {
+    RecordingCodec(CodecProvider codec) {
       this.codec = codec;
     }
 
@@ -252,7 +252,7 @@ class CodecSuccessorsSimTest {
   @ParameterizedTest
   @CsvSource({"top-k, 1", "top-k, 2", "fragments, 3", "2-bit, 4", "1-bit, 5", "8-bit, 6"})
   void nothingShouldBeMissingOrThereTwice(String name, long seed) {
-    CodecProvider codec = new Noting(Methods.of(CodecProvider.class).get(name));
+    CodecProvider codec = new RecordingCodec(Methods.of(CodecProvider.class).get(name));
     History history = new History(true);
     try (ServerSimulator simulator =
         new ServerSimulator(
@@ -288,7 +288,7 @@ class CodecSuccessorsSimTest {
     assertThat(pool.outstanding()).isZero();
   }
 
-  /** Pushes that went with a server, although it had told their workers that they were applied. */
+  /** Pushes that a server acknowledged and then lost when it died. */
   private List<FlatVector> undone(History history) {
     List<HistoryEvent.Applied> lineage = new ArrayList<>();
     List<FlatVector> gone = new ArrayList<>();

@@ -55,7 +55,7 @@ class DivergingWorkerTest {
         : new ParameterServer(plan, x, outer);
   }
 
-  /** ½‖x − 1‖²; of worker 2 in every thirtieth step NaN. */
+  /** ½‖x − 1‖²; NaN in every thirtieth step of worker 2. */
   private double loss(int shard, Float64Vector x, Float64Vector gradient) {
     double sum = 0;
     for (int i = 0; i < DIMENSION; i++) {
@@ -70,7 +70,7 @@ class DivergingWorkerTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldReportItGoOnAndSpoilNothing(boolean rounds) {
+  void shouldReportDivergenceAndContinueWithoutCorruptingTheModel(boolean rounds) {
     List<Decision> decisions = new ArrayList<>();
     VectorPool pool = VectorPool.unbounded("diverging", Precision.FLOAT64, DIMENSION);
     Server server = server(rounds);

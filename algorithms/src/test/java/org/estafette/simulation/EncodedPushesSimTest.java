@@ -149,7 +149,7 @@ class EncodedPushesSimTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void nothingShouldBeLostOrCountedTwiceWhereAnswersAreEncodedToo(long seed) {
+  void nothingShouldBeLostOrCountedTwiceWhenAnswersAreEncodedToo(long seed) {
     codec = new LargestElement(true);
     nothingShouldBeLostOrCountedTwice(seed);
   }

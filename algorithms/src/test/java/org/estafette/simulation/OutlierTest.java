@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Fault test 15 with every rule off that could bear a wrong worker: it is marked within its first
- * twelve pushes, with and without rounds, and nobody else ever is.
+ * Fault test 15 with all defences off: a Byzantine worker is marked within its first twelve pushes,
+ * with and without rounds, and no other worker ever is.
  */
 class OutlierTest {
   private static final long[] SEEDS = {1, 2, 3, 4, 5};
@@ -25,7 +25,7 @@ class OutlierTest {
 
   private record Seen(PeerId worker, boolean marked, String reason, int pushes) {}
 
-  /** What was told of outliers, with how many pushes of theirs were applied by then. */
+  /** The reported outliers, each with its number of applied pushes at that time. */
   private static List<Seen> seen(
       PoisonedRegression rig, long seed, Server server, Attack attack, double from) {
     List<Seen> seen = new ArrayList<>();
@@ -69,8 +69,8 @@ class OutlierTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SIGN", "SCALE"})
-  void shouldMarkNobodyWhereAllAreHonest(Attack attack) {
-    // With the attacks' learning rates: while the loss falls, and where pushes are but noise.
+  void shouldMarkNobodyWhenAllAreHonest(Attack attack) {
+    // With the attacks' learning rates: while the loss falls, and once pushes are mostly noise.
     for (int workers : new int[] {2, 3, 4, 8}) {
       PoisonedRegression rig = new PoisonedRegression(workers, 30);
       for (long seed : SEEDS) {
@@ -98,13 +98,13 @@ class OutlierTest {
       List<Seen> seen = seen(rig, 1, server, Attack.SIGN, 100);
       assertThat(seen).hasSize(1);
       assertThat(seen.getFirst().worker()).isEqualTo(rig.wrong());
-      // A round takes some five seconds; its mean of the past has to turn over.
+      // A round takes some five seconds; the running mean needs time to change sign.
       assertThat(seen.getFirst().pushes()).isBetween(19, 100 / 5 + 24);
     }
   }
 
   @Test
-  void shouldLookForNobodyWhereItIsOff() {
+  void shouldMarkNobodyWhenDisabled() {
     PoisonedRegression rig = new PoisonedRegression(8, 22);
     GuardPlan s = GuardPlan.STANDARD;
     GuardPlan off =

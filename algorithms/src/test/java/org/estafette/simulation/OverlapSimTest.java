@@ -27,7 +27,7 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.junit.jupiter.api.Test;
 
-/** Workers that go on while their pushes travel, in virtual time. */
+/** Workers that keep training while their pushes are in flight, in virtual time. */
 class OverlapSimTest {
   private static final int DIMENSION = 3;
   private static final double STEP = 0.1;
@@ -111,7 +111,7 @@ class OverlapSimTest {
       }
       return x;
     } finally {
-      assertThat(pool.outstanding()).as("vectors that were not given back").isZero();
+      assertThat(pool.outstanding()).as("vectors that were not released").isZero();
     }
   }
 
@@ -144,10 +144,10 @@ class OverlapSimTest {
   }
 
   @Test
-  void theAnswerShouldBeTakenUpAtTheStepBoundaryAfterItCame() {
+  void theAnswerShouldBeAppliedAtTheNextStepBoundary() {
     outerRate = 0.5;
     inner = new Sgd(0);
-    // There and back takes 0.26 s: three steps of a round are taken before its base is there.
+    // A round trip takes 0.26 s: three steps of a round are taken before its base is there.
     double[] simulated = simulate(new Run(1, true, 0.13, 40, new LocalSteps.Fixed(10), 1));
     Float64Vector y = Float64Vector.zeros(DIMENSION);
     Float64Vector x = Float64Vector.zeros(DIMENSION);
@@ -181,12 +181,12 @@ class OverlapSimTest {
   }
 
   @Test
-  void travelShouldBeHiddenBehindTheSteps() {
+  void localStepsShouldHideTheLatency() {
     simulate(alone(false, 0.25));
     double waiting = seconds;
     simulate(alone(true, 0.25));
-    // Ten steps take 1 s, there and back 0.5 s. The first pull, the last push and the rest of the
-    // budget, which is not given out ahead, are waited for.
+    // Ten steps take 1 s, a round trip 0.5 s. The first pull, the last push and the rest of the
+    // budget, which is not prefetched, are waited for.
     assertThat(waiting).isCloseTo(10.3 + 11 * 0.5 + 0.25, within(0.3));
     assertThat(seconds).isCloseTo(10.3 + 3 * 0.5, within(0.5));
   }
@@ -216,7 +216,7 @@ class OverlapSimTest {
   }
 
   @Test
-  void severalWorkersShouldComeAsFarWithOverlapAsWithout() {
+  void severalWorkersShouldConvergeAsWellWithOverlapAsWithout() {
     Run run = new Run(3, false, 0.33, 900, new LocalSteps.Dynamic(8, 1), 3);
     double[] waiting = simulate(run);
     double slow = seconds;

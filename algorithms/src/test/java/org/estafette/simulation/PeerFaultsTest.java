@@ -103,7 +103,7 @@ class PeerFaultsTest {
   }
 
   @Test
-  void aFrozenWorkerShouldDoNothingAndThenAllThatWaited() {
+  void aFrozenWorkerShouldPauseAndThenProcessItsBacklog() {
     run(40, new Fault.Freeze(PeerId.worker(2), 8));
     assertThat(rounds(2, 10.5, 18.5)).isZero();
     assertThat(rounds(2, 18.4, 18.6)).isPositive();
@@ -118,7 +118,7 @@ class PeerFaultsTest {
   }
 
   @Test
-  void aCutWayShouldLoseWhatGoesThere() {
+  void aCutLinkShouldLoseItsMessages() {
     run(30, new Fault.Cut(PeerId.worker(0), PeerId.worker(1), 5));
     assertThat(messages.lost).isBetween(3, 6);
     assertThat(mixed(1, 11, 15)).isNotEmpty().allSatisfy(m -> assertThat(m.held()).isEqualTo(1));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.PeerMethod;
@@ -40,7 +41,7 @@ class PeerSimulatorTest {
   private static final double RATE = 0.2;
   private static final RandomQuadratics TASK = QuadraticsSpec.paper(N, 1, 4).generate();
 
-  /** A simulated relay tree that notices leases that were not given back. */
+  /** A simulated relay tree that notices leases that were not released. */
   private static final class Run implements AutoCloseable {
     final VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT64, 10);
     final List<String> log = new ArrayList<>();
@@ -89,7 +90,7 @@ class PeerSimulatorTest {
     @Override
     public void close() {
       simulator.close();
-      assertThat(pool.outstanding()).as("leases that were not given back").isZero();
+      assertThat(pool.outstanding()).as("leases that were not released").isZero();
     }
   }
 
@@ -189,7 +190,7 @@ class PeerSimulatorTest {
   }
 
   @Test
-  void whoJoinsLaterShouldTakePartWithoutStoppingTheOthers() {
+  void aLateJoinerShouldTakePartWithoutStoppingTheOthers() {
     PeerPlan plan = PeerPlan.of(1, 1, 200);
     SimulationPlan joining = network().joining(List.of(new SimulationPlan.Join(50, 5)));
     try (Run run = new Run(plan, joining, TASK).finished()) {
@@ -244,7 +245,7 @@ class PeerSimulatorTest {
   }
 
   @Test
-  void aGreetingShouldNotReachWhoDiedOnItsWay() {
+  void aGreetingShouldNotReachAWorkerThatDiedMeanwhile() {
     VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT64, 10);
     MessageCounts messages = new MessageCounts();
     PeerPlan plan = PeerPlan.of(1, 1, 20).withPace(PeerPlan.Pace.OVERLAPPED);
@@ -258,7 +259,7 @@ class PeerSimulatorTest {
       assertThat(simulator.slowest()).isEqualTo(20);
       assertThat(messages.lost).as("greetings of two neighbours").isEqualTo(2);
     }
-    assertThat(pool.outstanding()).as("leases that were not given back").isZero();
+    assertThat(pool.outstanding()).as("leases that were not released").isZero();
   }
 
   @Test
@@ -279,7 +280,7 @@ class PeerSimulatorTest {
       assertThat(simulator.finished()).as("nobody waits for ever").isTrue();
       assertThat(simulator.mean().isFinite()).isTrue();
     }
-    assertThat(pool.outstanding()).as("leases that were not given back").isZero();
+    assertThat(pool.outstanding()).as("leases that were not released").isZero();
   }
 
   @Test
@@ -298,9 +299,7 @@ class PeerSimulatorTest {
     assertThatThrownBy(() ->
             network()
                 .joining(
-                    java.util.stream.IntStream.range(0, N)
-                        .mapToObj(i -> new SimulationPlan.Join(1, i))
-                        .toList()))
+                    IntStream.range(0, N).mapToObj(i -> new SimulationPlan.Join(1, i)).toList()))
         .hasMessageContaining("expected one at the start");
     assertThatThrownBy(() -> network().dying(1, List.of(new SimulationPlan.Death(1, N, 0))))
         .hasMessageContaining("slot=7");

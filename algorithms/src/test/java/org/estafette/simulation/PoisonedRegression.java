@@ -30,7 +30,7 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 
-/** A logistic regression by some workers, the last of which may be wrong on purpose. */
+/** A logistic regression by some workers, the last of which may be Byzantine. */
 final class PoisonedRegression {
   static final int DIMENSION = 10;
 
@@ -45,11 +45,11 @@ final class PoisonedRegression {
     this.rounds = rounds;
   }
 
-  /** What the wrong worker does. */
+  /** What the Byzantine worker does. */
   enum Attack {
-    /** While the loss falls: what goes the wrong way costs time. */
+    /** While the loss falls: pushes in the wrong direction cost time. */
     SIGN(0.02),
-    /** Where the loss has its floor: what goes too far costs everything. */
+    /** At the loss floor, where oversized pushes ruin the result. */
     SCALE(0.5),
     LABELS(0.02);
 
@@ -122,9 +122,9 @@ final class PoisonedRegression {
           row[i] = label * mean[i] + random.nextGaussian();
           score += row[i] * x.get(i);
         }
-        double told = flipped ? -label : label;
-        loss += Math.log1p(Math.exp(-told * score));
-        double slope = -told / (1 + Math.exp(told * score));
+        double listener = flipped ? -label : label;
+        loss += Math.log1p(Math.exp(-listener * score));
+        double slope = -listener / (1 + Math.exp(listener * score));
         for (int i = 0; i < DIMENSION; i++) {
           gradient.set(i, gradient.get(i) + slope * row[i] / rows);
         }
@@ -134,15 +134,15 @@ final class PoisonedRegression {
   }
 
   /**
-   * Loss on fresh rows at the end; the last worker is wrong from that second on, never where it is
+   * Loss on fresh rows at the end; the last worker is wrong from that second on, never if it is
    * NaN.
    */
   double loss(long seed, Server server, Attack attack, double from) {
     return loss(seed, server, attack, from, (at, who, decision) -> {});
   }
 
-  /** The same, and what the server decides goes to {@code told}. */
-  double loss(long seed, Server server, Attack attack, double from, SimulationListener told) {
+  /** The same, and what the server decides goes to {@code listener}. */
+  double loss(long seed, Server server, Attack attack, double from, SimulationListener listener) {
     boolean poisoned = !Double.isNaN(from);
     Rows rows = new Rows(seed);
     List<FaultPlan.Timed> faults =
@@ -164,7 +164,7 @@ final class PoisonedRegression {
                     trainer(rows, seed, attack.rate, poisoned && attack == Attack.LABELS),
                     StepTime.constant(1 + 0.01 * slot)),
             pool::lease,
-            told)) {
+            listener)) {
       simulator.start();
       simulator.run(1e6, server::finished);
       assertThat(server.finished()).isTrue();
@@ -190,7 +190,7 @@ final class PoisonedRegression {
         t -> rate);
   }
 
-  private FaultPlan.Timed poison(double from, Fault.Corruption venom) {
-    return new FaultPlan.Timed(from, new Fault.Poison(wrong(), venom, 1e9));
+  private FaultPlan.Timed poison(double from, Fault.Corruption corruption) {
+    return new FaultPlan.Timed(from, new Fault.Poison(wrong(), corruption, 1e9));
   }
 }

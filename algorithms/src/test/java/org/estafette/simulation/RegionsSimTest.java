@@ -3,6 +3,7 @@ package org.estafette.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.estafette.algorithm.Decision;
@@ -49,7 +50,7 @@ class RegionsSimTest {
     Float64Vector x = Float64Vector.zeros(DIMENSION);
     x.fill(3);
     long[] sizes = new long[shards];
-    java.util.Arrays.fill(sizes, 1);
+    Arrays.fill(sizes, 1);
     ServerPlan plan =
         new ServerPlan(
             1,
@@ -154,7 +155,7 @@ class RegionsSimTest {
   }
 
   @Test
-  void aRegionThatLosesItsServerOrAWorkerShouldGoOnWithTheNext() {
+  void aRegionThatLosesItsServerOrAWorkerShouldContinueWithTheNext() {
     run(
         new FaultPlan.Timed(20, new Fault.Kill(PeerId.worker(0), 8)),
         new FaultPlan.Timed(60, new Fault.Kill(PeerId.worker(3), 5)),

@@ -125,7 +125,7 @@ class SimulatorTest {
     public void close() {
       simulator.close();
       trainers.forEach(LocalTrainer::close);
-      assertThat(pool.outstanding()).as("leases that were not given back").isZero();
+      assertThat(pool.outstanding()).as("leases that were not released").isZero();
     }
   }
 
@@ -212,7 +212,7 @@ class SimulatorTest {
         "quadratics sync",
         "mlp async"
       })
-  void aRunSavedBetweenTwoEventsShouldGoOnBitForBit(String what) {
+  void aRunSavedBetweenTwoEventsShouldContinueBitForBit(String what) {
     boolean sync = what.endsWith(" sync");
     boolean mlp = what.startsWith("mlp");
     Tasks.Task task = mlp ? Tasks.mlp() : Tasks.quadratics();

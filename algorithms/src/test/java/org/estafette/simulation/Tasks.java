@@ -1,6 +1,7 @@
 package org.estafette.simulation;
 
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Mlp;
@@ -107,7 +108,7 @@ final class Tasks {
     }
   }
 
-  /** f_s(x) = ½ Σ (j+1)·(x_j − s)², one a shard, in float64. */
+  /** f_s(x) = ½ Σ (j+1)·(x_j − s)², one per shard, in float64. */
   static Task quadratics() {
     return new Counting();
   }
@@ -177,8 +178,7 @@ final class Tasks {
 
     @Override
     public org.estafette.algorithm.train.TrainedRound train(
-        org.estafette.algorithm.train.TrainOrder order,
-        java.util.function.BooleanSupplier interrupted) {
+        org.estafette.algorithm.train.TrainOrder order, BooleanSupplier interrupted) {
       trained.run();
       return inner.train(order, interrupted);
     }

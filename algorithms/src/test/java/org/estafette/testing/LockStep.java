@@ -31,7 +31,7 @@ import org.estafette.memory.VectorPool;
 
 /**
  * Workers without a server that take their rounds together, with messages that arrive at once or
- * never: for traces that are to be followed number by number. One local step a round.
+ * never: for traces that are to be followed number by number. One local step per round.
  */
 public final class LockStep implements AutoCloseable {
   /** The local step's direction s; the worker goes from x to x − rate·s. */
@@ -202,7 +202,7 @@ public final class LockStep implements AutoCloseable {
         node);
   }
 
-  /** Delivers all that is under way; then those that still wait time out. */
+  /** Delivers all that is in flight; then those that still wait time out. */
   private void deliver(Set<List<Integer>> lost) {
     boolean impatient;
     do {
@@ -231,8 +231,8 @@ public final class LockStep implements AutoCloseable {
   }
 
   /**
-   * Delivers the newest message of one edge, and forgets the older ones; nothing where none is
-   * under way.
+   * Delivers the newest message of one edge, and forgets the older ones; nothing if none is under
+   * way.
    */
   public void deliverNewest(int from, int to) {
     List<Flight> mine = wire.stream().filter(f -> f.from == from && f.to == to).toList();
@@ -256,7 +256,7 @@ public final class LockStep implements AutoCloseable {
     }
   }
 
-  /** What a worker's last round told; null where it has not ended. */
+  /** What a worker's last round told; null if it has not ended. */
   public Decision.Mixed mixed(int slot) {
     return nodes.get(slot).mixed;
   }
@@ -275,7 +275,7 @@ public final class LockStep implements AutoCloseable {
     wire.clear();
     nodes.forEach(n -> n.peer.close());
     if (pool.outstanding() != 0) {
-      throw new AssertionError("leases that were not given back: " + pool.outstanding());
+      throw new AssertionError("leases that were not released: " + pool.outstanding());
     }
   }
 }

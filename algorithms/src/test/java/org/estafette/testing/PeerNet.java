@@ -316,7 +316,7 @@ public final class PeerNet implements AutoCloseable {
     }
     nodes.values().stream().filter(n -> n.live).forEach(n -> n.peer.close());
     if (pool.outstanding() != 0) {
-      throw new AssertionError("leases that were not given back: " + pool.outstanding());
+      throw new AssertionError("leases that were not released: " + pool.outstanding());
     }
   }
 }

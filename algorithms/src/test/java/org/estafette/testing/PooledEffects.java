@@ -16,9 +16,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
 
-/**
- * Writes down what a participant asks for, with leases of a pool that shows what was not closed.
- */
+/** Records what a participant asks for, with leases of a pool that shows what was not closed. */
 public final class PooledEffects implements Effects, AutoCloseable {
   /** What was sent, with its receiver. */
   public record Sent(PeerId to, Message message) {
@@ -27,7 +25,7 @@ public final class PooledEffects implements Effects, AutoCloseable {
       return (GlobalModel) message;
     }
 
-    /** The round that was given out with it; null for none. */
+    /** The prefetched round that came with it; null for none. */
     public Assignment assignment() {
       return model().assignment();
     }
@@ -112,7 +110,7 @@ public final class PooledEffects implements Effects, AutoCloseable {
         .orElseThrow(() -> new AssertionError("nothing was sent to worker-" + slot));
   }
 
-  /** Gives back the leases of all that was sent. */
+  /** Releases the leases of all that was sent. */
   @Override
   public void close() {
     for (Sent s : sent) {

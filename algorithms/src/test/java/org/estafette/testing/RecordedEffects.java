@@ -13,7 +13,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 
-/** Writes down what a participant asks for. */
+/** Records what a participant asks for. */
 public final class RecordedEffects implements Effects {
   /** A message with its receiver. */
   public record Sent(PeerId to, Message message) {}

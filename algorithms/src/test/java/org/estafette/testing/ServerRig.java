@@ -134,6 +134,6 @@ public final class ServerRig implements AutoCloseable {
   public void close() {
     effects.close();
     server.close();
-    assertThat(pool.outstanding()).as("leases that were not given back").isZero();
+    assertThat(pool.outstanding()).as("leases that were not released").isZero();
   }
 }

@@ -32,20 +32,18 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 
 /**
- * A small run, all of it decided by a seed: how many workers, rounds or not, timeout, grace window,
- * how busy the server is, how often it is saved, whether workers wait for answers, and what goes
- * wrong.
+ * A small run with a server, whose settings and faults are all derived from a seed.
  *
  * @param seed names the case
  * @param workers how many
  * @param synchronous whether the server closes rounds
- * @param timeout seconds after which a worker asks again
+ * @param timeout seconds after which a worker retransmits
  * @param grace window of an asynchronous server
  * @param secondsPerUpdate time that the server takes for an update
  * @param saveEvery seconds between two saved states
  * @param faults what goes wrong
- * @param overlap whether workers go on while their pushes travel
- * @param codec of pushes and answers, whose errors are kept; empty if they travel as they are
+ * @param overlap whether workers keep training while their pushes are in flight
+ * @param codec codec of pushes and answers, with error feedback; empty for none
  */
 record ChaosCase(
     long seed,
@@ -87,14 +85,14 @@ record ChaosCase(
         "");
   }
 
-  /** The same run, asynchronous, in which workers go on while their pushes travel. */
+  /** The same run, but asynchronous and with overlap. */
   ChaosCase overlapped() {
     return new ChaosCase(
         seed, workers, false, timeout, grace, secondsPerUpdate, saveEvery, faults, true, codec);
   }
 
   /** The same run in which nothing goes wrong. */
-  ChaosCase undisturbed() {
+  ChaosCase withoutFaults() {
     return new ChaosCase(
         seed,
         workers,
@@ -108,7 +106,7 @@ record ChaosCase(
         codec);
   }
 
-  /** The same run with a codec in every other case. */
+  /** The same run with a random codec, for half of the seeds. */
   ChaosCase encoded() {
     long key = CounterRandom.key(seed, 0xC0DEC);
     List<CodecProvider> codecs =
@@ -145,14 +143,17 @@ record ChaosCase(
   PushEncoder encoder(LastingMemory memory) {
     CodecProvider provider = CODECS.get(codec);
     PushEncoder encoder = PushEncoder.of(provider, request(provider), memory).orElseThrow();
-    encoder.link(100); // Bytes a second: little enough for "auto" to compress.
+    encoder.link(100); // Bytes per second: slow enough for "auto" to compress.
     return encoder;
   }
 
   private CodecProvider.Request request(CodecProvider provider) {
-    OptionValues usual = OptionValues.of(provider.methodInfo().options(), Map.of());
+    OptionValues defaults = OptionValues.of(provider.methodInfo().options(), Map.of());
     return new CodecProvider.Request(
-            Layout.of("x", ENCODED_DIMENSION), seed, usual, provider.feedback() != FeedbackUse.OWN)
+            Layout.of("x", ENCODED_DIMENSION),
+            seed,
+            defaults,
+            provider.feedback() != FeedbackUse.OWN)
         .flushing((int) Math.floorMod(seed, 7)); // 0 for never
   }
 
@@ -161,7 +162,7 @@ record ChaosCase(
     return PushEncoder.ofAnswers(provider, request(provider));
   }
 
-  FlatVector first() {
+  FlatVector initialParameters() {
     FlatVector x = precision().zeros(dimension());
     x.fill(5);
     return x;
@@ -192,17 +193,17 @@ record ChaosCase(
     Server server =
         synchronous
             ? new RoundCoordinator(
-                plan, first(), outer(), RoundCoordinator.Averaging.UNIFORM, workers, 5)
-            : new ParameterServer(plan, first(), outer());
+                plan, initialParameters(), outer(), RoundCoordinator.Averaging.UNIFORM, workers, 5)
+            : new ParameterServer(plan, initialParameters(), outer());
     return codec.isEmpty() ? server : new EncodingServer(server, this::answers);
   }
 
-  /** The steepness of the functions in one element. */
+  /** The curvature of the functions in one element. */
   static int curvature(int element) {
     return 1 + element % DIMENSION;
   }
 
-  /** f_s(x) = ½ Σ c_j·(x_j − s)², one a shard. */
+  /** f_s(x) = ½ Σ c_j·(x_j − s)², one per shard. */
   LocalTrainer trainer() {
     ReferenceTrainer exact =
         new ReferenceTrainer(

@@ -38,14 +38,14 @@ public final class ChaosRun {
   /** A run that has not ended by this virtual second hangs. */
   private static final double HORIZON = 20_000;
 
-  /** Seconds after which nothing of a run that has ended is on its way any more. */
-  private static final double CALM = 200;
+  /** Seconds after the end of a run by which no message is in flight any more. */
+  private static final double DRAIN_SECONDS = 200;
 
   private final ChaosCase run;
-  private final UnaryOperator<Server> spoil;
+  private final UnaryOperator<Server> mutation;
   private final VectorPool pool;
   private final ErrorFeedbackCheck feedback = new ErrorFeedbackCheck(1);
-  private final Map<Integer, KeptInHeap> errors = new HashMap<>();
+  private final Map<Integer, InProcessMemory> errors = new HashMap<>();
   private final History history = new History(true);
   private final List<Server> servers = new ArrayList<>();
   private final List<LocalTrainer> trainers = new ArrayList<>();
@@ -53,14 +53,14 @@ public final class ChaosRun {
   private int applied;
   private int wasted;
 
-  private ChaosRun(ChaosCase run, UnaryOperator<Server> spoil) {
+  private ChaosRun(ChaosCase run, UnaryOperator<Server> mutation) {
     this.run = run;
-    this.spoil = spoil;
+    this.mutation = mutation;
     this.pool = VectorPool.unbounded("chaos", run.precision(), run.dimension());
   }
 
   /** Memory that outlives simulated workers. */
-  private static final class KeptInHeap implements LastingMemory {
+  private static final class InProcessMemory implements LastingMemory {
     private @Nullable MemorySegment left;
     private @Nullable MemorySegment made;
 
@@ -84,22 +84,17 @@ public final class ChaosRun {
 
   /** Runs the case of that seed, which may have a codec. */
   public static Verdict of(long seed) {
-    return new ChaosRun(ChaosCase.of(seed).encoded(), s -> s).verdict();
-  }
-
-  /** Runs the case of that seed with nothing going wrong: what the other is compared with. */
-  public static Verdict undisturbed(long seed) {
-    return new ChaosRun(ChaosCase.of(seed).encoded().undisturbed(), s -> s).verdict();
+    return of(ChaosCase.of(seed).encoded());
   }
 
   /** Runs a case. */
   static Verdict of(ChaosCase run) {
-    return new ChaosRun(run, s -> s).verdict();
+    return of(run, UnaryOperator.identity());
   }
 
-  /** Runs the case of that seed with servers that were made worse. */
-  static Verdict spoiled(long seed, UnaryOperator<Server> spoil) {
-    return new ChaosRun(ChaosCase.of(seed), spoil).verdict();
+  /** Runs a case with a deliberate bug in its servers, to test the checker. */
+  static Verdict of(ChaosCase run, UnaryOperator<Server> mutation) {
+    return new ChaosRun(run, mutation).verdict();
   }
 
   private Verdict verdict() {
@@ -108,12 +103,14 @@ public final class ChaosRun {
     try (ServerSimulator simulator = simulator()) {
       simulator.start();
       simulator.run(HORIZON, () -> servers.getLast().finished());
-      simulator.run(Math.max(simulator.now(), ChaosCase.FAULTY_SECONDS) + CALM, () -> false);
+      simulator.run(
+          Math.max(simulator.now(), ChaosCase.FAULTY_SECONDS) + DRAIN_SECONDS, () -> false);
       last = servers.getLast();
-      // All pushes have arrived or never will: nothing is under way.
+      // All pushes have arrived or never will: nothing is in flight.
       violations.addAll(HistoryChecker.check(history, !run.synchronous(), List.of()));
       Violation replay =
-          Replay.compare(history, run.first(), run.outer(), run.synchronous(), last.parameters());
+          Replay.compare(
+              history, run.initialParameters(), run.outer(), run.synchronous(), last.parameters());
       if (replay != null) {
         violations.add(replay);
       }
@@ -153,7 +150,7 @@ public final class ChaosRun {
   }
 
   private Server server() {
-    Server server = spoil.apply(run.server());
+    Server server = mutation.apply(run.server());
     servers.add(server);
     return server;
   }
@@ -166,7 +163,9 @@ public final class ChaosRun {
         run.codec().isEmpty()
             ? worker
             : feedback.watch(
-                slot, worker, run.encoder(errors.computeIfAbsent(slot, s -> new KeptInHeap()))),
+                slot,
+                worker,
+                run.encoder(errors.computeIfAbsent(slot, s -> new InProcessMemory()))),
         trainer,
         StepTime.constant(0.1 + 0.05 * slot));
   }

@@ -20,13 +20,13 @@ import org.estafette.simulation.MessageLoss;
 import org.estafette.simulation.SimulationPlan;
 
 /**
- * A small run without a server, all of it decided by a seed: which method on which graph, how many
- * workers, who joins later, their timeout, what is lost, and what else goes wrong.
+ * A small run without a server, whose method, graph, settings and faults are all derived from a
+ * seed.
  *
  * @param seed names the case
  * @param kind which method, at which pace
  * @param graph who exchanges with whom
- * @param request what the workers are made for: rounds, waiting, and the method's options
+ * @param request the workers' rounds, timeout and method options
  * @param network links, losses, joins, faults
  */
 record PeerChaosCase(
@@ -71,8 +71,8 @@ record PeerChaosCase(
     PeerProvider.Request request = new PeerProvider.Request(rounds, seed, kind.options());
     GraphView graph = kind.graphs().over(n, key, request);
     PeerChaosCase all = new PeerChaosCase(seed, kind, graph, request, network);
-    // As published it blows up where a weight becomes small, as after losses: that is no fault.
-    return kind.invariant().equals(new Invariant.PushSum(false, false)) ? all.undisturbed() : all;
+    // Published push-sum is expected to diverge once lost messages make a weight small.
+    return kind.invariant().equals(new Invariant.PushSum(false, false)) ? all.withoutFaults() : all;
   }
 
   /** Cuts between a worker and the server become cuts between two workers. */
@@ -95,7 +95,7 @@ record PeerChaosCase(
   }
 
   /** The same run in which nothing goes wrong and nobody joins later. */
-  PeerChaosCase undisturbed() {
+  PeerChaosCase withoutFaults() {
     return new PeerChaosCase(
         seed,
         kind,
@@ -109,16 +109,16 @@ record PeerChaosCase(
   }
 
   /**
-   * Second from which on nothing goes wrong, and what did has left the sums of a relay. Not at
-   * everybody's own pace: who is done before another joins sends nothing any more.
+   * The time by which faults have ceased and relayed sums have recovered. Never reached in
+   * asynchronous runs, where a worker may finish, and stop sending, before another joins.
    */
-  double calm() {
+  double stableFrom() {
     return network.losses().lost() > 0 || kind.pace() == PeerPlan.Pace.ASYNCHRONOUS
         ? Double.POSITIVE_INFINITY
         : FAULTY_SECONDS + 40;
   }
 
-  /** f_s(x) = ½ Σ (j+1)/2·(x_j − s mod 2)², one a slot. */
+  /** f_s(x) = ½ Σ (j+1)/2·(x_j − s mod 2)², one per slot. */
   LocalTrainer trainer() {
     int dimension = Math.toIntExact(LAYOUT.length());
     return new ReferenceTrainer(

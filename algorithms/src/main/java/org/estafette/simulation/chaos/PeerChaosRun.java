@@ -34,7 +34,7 @@ public final class PeerChaosRun {
   private static final double HORIZON = 20_000;
 
   /** Seconds after the end of a run by which no message is in flight any more. */
-  private static final double CALM = 200;
+  private static final double DRAIN_SECONDS = 200;
 
   private final PeerChaosCase run;
   private final Mutation mutation;
@@ -47,15 +47,15 @@ public final class PeerChaosRun {
   private int averages;
 
   /**
-   * Makes workers, and what they are made of, worse than they are; by default not.
+   * Puts a deliberate bug into workers or their parts, to test the checker.
    *
-   * @param known whether the replay knows what the method is made to do
+   * @param replayed whether the replay's method has the same bug
    */
   record Mutation(
       UnaryOperator<PeerMethod> method,
       UnaryOperator<UpdateQueue> mailbox,
       UnaryOperator<Peer> peer,
-      boolean known) {
+      boolean replayed) {
     static final Mutation NOTHING = new Mutation(m -> m, q -> q, p -> p, true);
 
     static Mutation method(UnaryOperator<PeerMethod> mutation) {
@@ -100,9 +100,10 @@ public final class PeerChaosRun {
     try (simulator) {
       simulator.start();
       simulator.run(HORIZON, simulator::finished);
-      simulator.run(Math.max(simulator.now(), PeerChaosCase.FAULTY_SECONDS) + CALM, () -> false);
-      simulator.run(HORIZON, simulator::finished); // Who came back late has rounds left.
-      simulator.run(simulator.now() + CALM, () -> false);
+      simulator.run(
+          Math.max(simulator.now(), PeerChaosCase.FAULTY_SECONDS) + DRAIN_SECONDS, () -> false);
+      simulator.run(HORIZON, simulator::finished); // Late joiners have rounds left.
+      simulator.run(simulator.now() + DRAIN_SECONDS, () -> false);
       finished = simulator.finished();
       loss = loss(simulator.mean());
       for (int slot = 0; slot < run.network().workers(); slot++) {
@@ -120,11 +121,11 @@ public final class PeerChaosRun {
             history.facts(),
             new PeerChecker.Run(
                 run.kind().invariant(),
-                run.kind().provider() instanceof PeerMethodProvider made
-                    ? who -> method(made, mutation.known())
+                run.kind().provider() instanceof PeerMethodProvider methodProvider
+                    ? who -> method(methodProvider, mutation.replayed())
                     : null,
                 held,
-                run.calm()));
+                run.stableFrom()));
     return new Verdict(
         run.seed(),
         run.kind().name(),
@@ -149,7 +150,7 @@ public final class PeerChaosRun {
     x.fill(5);
     StepTime time = StepTime.constant(0.1 + 0.05 * slot);
     PeerProvider provider = run.kind().provider();
-    if (!(provider instanceof PeerMethodProvider made)) {
+    if (!(provider instanceof PeerMethodProvider methodProvider)) {
       return new WorkerSetup<>(
           mutation
               .peer()
@@ -158,7 +159,8 @@ public final class PeerChaosRun {
           trainer,
           time);
     }
-    PeerMethod method = history.recording(PeerId.worker(slot), incarnation, method(made, true));
+    PeerMethod method =
+        history.recording(PeerId.worker(slot), incarnation, method(methodProvider, true));
     Peer peer =
         late
             ? PeerWorker.joining(run.request().plan(), run.graph(), method, x)
@@ -170,9 +172,9 @@ public final class PeerChaosRun {
         time);
   }
 
-  private PeerMethod method(PeerMethodProvider provider, boolean spoilt) {
+  private PeerMethod method(PeerMethodProvider provider, boolean mutated) {
     PeerMethod method = provider.method(run.request(), PeerChaosCase.LAYOUT, Precision.FLOAT64);
-    return spoilt ? mutation.method().apply(method) : method;
+    return mutated ? mutation.method().apply(method) : method;
   }
 
   private void decided(double at, PeerId who, Decision decision) {

@@ -33,7 +33,7 @@ import org.estafette.topology.advice.GraphNeeds;
  * @param pace one of the method's
  * @param options of the method
  * @param graphs those that it runs on
- * @param invariant what it keeps true over all workers, whatever goes wrong
+ * @param invariant what it maintains across all workers despite faults
  */
 record PeerScenario(
     String name,
@@ -46,8 +46,8 @@ record PeerScenario(
   private static final List<String> GRAPHS = List.of("ring", "chain", "complete", "star");
 
   /**
-   * Those whose invariant is known, then every other registered method at each of its paces: of
-   * them only those promises are checked that all methods keep.
+   * The methods with a known invariant, followed by every other registered method at each of its
+   * paces. For the latter, only the guarantees common to all methods are checked.
    */
   static final List<PeerScenario> ALL = all();
 
@@ -143,7 +143,7 @@ record PeerScenario(
         provider,
         pace,
         OptionValues.of(provider.methodInfo().options(), Map.of()),
-        (n, key, request) -> usualGraph(provider, n, key, request),
+        (n, key, request) -> defaultGraph(provider, n, key, request),
         invariant);
   }
 
@@ -161,12 +161,12 @@ record PeerScenario(
     return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), n - 1));
   }
 
-  private static GraphView usualGraph(
+  private static GraphView defaultGraph(
       PeerProvider provider, int n, long key, PeerProvider.Request request) {
     List<String> kinds =
         switch (provider.graphNeeds()) {
           case GraphNeeds.Tree tree -> TREES;
-          // What is left after losses has to suffice too, which is sure of a complete graph only.
+          // Only a complete graph is sure to meet this requirement after losses too.
           case GraphNeeds.Averaging a when a.above() > -1 -> List.of("complete");
           default -> GRAPHS;
         };

@@ -21,8 +21,8 @@ import org.estafette.memory.VectorPool;
  * @param refused pushes or messages refused, by reason
  * @param wasted local steps that overlapping workers began and gave up
  * @param loss final loss, averaged over all functions
- * @param held number of checks of each promise; only without a server
- * @param violations broken promises; empty if all is well
+ * @param held number of checks of each guarantee; only without a server
+ * @param violations violated guarantees; empty if all is well
  */
 public record Verdict(
     long seed,
@@ -49,7 +49,7 @@ public record Verdict(
           new Violation(
               Violation.Guarantee.ACCOUNTED_FOR,
               Double.NaN,
-              pool.outstanding() + " vectors were not given back (expected 0)"));
+              pool.outstanding() + " vectors were not released (expected 0)"));
     }
     return all;
   }

@@ -1,6 +1,6 @@
 /**
- * Whole small runs under random faults: what they are made of, how they are run, and the verdict on
- * each, from its seed alone.
+ * Small simulated runs under random faults, each generated from a seed and checked against the
+ * guarantees.
  *
  * <p>May enter: the simulator, faults, the history's checker. May not enter: clocks, files, what a
  * command line prints.

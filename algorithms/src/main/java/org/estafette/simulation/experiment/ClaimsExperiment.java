@@ -16,7 +16,7 @@ public final class ClaimsExperiment implements Experiment {
   /**
    * All registered methods of a kind.
    *
-   * @param kind what their classes are registered as
+   * @param kind the service interface under which they are registered
    */
   public ClaimsExperiment(String name, String about, Class<? extends MethodClaims> kind) {
     this(name, about, registered(kind));
@@ -49,7 +49,7 @@ public final class ClaimsExperiment implements Experiment {
 
   @Override
   public ExperimentResult run(Effort effort, Progress progress) {
-    // Methods share nothing, so that they can be measured at the same time.
+    // Methods share nothing, so they can be measured in parallel.
     List<List<Claim>> measured =
         methods.parallelStream()
             .map(method -> {

@@ -36,10 +36,7 @@ public final class DiagonalQuadratics implements ReferenceTrainer.Objective {
     return new DiagonalQuadratics(a, c);
   }
 
-  /**
-   * Workers whose functions are steeper and steeper, up to {@code spread} times, around optima that
-   * differ.
-   */
+  /** Workers with different optima and increasing curvature, up to a factor of {@code spread}. */
   public static DiagonalQuadratics steeper(int workers, int dimension, double spread, long seed) {
     RandomStream random = CounterRandom.stream(CounterRandom.key(seed, 6));
     double[][] a = new double[workers][dimension];
@@ -85,7 +82,7 @@ public final class DiagonalQuadratics implements ReferenceTrainer.Objective {
     return loss;
   }
 
-  /** How much of the mean function's excess over its least value at 0 is left at x. */
+  /** The relative suboptimality of the mean function: (f(x) − f*)/(f(0) − f*). */
   public double excess(Float64Vector x) {
     double left = 0;
     double whole = 0;

@@ -2,7 +2,7 @@ package org.estafette.simulation.experiment;
 
 /** A published comparison that can be run again. */
 public interface Experiment {
-  /** What the command line calls it. */
+  /** Its name on the command line. */
   String name();
 
   /** One sentence: what is compared, and what is claimed. */
@@ -12,7 +12,7 @@ public interface Experiment {
    * Runs it.
    *
    * @param effort how much of it
-   * @param progress told what was done, a line now and then
+   * @param progress receives occasional progress lines
    */
   ExperimentResult run(Effort effort, Progress progress);
 
@@ -20,17 +20,17 @@ public interface Experiment {
    * How much of an experiment is run.
    *
    * @param quick fewer sizes, seeds and rounds: the same claims in a fraction of the time
-   * @param seed of everything that is random
+   * @param seed the random seed
    */
   record Effort(boolean quick, long seed) {
     /** The quick form, seed 0. */
     public static final Effort QUICK = new Effort(true, 0);
   }
 
-  /** Hears how far an experiment is. */
+  /** Receives progress lines. */
   @FunctionalInterface
   interface Progress {
-    /** Says nothing. */
+    /** Discards them. */
     Progress SILENT = line -> {};
 
     /** One line. */

@@ -24,7 +24,7 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
   }
 
   /**
-   * One claim held against what was measured.
+   * A claim and its measurement.
    *
    * @param text what is claimed, with its margin
    * @param measured what was seen
@@ -44,16 +44,16 @@ public record ExperimentResult(List<Claim> claims, List<Table> tables, List<Figu
   /**
    * A table.
    *
-   * @param name file name without its ending
+   * @param name file name without extension
    * @param title what it shows, with units
-   * @param columns heads
+   * @param columns column headers
    * @param rows cells: texts and numbers; NaN if there is none
    */
   public record Table(String name, String title, List<String> columns, List<List<Object>> rows) {
     /**
      * Copies the lists.
      *
-     * @throws IllegalArgumentException if a row has another length than the heads
+     * @throws IllegalArgumentException if a row does not have one cell per column
      */
     public Table {
       columns = List.copyOf(columns);

@@ -7,17 +7,16 @@ import org.estafette.simulation.LockStep;
 import org.estafette.simulation.quadratic.RandomQuadratics;
 
 /**
- * Fewest rounds to an error over a grid of learning rates.
+ * The result of a grid search for the learning rate that reaches a target error fastest.
  *
- * @param rounds after which the error stays below the target; {@link #NEVER} where no rate got
- *     there
+ * @param rounds after which the error stays below the target; {@link #NEVER} if no rate reached it
  * @param rate the learning rate that did; NaN if none did
  */
 record LearningRateSearch(int rounds, double rate) {
   static final int NEVER = -1;
 
   /** Rounds for which the error must stay below. */
-  static final int STAYS = 200;
+  static final int STABLE_ROUNDS = 200;
 
   /** 2^(k/4) for k = −44 … 8, as in the reference sweep: from 0.0005 to 4. */
   static double[] grid() {
@@ -32,7 +31,7 @@ record LearningRateSearch(int rounds, double rate) {
     return rounds != NEVER;
   }
 
-  /** Rounds, or the limit where it was not reached: a lower bound then. */
+  /** The rounds, or {@code limit} as a lower bound if the target was not reached. */
   int atLeast(int limit) {
     return reached() ? rounds : limit;
   }
@@ -41,7 +40,7 @@ record LearningRateSearch(int rounds, double rate) {
    * Tries the grid from the largest rate down, giving a rate up as soon as it cannot win.
    *
    * @param target error below which the mean of the workers is to stay
-   * @param limit most rounds of a run
+   * @param limit maximum rounds of a run
    */
   static LearningRateSearch of(
       MethodVariant variant, RandomQuadratics task, double target, int limit) {
@@ -66,7 +65,7 @@ record LearningRateSearch(int rounds, double rate) {
         .get(tasks.size() / 2);
   }
 
-  /** Rounds at one rate; {@link #NEVER} where they are not fewer than {@code toBeat}. */
+  /** Rounds at one rate; {@link #NEVER} if they are not fewer than {@code toBeat}. */
   private static int rounds(
       MethodVariant variant,
       RandomQuadratics task,
@@ -74,20 +73,20 @@ record LearningRateSearch(int rounds, double rate) {
       double target,
       int toBeat,
       int limit) {
-    double hopeless = 1e6 * Math.max(1, task.error(Float64Vector.zeros(task.dimension())));
+    double divergedAbove = 1e6 * Math.max(1, task.error(Float64Vector.zeros(task.dimension())));
     int below = 0;
     try (LockStep run = variant.start(task, rate)) {
       for (int t = 1; t <= limit; t++) {
         run.round();
         double error = task.error(run.mean());
         if (!(error < target)) {
-          if (t + 1 >= toBeat || !(error < hopeless)) {
+          if (t + 1 >= toBeat || !(error < divergedAbove)) {
             return NEVER;
           }
           below = 0;
         } else {
           below++;
-          if (below == STAYS) {
+          if (below == STABLE_ROUNDS) {
             return t - below + 1;
           }
         }

@@ -13,6 +13,6 @@ public interface MethodClaims {
   /** The method, as the table names it. */
   String method();
 
-  /** Measures it, in seconds. */
+  /** Measures the claims; takes a few seconds. */
   List<Claim> measure(Effort effort);
 }

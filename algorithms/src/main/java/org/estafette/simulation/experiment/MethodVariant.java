@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPlan;
@@ -33,9 +34,9 @@ import org.estafette.topology.TopologyOptions;
  *
  * @param name of both
  * @param graph who exchanges with whom
- * @param correction κ: how much slower than SGD the method moves at the same learning rate; 1 but
- *     for relayed models
- * @param methods new methods, one a worker
+ * @param correction κ: how much slower than SGD the method moves at the same learning rate; 1
+ *     except for relayed models
+ * @param methods creates one instance of the method per worker
  */
 record MethodVariant(
     String name, GraphView graph, double correction, Supplier<List<PeerMethod>> methods) {
@@ -79,7 +80,7 @@ record MethodVariant(
     return start(task, rate, 0, MessageLoss.NONE, 0);
   }
 
-  /** All that are compared by their rounds to an error. */
+  /** The variants compared by the rounds that they need to reach a target error. */
   static List<MethodVariant> compared(int n) {
     List<MethodVariant> all = new ArrayList<>(relays(n));
     all.add(d2("ring", n, false));
@@ -93,9 +94,9 @@ record MethodVariant(
   }
 
   /**
-   * RelaySGD on chain, binary tree and star. In the first rounds the start stands for the models
-   * that have not come yet, as in the authors' program: with the own half step the workers begin
-   * farther apart, and need more rounds the more their data differ.
+   * RelaySGD on a chain, a binary tree and a star. As in the authors' code, the initial model
+   * substitutes for models that have not arrived yet. Substituting a worker's own half step would
+   * spread the workers out, and cost more rounds the more their data differ.
    */
   static List<MethodVariant> relays(int n) {
     return List.of(
@@ -130,7 +131,7 @@ record MethodVariant(
   }
 
   private static MethodVariant relayed(String name, String kind, int n, Fill fill) {
-    Graph graph = Topologies.named(kind, n, options());
+    Graph graph = topology(kind, n);
     return new MethodVariant(
         name,
         gossiping(graph),
@@ -141,13 +142,13 @@ record MethodVariant(
   private static MethodVariant relayedGradients(String kind, int n) {
     return new MethodVariant(
         GRADIENTS,
-        gossiping(Topologies.named(kind, n, options())),
+        gossiping(topology(kind, n)),
         1,
         many(n, () -> new RelayGrad(LENGTH, Precision.FLOAT64)));
   }
 
   static MethodVariant allReduce(int n) {
-    return gossip("all-reduce", Topologies.named("complete", n, options()), DPSGD, DIMENSION);
+    return gossip("all-reduce", topology("complete", n), DPSGD, DIMENSION);
   }
 
   static MethodVariant gossip(String kind, int n) {
@@ -155,13 +156,13 @@ record MethodVariant(
   }
 
   static MethodVariant gossip(String kind, int n, int dimension) {
-    return gossip("DP-SGD " + kind, Topologies.named(kind, n, options()), DPSGD, dimension);
+    return gossip("DP-SGD " + kind, topology(kind, n), DPSGD, dimension);
   }
 
   static MethodVariant d2(String kind, int n, boolean lazy) {
     return gossip(
         (lazy ? "exact diffusion " : "D² ") + kind,
-        Topologies.named(kind, n, options()),
+        topology(kind, n),
         length -> new D2(length, Precision.FLOAT64, lazy),
         DIMENSION);
   }
@@ -169,7 +170,7 @@ record MethodVariant(
   private static MethodVariant tracking(String kind, int n) {
     return gossip(
         "gradient tracking " + kind,
-        Topologies.named(kind, n, options()),
+        topology(kind, n),
         length -> new GradientTracking(length, Precision.FLOAT64),
         DIMENSION);
   }
@@ -190,20 +191,14 @@ record MethodVariant(
   }
 
   private static Supplier<List<PeerMethod>> many(int n, Supplier<PeerMethod> one) {
-    return () -> {
-      List<PeerMethod> made = new ArrayList<>();
-      for (int i = 0; i < n; i++) {
-        made.add(one.get());
-      }
-      return made;
-    };
+    return () -> Stream.generate(one).limit(n).toList();
   }
 
-  private static GraphView gossiping(Graph graph) {
+  static GraphView gossiping(Graph graph) {
     return GraphView.gossip(graph, MixingMatrix::metropolisHastings);
   }
 
-  private static TopologyOptions options() {
-    return TopologyOptions.defaults();
+  static Graph topology(String kind, int n) {
+    return Topologies.named(kind, n, TopologyOptions.defaults());
   }
 }

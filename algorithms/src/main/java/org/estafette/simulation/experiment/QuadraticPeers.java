@@ -22,10 +22,10 @@ import org.estafette.simulation.WorkerSetup;
 import org.estafette.simulation.quadratic.RandomQuadratics;
 
 /**
- * Workers without a server on the random quadratics, in virtual time: one local step a round at a
+ * Workers without a server on the random quadratics, in virtual time: one local step per round at a
  * constant rate, from x = 0.
  *
- * @param task whose function of the slot each worker has
+ * @param task provides one function per slot
  * @param graph who exchanges with whom
  * @param plan rounds and waiting
  * @param rate learning rate
@@ -38,13 +38,13 @@ record QuadraticPeers(
     double rate,
     List<Double> secondsPerStep) {
 
-  /** Makes a worker's side of a method. */
+  /** Creates one worker's instance of a method. */
   @FunctionalInterface
   interface Method {
     PeerMethod make(long length, Precision precision);
   }
 
-  /** Workers of a method of rounds; replacements of the dead fetch their parameters. */
+  /** Workers of a round-based method; replacements fetch their parameters from a neighbour. */
   PeerSimulator of(Method method, SimulationPlan simulation) {
     return simulator(
         simulation,
@@ -55,7 +55,7 @@ record QuadraticPeers(
               incarnation == 1
                   ? PeerWorker.starting(plan, graph, made, x)
                   : PeerWorker.joining(plan, graph, made, x);
-          return new Placed(peer, mailbox);
+          return new Worker(peer, mailbox);
         });
   }
 
@@ -64,28 +64,28 @@ record QuadraticPeers(
     return simulator(
         simulation,
         (incarnation, x) ->
-            new Placed(
+            new Worker(
                 PairwiseWorker.starting(plan, graph, x, seed),
                 new FifoQueue(QueueOptions.of(256, 1))));
   }
 
-  private record Placed(Peer peer, UpdateQueue mailbox) {}
+  private record Worker(Peer peer, UpdateQueue mailbox) {}
 
-  private interface Placing {
-    Placed place(int incarnation, FlatVector x);
+  private interface Factory {
+    Worker create(int incarnation, FlatVector x);
   }
 
-  private PeerSimulator simulator(SimulationPlan simulation, Placing placing) {
+  private PeerSimulator simulator(SimulationPlan simulation, Factory factory) {
     int length = Math.toIntExact(MethodVariant.LENGTH);
     VectorPool pool = VectorPool.unbounded("simulated", Precision.FLOAT64, length);
     ReferenceTrainer trainer = new ReferenceTrainer(length, task.gradients(0, 0), t -> rate);
     return new PeerSimulator(
         simulation,
         (slot, incarnation) -> {
-          Placed placed = placing.place(incarnation, Float64Vector.zeros(length));
+          Worker worker = factory.create(incarnation, Float64Vector.zeros(length));
           return new WorkerSetup<>(
-              placed.peer(),
-              placed.mailbox(),
+              worker.peer(),
+              worker.mailbox(),
               trainer,
               StepTime.constant(secondsPerStep.get(slot)));
         },

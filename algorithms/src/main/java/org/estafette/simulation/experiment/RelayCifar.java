@@ -5,6 +5,8 @@ import static org.estafette.simulation.experiment.RelayQuadratics.text;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.estafette.algorithm.data.ImageDataset;
 import org.estafette.algorithm.data.ImageTask;
 import org.estafette.algorithm.data.Partition;
@@ -34,17 +36,14 @@ import org.estafette.simulation.experiment.ExperimentResult.Figure;
 import org.estafette.simulation.experiment.ExperimentResult.Series;
 import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.topology.Graph;
-import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTiming;
 import org.estafette.topology.RelayTree;
-import org.estafette.topology.Topologies;
-import org.estafette.topology.TopologyOptions;
 
 /**
- * Images dealt unevenly: with a small α of the Dirichlet distribution a worker sees few classes.
- * DP-SGD loses accuracy then, RelaySGD much less (RelaySGD paper, table 2).
+ * Non-IID images: with a small Dirichlet α, each worker sees few classes. DP-SGD then loses
+ * accuracy, RelaySGD much less (RelaySGD paper, table 2).
  *
- * <p>One step a round, SGD without momentum; a learning rate falls linearly to a tenth over the
+ * <p>One step per round, SGD without momentum; a learning rate falls linearly to a tenth over the
  * last quarter. Accuracy is that of the workers' own models, averaged, and of the worst one.
  */
 public final class RelayCifar implements Experiment {
@@ -61,7 +60,8 @@ public final class RelayCifar implements Experiment {
   private static final double RATE = 0.3;
 
   /**
-   * Before κ: with relayed, older models a step as long as gossip's is too long where data differ.
+   * Before the correction κ. Relayed models are stale, so gossip's rate is too high on non-IID
+   * data.
    */
   private static final double RELAY_RATE = 0.15;
 
@@ -70,13 +70,8 @@ public final class RelayCifar implements Experiment {
   private static final double[] ALPHAS = {1, 0.1, 0.01};
 
   private final Device device;
-  private final ImageSource pictures;
+  private final ImageSource images;
   private final String source;
-
-  /** Makes a worker's side for vectors of a length. */
-  private interface Maker {
-    PeerMethod make(long length);
-  }
 
   /**
    * A method on its graph.
@@ -84,16 +79,13 @@ public final class RelayCifar implements Experiment {
    * @param main whether the claims are about it
    * @param rate learning rate
    */
-  private record Side(String name, boolean main, GraphView graph, double rate, Maker maker) {
+  private record Variant(
+      String name, boolean main, GraphView graph, double rate, LongFunction<PeerMethod> factory) {
     List<PeerMethod> methods(long length) {
-      List<PeerMethod> all = new ArrayList<>();
-      for (int i = 0; i < N; i++) {
-        all.add(maker.make(length));
-      }
-      return all;
+      return Stream.generate(() -> factory.apply(length)).limit(N).toList();
     }
 
-    /** Where the method hands out a momentum m: Δ ← (Δ + η·μ·m)/(1 + μ). */
+    /** If the method provides a momentum m: Δ ← (Δ + η·μ·m)/(1 + μ). */
     void momentum(PeerMethod method, double eta, FlatVector delta) {
       List<FlatVector> moments = method.moments();
       if (!moments.isEmpty()) {
@@ -103,12 +95,12 @@ public final class RelayCifar implements Experiment {
     }
   }
 
-  /** A run at one α, as far as it went. */
-  private record Seen(
+  /** The result of a run at one α. */
+  private record Measurement(
       String method, double alpha, double mean, double worst, double loss, Series curve) {}
 
   /**
-   * What a run of it costs.
+   * The size of a run.
    *
    * @param channels of the network's blocks
    * @param batch images of a step
@@ -123,13 +115,13 @@ public final class RelayCifar implements Experiment {
    * @param device trains
    * @param source what the images are, in words
    */
-  public RelayCifar(Device device, ImageSource pictures, String source) {
+  public RelayCifar(Device device, ImageSource images, String source) {
     this.device = device;
-    this.pictures = pictures;
+    this.images = images;
     this.source = source;
   }
 
-  /** The experiment on generated textures, for where no data is at hand. */
+  /** The experiment on generated textures, which needs no dataset. */
   public static RelayCifar generated(Device device) {
     return new RelayCifar(
         device,
@@ -156,14 +148,13 @@ public final class RelayCifar implements Experiment {
             ? new Size(List.of(8, 16), 16, 600, 30)
             : new Size(List.of(16, 32, 64), 32, 450, 40);
     progress.line(source + ", " + N + " workers, " + size.rounds() + " rounds");
-    List<Seen> all = new ArrayList<>();
+    List<Measurement> all = new ArrayList<>();
     for (double alpha : effort.quick() ? new double[] {1, 0.01} : ALPHAS) {
-      ImageDataset data =
-          pictures.dataset(N, new Partition.BalancedDirichlet(alpha), effort.seed());
-      for (Side side : compared(N)) {
-        // The claim is about the first two; the others show themselves where it is hardest.
-        if (side.main() || (!effort.quick() && alpha == ALPHAS[ALPHAS.length - 1])) {
-          all.add(train(side, data, alpha, size, effort, progress));
+      ImageDataset data = images.dataset(N, new Partition.BalancedDirichlet(alpha), effort.seed());
+      for (Variant variant : compared(N)) {
+        // The claims concern the first two; the others run only at the smallest α.
+        if (variant.main() || (!effort.quick() && alpha == ALPHAS[ALPHAS.length - 1])) {
+          all.add(train(variant, data, alpha, size, effort, progress));
         }
       }
     }
@@ -171,29 +162,26 @@ public final class RelayCifar implements Experiment {
   }
 
   /** What is compared on images. */
-  private static List<Side> compared(int n) {
-    Graph tree = Topologies.named("binary-tree", n, TopologyOptions.defaults());
-    GraphView ring =
-        GraphView.gossip(
-            Topologies.named("ring", n, TopologyOptions.defaults()),
-            MixingMatrix::metropolisHastings);
+  private static List<Variant> compared(int n) {
+    Graph tree = MethodVariant.topology("binary-tree", n);
+    GraphView ring = MethodVariant.gossiping(MethodVariant.topology("ring", n));
     RelayTree relay = RelayTree.of(tree, 1);
     double kappa = relay.correction(RelayTiming.SYNCHRONOUS);
     return List.of(
-        new Side(
+        new Variant(
             RELAY,
             true,
             GraphView.relay(relay),
             RELAY_RATE * kappa,
             length -> new RelaySgd(Fill.START, length, Precision.FLOAT32)),
-        new Side(GOSSIP, true, ring, RATE, RelayCifar::dpSgd),
-        new Side(
+        new Variant(GOSSIP, true, ring, RATE, RelayCifar::dpSgd),
+        new Variant(
             "quasi-global momentum ring",
             false,
             ring,
             RATE,
             length -> new QuasiGlobalMomentum(dpSgd(length), length, Precision.FLOAT32, MU)),
-        new Side(
+        new Variant(
             "exact diffusion ring",
             false,
             ring,
@@ -205,14 +193,19 @@ public final class RelayCifar implements Experiment {
     return new DpSgd(length, Precision.FLOAT32, false);
   }
 
-  private Seen train(
-      Side side, ImageDataset data, double alpha, Size size, Effort effort, Progress progress) {
+  private Measurement train(
+      Variant variant,
+      ImageDataset data,
+      double alpha,
+      Size size,
+      Effort effort,
+      Progress progress) {
     ConvNetConfig config = new ConvNetConfig(data.form(), size.channels(), 8, data.classes());
     // One trainer for all: SGD keeps nothing between rounds. It steps at rate 1 times the schedule.
-    double[] rate = {side.rate()};
+    double[] rate = {variant.rate()};
     TrainerOptions options =
         new TrainerOptions(new Sgd(5e-4), (LearningRate) step -> rate[0], 0, false);
-    String name = side.name() + ", α=" + number(alpha);
+    String name = variant.name() + ", α=" + number(alpha);
     List<Double> rounds = new ArrayList<>();
     List<Double> accuracies = new ArrayList<>();
     try (DeviceTrainer trainer =
@@ -222,28 +215,28 @@ public final class RelayCifar implements Experiment {
       try (ConvNet first = new ConvNet(device, config, 1)) {
         first.initialize(start, effort.seed());
       }
-      List<PeerMethod> methods = side.methods(trainer.dimension());
+      List<PeerMethod> methods = variant.methods(trainer.dimension());
       LockStep.Work work =
           (worker, round, at, delta) -> {
             trainer.load(at);
             trainer.train(new TrainOrder(1, worker, round, round, 1), () -> false);
             trainer.pseudoGradient(delta);
-            side.momentum(methods.get(worker), rate[0], delta);
+            variant.momentum(methods.get(worker), rate[0], delta);
             return rate[0];
           };
       try (LockStep run =
           new LockStep(
-              methods, side.graph(), PeerPlan.Pace.SYNCHRONOUS, work, MessageLoss.NONE, start)) {
+              methods, variant.graph(), PeerPlan.Pace.SYNCHRONOUS, work, MessageLoss.NONE, start)) {
         for (int t = 1; t <= size.rounds(); t++) {
           double left = (size.rounds() - t + 1) / (0.25 * size.rounds());
-          rate[0] = side.rate() * Math.max(0.1, Math.min(1, left));
+          rate[0] = variant.rate() * Math.max(0.1, Math.min(1, left));
           run.round();
           if (t % Math.max(1, size.rounds() / 6) == 0 && t < size.rounds()) {
             rounds.add((double) t);
             accuracies.add(accuracy(trainer, run.parameters(t % N), size.batches()));
           }
         }
-        return measured(name, side, alpha, run, trainer, size, rounds, accuracies, progress);
+        return measured(name, variant, alpha, run, trainer, size, rounds, accuracies, progress);
       }
     }
   }
@@ -253,9 +246,9 @@ public final class RelayCifar implements Experiment {
     return 100 * trainer.score(batches).accuracy();
   }
 
-  private static Seen measured(
+  private static Measurement measured(
       String name,
-      Side side,
+      Variant variant,
       double alpha,
       LockStep run,
       DeviceTrainer trainer,
@@ -275,10 +268,11 @@ public final class RelayCifar implements Experiment {
     rounds.add((double) size.rounds());
     accuracies.add(sum / N);
     progress.line(text("%s: accuracy %.1f %%, worst worker %.1f %%", name, sum / N, worst));
-    return new Seen(side.name(), alpha, sum / N, worst, loss, new Series(name, rounds, accuracies));
+    return new Measurement(
+        variant.name(), alpha, sum / N, worst, loss, new Series(name, rounds, accuracies));
   }
 
-  private static List<Claim> claims(List<Seen> all) {
+  private static List<Claim> claims(List<Measurement> all) {
     double gossip = lost(all, GOSSIP);
     double relay = lost(all, RELAY);
     double chance = 15;
@@ -295,18 +289,18 @@ public final class RelayCifar implements Experiment {
             learnt > 2 * chance && of(all, GOSSIP, 1).mean() > 2 * chance));
   }
 
-  private static Seen of(List<Seen> all, String method, double alpha) {
+  private static Measurement of(List<Measurement> all, String method, double alpha) {
     return all.stream()
         .filter(s -> s.method().equals(method) && s.alpha() == alpha)
         .findFirst()
         .orElseThrow();
   }
 
-  private static double lost(List<Seen> all, String method) {
+  private static double lost(List<Measurement> all, String method) {
     return of(all, method, 1).mean() - of(all, method, 0.01).mean();
   }
 
-  private Table table(List<Seen> all, Size size) {
+  private Table table(List<Measurement> all, Size size) {
     return new Table(
         "images",
         text(
@@ -318,13 +312,13 @@ public final class RelayCifar implements Experiment {
             .toList());
   }
 
-  private static Figure figure(List<Seen> all) {
+  private static Figure figure(List<Measurement> all) {
     return new Figure(
         "Accuracy by round (of one worker; the last point: mean of all)",
         "round",
         "validation accuracy, %",
         false,
         false,
-        all.stream().map(Seen::curve).toList());
+        all.stream().map(Measurement::curve).toList());
   }
 }

@@ -17,8 +17,8 @@ import org.estafette.simulation.quadratic.QuadraticsSpec;
 import org.estafette.simulation.quadratic.RandomQuadratics;
 
 /**
- * Lost messages: every message between two workers is lost by itself with a probability. What
- * RelaySGD then puts in the place of the missing models decides whether it matters.
+ * Each message between two workers is lost independently with some probability. The effect on
+ * RelaySGD depends on what it substitutes for the missing models.
  */
 public final class RelayLoss implements Experiment {
   private static final int N = 16;
@@ -154,10 +154,10 @@ public final class RelayLoss implements Experiment {
   }
 
   private static Table table(Map<String, Map<Double, Level>> levels, double[] losses, int seeds) {
-    List<String> heads = new ArrayList<>(List.of("method"));
+    List<String> headers = new ArrayList<>(List.of("method"));
     for (double p : losses) {
-      heads.add(text("error, %.0f %% lost", 100 * p));
-      heads.add(text("Ξ², %.0f %% lost", 100 * p));
+      headers.add(text("error, %.0f %% lost", 100 * p));
+      headers.add(text("Ξ², %.0f %% lost", 100 * p));
     }
     List<List<Object>> rows = new ArrayList<>();
     levels.forEach((name, byLoss) -> {
@@ -176,7 +176,7 @@ public final class RelayLoss implements Experiment {
             "Mean error of rounds 1001 to 1500, n=%d, σ=%.1f, ζ²=1, rate 0.05 (RelaySGD 0.05·κ), %d"
                 + " seeds",
             N, SIGMA, seeds),
-        heads,
+        headers,
         rows);
   }
 

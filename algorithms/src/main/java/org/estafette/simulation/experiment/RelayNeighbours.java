@@ -5,6 +5,7 @@ import static org.estafette.simulation.experiment.RelayQuadratics.text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.FlatVector;
@@ -16,8 +17,6 @@ import org.estafette.simulation.experiment.ExperimentResult.Figure;
 import org.estafette.simulation.experiment.ExperimentResult.Series;
 import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.topology.MixingMatrix;
-import org.estafette.topology.Topologies;
-import org.estafette.topology.TopologyOptions;
 import org.estafette.topology.spectrum.EffectiveNeighbours;
 import org.estafette.topology.spectrum.Spectrum;
 import org.estafette.topology.spectrum.ToyProblem;
@@ -84,8 +83,7 @@ public final class RelayNeighbours implements Experiment {
   }
 
   private static Row measure(String kind, Effort effort) {
-    MixingMatrix w =
-        MixingMatrix.metropolisHastings(Topologies.named(kind, N, TopologyOptions.defaults()));
+    MixingMatrix w = MixingMatrix.metropolisHastings(MethodVariant.topology(kind, N));
     Spectrum spectrum = Spectrum.of(w);
     EffectiveNeighbours neighbours = EffectiveNeighbours.mean(spectrum);
     ToyProblem.Best predicted = new ToyProblem(neighbours, D + 2).best();
@@ -104,7 +102,7 @@ public final class RelayNeighbours implements Experiment {
     return new Row(kind, spectrum.gap(), neighbours.at(gamma), predicted, bestStep, bestRate);
   }
 
-  /** r: by the factor 1 − r the mean of ‖x_i‖² shrinks each round. */
+  /** The rate r: the mean of ‖x_i‖² shrinks by a factor of 1 − r per round. */
   private static double rate(String kind, double step, Effort effort) {
     int seeds = effort.quick() ? 2 : 8;
     int settle = 20;
@@ -198,7 +196,7 @@ public final class RelayNeighbours implements Experiment {
     return rows.stream().filter(r -> r.graph().equals(graph)).findFirst().orElseThrow();
   }
 
-  private static double[] column(List<Row> rows, java.util.function.ToDoubleFunction<Row> value) {
+  private static double[] column(List<Row> rows, ToDoubleFunction<Row> value) {
     return rows.stream().mapToDouble(value).toArray();
   }
 

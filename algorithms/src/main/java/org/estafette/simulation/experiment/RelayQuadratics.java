@@ -1,6 +1,7 @@
 package org.estafette.simulation.experiment;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,8 +17,6 @@ import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.simulation.quadratic.QuadraticsSpec;
 import org.estafette.simulation.quadratic.RandomQuadratics;
 import org.estafette.topology.MixingMatrix;
-import org.estafette.topology.Topologies;
-import org.estafette.topology.TopologyOptions;
 import org.estafette.topology.spectrum.Spectrum;
 
 /**
@@ -48,7 +47,7 @@ public final class RelayQuadratics implements Experiment {
     final Map<Integer, Map<String, Map<Double, LearningRateSearch>>> all = new TreeMap<>();
 
     void put(int n, String method, double zeta2, LearningRateSearch tuning) {
-      all.computeIfAbsent(n, k -> new java.util.LinkedHashMap<>())
+      all.computeIfAbsent(n, k -> new LinkedHashMap<>())
           .computeIfAbsent(method, k -> new TreeMap<>())
           .put(zeta2, tuning);
     }
@@ -125,7 +124,7 @@ public final class RelayQuadratics implements Experiment {
     return rounds;
   }
 
-  /** Five instances where a few rounds more or less decide; for the others, which are slow, one. */
+  /** Five instances for RelaySGD, where a few rounds matter; one for the other, slower methods. */
   private static List<RandomQuadratics> tasks(MethodVariant c, int n, double zeta2, Effort effort) {
     int count = c.correction() > 1 ? 5 : 1;
     return LongStream.range(0, count)
@@ -200,10 +199,10 @@ public final class RelayQuadratics implements Experiment {
   }
 
   private static Table table(Rounds rounds, int n, double[] zetas) {
-    List<String> heads = new ArrayList<>(List.of("method"));
+    List<String> headers = new ArrayList<>(List.of("method"));
     for (double zeta2 : zetas) {
-      heads.add("rounds ζ²=" + number(zeta2));
-      heads.add("rate ζ²=" + number(zeta2));
+      headers.add("rounds ζ²=" + number(zeta2));
+      headers.add("rate ζ²=" + number(zeta2));
     }
     List<List<Object>> rows = new ArrayList<>();
     rounds
@@ -223,7 +222,7 @@ public final class RelayQuadratics implements Experiment {
             "Rounds to 1e-6 at the best rate of 2^(k/4), k = −44 … 8, n=%d (RelaySGD: median of"
                 + " five instances)",
             n),
-        heads,
+        headers,
         rows);
   }
 
@@ -250,7 +249,7 @@ public final class RelayQuadratics implements Experiment {
         series);
   }
 
-  /** Without noise DP-SGD stops at an error in proportion to ζ²; RelaySGD does not stop. */
+  /** Without noise DP-SGD plateaus at an error proportional to ζ²; RelaySGD converges. */
   private static void plateaus(
       int n,
       Effort effort,
@@ -348,7 +347,7 @@ public final class RelayQuadratics implements Experiment {
     return new Series(c.name(), x, y);
   }
 
-  /** With gradient noise all methods stop; RelaySGD at 0.1·κ stops where all-reduce at 0.1 does. */
+  /** With gradient noise all methods plateau; RelaySGD at 0.1·κ matches all-reduce at 0.1. */
   private static void noise(
       int n, Effort effort, Progress progress, List<Claim> claims, List<Table> tables) {
     int seeds = effort.quick() ? 4 : 16;
@@ -378,8 +377,8 @@ public final class RelayQuadratics implements Experiment {
       i++;
     }
     MethodVariant first = MethodVariant.relays(n).getFirst();
-    double double_ = plateau(first, task, 2 * SIGMA, seeds, effort.seed());
-    double growth = double_ / chain;
+    double doubled = plateau(first, task, 2 * SIGMA, seeds, effort.seed());
+    double growth = doubled / chain;
     claims.add(
         new Claim(
             text(
@@ -414,16 +413,14 @@ public final class RelayQuadratics implements Experiment {
     return sum / seeds / 1000;
   }
 
-  /** D² diverges where W has an eigenvalue below −1/3; with (W + I)/2 it does not. */
+  /** D² diverges if W has an eigenvalue below −1/3; with (W + I)/2 it does not. */
   private static void d2Stability(
       Effort effort, Progress progress, List<Claim> claims, List<Table> tables) {
     RandomQuadratics task = QuadraticsSpec.paper(D2_WORKERS, 1, effort.seed()).generate();
     List<List<Object>> rows = new ArrayList<>();
     for (String kind : List.of("torus", "hypercube", "social")) {
       double smallest =
-          Spectrum.of(
-                  MixingMatrix.metropolisHastings(
-                      Topologies.named(kind, D2_WORKERS, TopologyOptions.defaults())))
+          Spectrum.of(MixingMatrix.metropolisHastings(MethodVariant.topology(kind, D2_WORKERS)))
               .smallest();
       double plain = d2Error(MethodVariant.d2(kind, D2_WORKERS, false), task);
       double lazy = d2Error(MethodVariant.d2(kind, D2_WORKERS, true), task);
@@ -453,7 +450,7 @@ public final class RelayQuadratics implements Experiment {
       for (int t = 0; t < D2_ROUNDS && error < 1e6; t++) {
         run.round();
         error = task.error(run.mean());
-        // The mean may be right while the workers fly apart, until rounding takes it along.
+        // The mean can stay accurate while the workers diverge, until rounding errors reach it.
         error = Math.max(error, run.consensusDistance2() > 1e6 ? run.consensusDistance2() : 0);
       }
       return error;

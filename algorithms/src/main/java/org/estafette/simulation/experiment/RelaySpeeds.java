@@ -19,14 +19,11 @@ import org.estafette.simulation.experiment.ExperimentResult.Series;
 import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.simulation.quadratic.QuadraticsSpec;
 import org.estafette.simulation.quadratic.RandomQuadratics;
-import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTree;
-import org.estafette.topology.Topologies;
-import org.estafette.topology.TopologyOptions;
 
 /**
- * Workers of unequal speed that wait for nobody. In AD-PSGD the fast ones weigh more, and the model
- * settles beside the optimum; in asynchronous RelaySGD each counts once, however often it steps.
+ * Asynchronous workers of unequal speed. AD-PSGD gives the fast ones more weight, which biases the
+ * model; asynchronous RelaySGD counts each worker once, however often it steps.
  */
 public final class RelaySpeeds implements Experiment {
   private static final int N = 16;
@@ -37,7 +34,8 @@ public final class RelaySpeeds implements Experiment {
   /** RelaySGD moves slower by about the mean delay at the same rate. */
   private static final double RELAY_RATE = 0.3;
 
-  private record Seen(String name, double zeta2, Series error, double last, double distance2) {}
+  private record Measurement(
+      String name, double zeta2, Series error, double last, double distance2) {}
 
   @Override
   public String name() {
@@ -53,7 +51,7 @@ public final class RelaySpeeds implements Experiment {
   @Override
   public ExperimentResult run(Effort effort, Progress progress) {
     double horizon = effort.quick() ? 2000 : 4000;
-    List<Seen> all = new ArrayList<>();
+    List<Measurement> all = new ArrayList<>();
     for (double zeta2 : new double[] {0.1, 1}) {
       RandomQuadratics task = QuadraticsSpec.paper(N, zeta2, effort.seed()).generate();
       all.add(relay(task, zeta2, horizon, effort, progress));
@@ -62,7 +60,7 @@ public final class RelaySpeeds implements Experiment {
     return new ExperimentResult(claims(all), List.of(table(all, horizon)), List.of(figure(all)));
   }
 
-  /** Seconds a step, from 1 to 4: the last worker is four times slower than the first. */
+  /** Seconds per step, from 1 to 4: the last worker is four times slower than the first. */
   private static List<Double> speeds() {
     List<Double> seconds = new ArrayList<>();
     for (int i = 0; i < N; i++) {
@@ -75,10 +73,9 @@ public final class RelaySpeeds implements Experiment {
     return SimulationPlan.of(N, new Link(DELAY, 0)).losing(MessageLoss.of(LOST, effort.seed()));
   }
 
-  private static Seen relay(
+  private static Measurement relay(
       RandomQuadratics task, double zeta2, double horizon, Effort effort, Progress progress) {
-    RelayTree tree =
-        RelayTree.of(Topologies.named("binary-tree", N, TopologyOptions.defaults()), 1);
+    RelayTree tree = RelayTree.of(MethodVariant.topology("binary-tree", N), 1);
     PeerPlan plan = PeerPlan.of(1, 1, Long.MAX_VALUE).withPace(PeerPlan.Pace.ASYNCHRONOUS);
     QuadraticPeers peers =
         new QuadraticPeers(task, GraphView.relay(tree), plan, RELAY_RATE, speeds());
@@ -86,27 +83,24 @@ public final class RelaySpeeds implements Experiment {
         peers.of(
             (length, precision) -> new RelaySgd(Fill.HOLD, length, precision),
             simulation(effort))) {
-      return watch("RelaySGD", task, zeta2, simulator, horizon, progress);
+      return measure("RelaySGD", task, zeta2, simulator, horizon, progress);
     }
   }
 
-  private static Seen pairwise(
+  private static Measurement pairwise(
       RandomQuadratics task, double zeta2, double horizon, Effort effort, Progress progress) {
-    GraphView ring =
-        GraphView.gossip(
-            Topologies.named("ring", N, TopologyOptions.defaults()),
-            MixingMatrix::metropolisHastings);
+    GraphView ring = MethodVariant.gossiping(MethodVariant.topology("ring", N));
     PeerPlan plan =
         PeerPlan.of(1, 1, Long.MAX_VALUE)
             .withPace(PeerPlan.Pace.ASYNCHRONOUS)
             .withTimeout(4 * DELAY);
     QuadraticPeers peers = new QuadraticPeers(task, ring, plan, RATE, speeds());
     try (PeerSimulator simulator = peers.pairwise(simulation(effort), effort.seed())) {
-      return watch("AD-PSGD", task, zeta2, simulator, horizon, progress);
+      return measure("AD-PSGD", task, zeta2, simulator, horizon, progress);
     }
   }
 
-  private static Seen watch(
+  private static Measurement measure(
       String method,
       RandomQuadratics task,
       double zeta2,
@@ -132,11 +126,11 @@ public final class RelaySpeeds implements Experiment {
     }
     double last = sum / late;
     progress.line(text("%s: mean error %.1e over the last quarter", name, last));
-    return new Seen(
+    return new Measurement(
         name, zeta2, new Series(name, times, errors), last, simulator.consensusDistance2());
   }
 
-  private static List<Claim> claims(List<Seen> all) {
+  private static List<Claim> claims(List<Measurement> all) {
     double relay = Math.max(all.get(0).last(), all.get(2).last());
     double little = all.get(1).last();
     double much = all.get(3).last();
@@ -154,7 +148,7 @@ public final class RelaySpeeds implements Experiment {
             Math.abs(much / little / 10 - 1) <= 1.0 / 3));
   }
 
-  private static Table table(List<Seen> all, double horizon) {
+  private static Table table(List<Measurement> all, double horizon) {
     return new Table(
         "speeds",
         text(
@@ -167,13 +161,13 @@ public final class RelaySpeeds implements Experiment {
             .toList());
   }
 
-  private static Figure figure(List<Seen> all) {
+  private static Figure figure(List<Measurement> all) {
     return new Figure(
         "Error in virtual time",
         "virtual seconds",
         "f(x̄) − f*",
         false,
         true,
-        all.stream().map(Seen::error).toList());
+        all.stream().map(Measurement::error).toList());
   }
 }

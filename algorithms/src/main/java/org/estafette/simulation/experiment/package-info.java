@@ -1,9 +1,9 @@
 /**
- * Published comparisons of decentralised methods, repeated: what is run, the table and curves that
- * come out, and whether what the papers claim holds.
+ * Reproductions of published comparisons of decentralised methods. Each yields tables, curves and a
+ * verdict on the paper's claims.
  *
  * <p>May enter: tasks, methods, the simulators, claims with their margins. May not enter: files,
- * pages, clocks, threads; who runs an experiment writes and shows what it found.
+ * pages, clocks, threads; the caller stores and displays the results.
  */
 @NullMarked
 package org.estafette.simulation.experiment;

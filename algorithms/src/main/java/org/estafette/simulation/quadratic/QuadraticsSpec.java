@@ -5,7 +5,7 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 
 /**
- * What a random instance is to be like. The start is x = 0.
+ * The specification of a random instance. The start is x = 0.
  *
  * <p>A_i = U_i·diag(s)·V_iᵀ with random orthogonal U_i, V_i and singular values s spread evenly
  * over [μ, L], so that grad_i is L²-smooth and μ²-strongly monotone. The optimum is a random point
@@ -19,7 +19,7 @@ import org.estafette.algorithm.random.RandomStream;
  * @param mu μ, smallest singular value
  * @param smoothness L, largest singular value
  * @param distance r₀ = ‖x* − 0‖
- * @param seed decides all that is random
+ * @param seed the random seed
  */
 public record QuadraticsSpec(
     int workers,
@@ -113,7 +113,7 @@ public record QuadraticsSpec(
     return g;
   }
 
-  /** Rows of a random orthogonal matrix: normal vectors, orthonormalised twice over. */
+  /** Rows of a random orthogonal matrix: normal vectors, orthonormalised twice. */
   private static double[][] orthogonal(RandomStream random, int d) {
     double[][] rows = new double[d][];
     for (int k = 0; k < d; k++) {

@@ -7,7 +7,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 
 /**
- * One least-squares function a worker, as in the RelaySGD paper (arXiv 2110.04175, appendix):
+ * One least-squares function per worker, as in the RelaySGD paper (arXiv 2110.04175, appendix):
  *
  * <pre>
  * grad_i(x) = A_iᵀ(A_i·x − b_i)             what worker i steps along; no factor 2
@@ -61,7 +61,7 @@ public final class RandomQuadratics {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "matrices=%d, vectors=%d (expected as many, at least one, with a row)",
+              "matrices=%d, vectors=%d (expected equal counts, at least one, and at least one row)",
               a.length,
               b.length));
     }

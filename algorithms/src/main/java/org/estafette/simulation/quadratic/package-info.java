@@ -1,5 +1,5 @@
 /**
- * The random quadratics on which decentralised methods are compared: one least-squares function a
+ * The random quadratics on which decentralised methods are compared: one least-squares function per
  * worker, with a known optimum, a chosen heterogeneity and a chosen condition, in float64.
  *
  * <p>May enter: functions, their gradients, noise and exact optima. May not enter: methods, graphs,

@@ -20,7 +20,7 @@ class ChaosRunTest {
   }
 
   @Test
-  void noScheduleOfFaultsShouldBreakAPromise() {
+  void noScheduleOfFaultsShouldViolateAGuarantee() {
     Long one = Long.getLong("estafette.seed");
     int takeovers = 0;
     int faults = 0;
@@ -38,7 +38,7 @@ class ChaosRunTest {
       reasons.addAll(v.refused().keySet());
     }
     if (one == null) {
-      // A test of calm weather would prove nothing.
+      // Runs without faults would prove nothing.
       assertThat(faults).isGreaterThan(10 * SEEDS);
       assertThat(takeovers).isGreaterThan(SEEDS);
       assertThat(reasons)
@@ -65,11 +65,11 @@ class ChaosRunTest {
     double sum = 0;
     double worst = 0;
     for (long seed = 0; seed < runs; seed++) {
-      Verdict calm = ChaosRun.undisturbed(seed);
-      assertThat(calm.refused())
+      Verdict stableFrom = ChaosRun.of(ChaosCase.of(seed).encoded().withoutFaults());
+      assertThat(stableFrom.refused())
           .as("a healthy run, seed %d", seed)
           .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.QUARANTINED, Refusal.DIVERGED);
-      double ratio = disturbed(seed).loss() / calm.loss();
+      double ratio = disturbed(seed).loss() / stableFrom.loss();
       sum += ratio;
       worst = Math.max(worst, ratio);
     }

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Random faults while all workers go on before their pushes are answered. */
+/** Random faults while all workers continue before their pushes are answered. */
 class OverlappedChaosTest {
   private static final int SEEDS = 200;
 
   @Test
-  void noScheduleOfFaultsShouldBreakAPromiseOfOverlappedRuns() {
+  void noScheduleOfFaultsShouldViolateAGuaranteeOfOverlappedRuns() {
     Long one = Long.getLong("estafette.seed");
     int takeovers = 0;
     int refused = 0;
@@ -34,13 +34,13 @@ class OverlappedChaosTest {
   }
 
   @Test
-  void whereNothingGoesWrongNothingShouldBeWasted() {
+  void noStepsShouldBeWastedWithoutFaults() {
     for (long seed = 0; seed < 50; seed++) {
-      Verdict calm = ChaosRun.of(ChaosCase.of(seed).overlapped().undisturbed());
-      assertThat(calm.good()).as("%s", calm).isTrue();
-      // A full mailbox refuses in calm weather too.
-      if (calm.refused().isEmpty()) {
-        assertThat(calm.wasted()).as("seed %d", seed).isZero();
+      Verdict stableFrom = ChaosRun.of(ChaosCase.of(seed).overlapped().withoutFaults());
+      assertThat(stableFrom.good()).as("%s", stableFrom).isTrue();
+      // A full mailbox refuses without faults too.
+      if (stableFrom.refused().isEmpty()) {
+        assertThat(stableFrom.wasted()).as("seed %d", seed).isZero();
       }
     }
   }
@@ -58,8 +58,8 @@ class OverlappedChaosTest {
     double sum = 0;
     int runs = 60;
     for (long seed = 0; seed < runs; seed++) {
-      ChaosCase calm = ChaosCase.of(seed).overlapped().undisturbed();
-      sum += ChaosRun.of(ChaosCase.of(seed).overlapped()).loss() / ChaosRun.of(calm).loss();
+      ChaosCase stableFrom = ChaosCase.of(seed).overlapped().withoutFaults();
+      sum += ChaosRun.of(ChaosCase.of(seed).overlapped()).loss() / ChaosRun.of(stableFrom).loss();
     }
     assertThat(sum / runs).as("mean loss over that of the undisturbed run").isLessThan(1.1);
   }

@@ -15,7 +15,7 @@ class PeerChaosRunTest {
   private static final int SEEDS = 4 * PeerScenario.ALL.size();
 
   @Test
-  void noScheduleOfFaultsShouldBreakAPromise() {
+  void noScheduleOfFaultsShouldViolateAGuarantee() {
     Long one = Long.getLong("estafette.seed");
     int faults = 0;
     int rejoined = 0;
@@ -35,7 +35,7 @@ class PeerChaosRunTest {
       v.held().forEach((promise, n) -> held.merge(promise, n, Long::sum));
     }
     if (one == null) {
-      // A test of calm weather, or of checkers that have nothing to check, would prove nothing.
+      // Runs without faults, or checkers that have nothing to check, would prove nothing.
       assertThat(faults).isGreaterThan(10 * SEEDS);
       assertThat(rejoined).isGreaterThan(SEEDS);
       assertThat(reasons)

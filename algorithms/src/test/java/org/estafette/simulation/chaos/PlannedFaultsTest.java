@@ -56,7 +56,7 @@ final class PlannedFaultsTest {
   }
 
   @Test
-  void shouldBreakNoPromiseAndTellOfEachFaultHowItBeganAndEnded() {
+  void shouldKeepAllGuaranteesAndReportTheStartAndEndOfEachFault() {
     for (long seed = 0; seed < SEEDS; seed++) {
       run(seed);
     }
@@ -110,7 +110,7 @@ final class PlannedFaultsTest {
       assertThat(
               Replay.compare(
                   history,
-                  run.first(),
+                  run.initialParameters(),
                   run.outer(),
                   run.synchronous(),
                   servers.getLast().parameters()))

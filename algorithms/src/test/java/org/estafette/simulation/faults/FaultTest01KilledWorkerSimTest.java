@@ -55,7 +55,7 @@ class FaultTest01KilledWorkerSimTest {
   }
 
   @Test
-  void synchronousRoundsShouldGoOnWithoutIt() {
+  void synchronousRoundsShouldContinueWithoutIt() {
     ServerRig.Outcome control = ServerRig.synchronous(FaultPlan.NONE).good();
     Seeds.each(
         40,

@@ -10,7 +10,7 @@ import org.estafette.fault.FaultPlan;
 import org.estafette.history.HistoryEvent;
 import org.junit.jupiter.api.Test;
 
-/** 2. The server is killed, at ten points of a phase, also while it is at an update. */
+/** 2. The server is killed, at ten points of a phase, including during an update. */
 class FaultTest02KilledServerSimTest {
   private static final int POINTS = 10;
 

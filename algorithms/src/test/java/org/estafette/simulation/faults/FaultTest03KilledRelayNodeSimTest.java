@@ -97,7 +97,7 @@ class FaultTest03KilledRelayNodeSimTest {
   @EnumSource(
       value = PeerPlan.Pace.class,
       names = {"SYNCHRONOUS", "OVERLAPPED"})
-  void whoComesBackShouldBeCountedAgain(PeerPlan.Pace pace) {
+  void aRestartedWorkerShouldBeCountedAgain(PeerPlan.Pace pace) {
     Seeds.each(
         PeerRig.N,
         getClass(),

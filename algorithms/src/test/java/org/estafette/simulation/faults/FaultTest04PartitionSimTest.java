@@ -60,7 +60,7 @@ class FaultTest04PartitionSimTest {
   }
 
   @Test
-  void aCutOfOneWayShouldHeal() {
+  void aOneWayCutShouldHeal() {
     shouldHeal("to the server", 20, (from, seconds) -> cut(from, seconds, true, false));
     shouldHeal("from the server", 20, (from, seconds) -> cut(from, seconds, false, true));
   }

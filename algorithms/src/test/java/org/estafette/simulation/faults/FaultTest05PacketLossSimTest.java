@@ -9,7 +9,7 @@ import org.estafette.history.HistoryEvent;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** 5. Whole messages are lost: 1, 5 and 20 of a hundred; 7. or altered, which is found. */
+/** 5. Whole messages are lost: 1, 5 and 20 %; 7. or corrupted, which is detected. */
 class FaultTest05PacketLossSimTest {
   private static final double ALL_THE_TIME = 4000;
 

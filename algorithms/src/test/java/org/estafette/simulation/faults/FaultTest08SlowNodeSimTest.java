@@ -10,7 +10,7 @@ import org.estafette.fault.FaultPlan;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** 8. A worker is slowed down, or stands still for a while. */
+/** 8. A worker is slowed down, or frozen for a while. */
 class FaultTest08SlowNodeSimTest {
   private static final double BEGINS = 5;
 
@@ -78,7 +78,7 @@ class FaultTest08SlowNodeSimTest {
         });
   }
 
-  /** The others' rates fall by less than five of a hundred. */
+  /** The others' rates fall by less than 5 %. */
   private static void others(
       int slot, double until, ServerRig.Outcome control, ServerRig.Outcome run) {
     for (int other = 0; other < ServerRig.WORKERS; other++) {

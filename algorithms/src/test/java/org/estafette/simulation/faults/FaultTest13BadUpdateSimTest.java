@@ -25,7 +25,7 @@ class FaultTest13BadUpdateSimTest {
   @EnumSource(
       value = Fault.Corruption.class,
       names = {"NAN", "INFINITE"})
-  void pushesThatAreNoNumbersShouldBeRefusedAndChangeNothing(Fault.Corruption venom) {
+  void nonFinitePushesShouldBeRefusedAndChangeNothing(Fault.Corruption corruption) {
     ServerRig.Outcome control = ServerRig.asynchronous(FaultPlan.NONE).good();
     Seeds.each(
         20,
@@ -36,7 +36,7 @@ class FaultTest13BadUpdateSimTest {
               ServerRig.asynchronous(
                       ServerRig.plan(
                           seed,
-                          ServerRig.at(3, new Fault.Poison(ServerRig.worker(bad), venom, 10))))
+                          ServerRig.at(3, new Fault.Poison(ServerRig.worker(bad), corruption, 10))))
                   .good(); // The parameters are those of the other pushes, bit for bit.
           run.within(5, control);
           assertThat(run.refused()).containsKey(Refusal.NOT_FINITE);
@@ -47,7 +47,7 @@ class FaultTest13BadUpdateSimTest {
   @EnumSource(
       value = Fault.Corruption.class,
       names = {"NAN", "INFINITE"})
-  void aWorkerWhoseOwnStepsAreNoNumbersShouldKeepWhatItHad(Fault.Corruption venom) {
+  void aWorkerWithNonFiniteStepsShouldKeepItsParameters(Fault.Corruption corruption) {
     PeerRig rig =
         new PeerRig(
             GraphView.relay(
@@ -68,7 +68,7 @@ class FaultTest13BadUpdateSimTest {
                           ServerRig.plan(
                               seed,
                               ServerRig.at(
-                                  3, new Fault.Poison(PeerId.worker((int) seed), venom, 10)))))
+                                  3, new Fault.Poison(PeerId.worker((int) seed), corruption, 10)))))
                   .good();
           assertThat(run.refused().get(Refusal.DIVERGED)).isPositive();
           run.around(3, 1e-5);

@@ -36,14 +36,14 @@ import org.estafette.simulation.WorkerSetup;
 
 /**
  * The rig without a server: seven workers, worker i with the loss 1 + ½‖x − i‖², so that the
- * optimum of those who are left is the mean of their numbers.
+ * optimum of the survivors is the mean of their numbers.
  *
  * @param graph who exchanges with whom
  * @param plan rounds and waiting
  * @param method of each worker
  * @param invariant that the method keeps
  * @param rate learning rate
- * @param calm second from which on relayed sums must be whole
+ * @param stableFrom time from which relayed sums must be whole
  */
 record PeerRig(
     GraphView graph,
@@ -51,11 +51,11 @@ record PeerRig(
     Supplier<PeerMethod> method,
     Invariant invariant,
     DoubleUnaryOperator rate,
-    double calm) {
+    double stableFrom) {
   static final int N = 7;
   static final int DIMENSION = 3;
 
-  /** What came of a run. */
+  /** The outcome of a run. */
   record Outcome(
       boolean finished,
       List<double[]> parameters,
@@ -84,7 +84,7 @@ record PeerRig(
       return facts.stream().filter(kind::isInstance).count();
     }
 
-    /** Everybody who lives is no further than that from x in every coordinate. */
+    /** Every live worker is no further than that from x in every coordinate. */
     void around(double x, double tolerance) {
       for (double[] p : parameters) {
         for (double c : p) {
@@ -161,10 +161,10 @@ record PeerRig(
         }
       }
     }
-    assertThat(pool.outstanding()).as("vectors that were not given back").isZero();
+    assertThat(pool.outstanding()).as("vectors that were not released").isZero();
     PeerChecker.Result result =
         PeerChecker.check(
-            history.facts(), new PeerChecker.Run(invariant, who -> method.get(), held, calm));
+            history.facts(), new PeerChecker.Run(invariant, who -> method.get(), held, stableFrom));
     return new Outcome(finished, parameters, live, decisions, history.facts(), result.violations());
   }
 

@@ -46,7 +46,7 @@ import org.estafette.simulation.StepTime;
 import org.estafette.simulation.WorkerSetup;
 
 /**
- * The common rig: a server and four workers of a little unequal speed, delayed Nesterov outside, a
+ * The common rig: a server and four workers of slightly unequal speed, delayed Nesterov outside, a
  * problem whose loss has a floor of 1 as real ones have. A local step takes 0.1 s and more, five of
  * them a phase.
  */
@@ -71,7 +71,7 @@ final class ServerRig {
   /** A decision of the server. */
   record Decided(double at, Decision what) {}
 
-  /** What came of a run. */
+  /** The outcome of a run. */
   record Outcome(
       boolean finished,
       double loss,
@@ -88,7 +88,7 @@ final class ServerRig {
       return this;
     }
 
-    /** The final loss is no further from the control's than so many hundredths. */
+    /** The final loss is no further from the control's than that percentage. */
     void within(double percent, Outcome control) {
       assertThat(loss)
           .as("final loss (control: %s)", control.loss)
@@ -185,7 +185,7 @@ final class ServerRig {
     } finally {
       trainers.forEach(LocalTrainer::close);
     }
-    assertThat(pool.outstanding()).as("vectors that were not given back").isZero();
+    assertThat(pool.outstanding()).as("vectors that were not released").isZero();
     double[] x = new double[DIMENSION];
     for (int i = 0; i < DIMENSION; i++) {
       x[i] = last.parameters().get(i);

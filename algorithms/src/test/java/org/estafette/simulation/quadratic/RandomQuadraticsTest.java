@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random quadratics have the properties that they were ordered with. */
+/** Random quadratics have the specified properties. */
 class RandomQuadraticsTest {
   @ParameterizedTest
   @CsvSource({"2, 1, 0.5", "8, 10, 0", "8, 10, 0.1", "16, 10, 10", "33, 7, 1"})

@@ -6,7 +6,7 @@ import java.util.Arrays;
  * One bit of each element: BinGrad-b (arXiv 2002.11082), whose elements become the mean of their
  * side of a threshold.
  *
- * @param threshold from which on elements are on the upper side
+ * @param threshold the smallest value of the upper side
  * @param low mean of the lower side
  * @param high mean of the upper side
  */

@@ -10,7 +10,7 @@ import org.estafette.memory.Layout;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
-/** One bit of each element: BinGrad-b against the sign and the mean size. */
+/** One bit per element: BinGrad-b against signs scaled by the mean magnitude. */
 @AutoService(CompressionClaims.class)
 public final class BinGradClaims implements CompressionClaims {
   private static final int SAMPLES = 1 << 14;

@@ -2,6 +2,7 @@ package org.estafette.simulation.experiment.compression;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -25,7 +26,7 @@ public final class CompressedRounds {
   private long steps;
 
   /**
-   * Workers that have not begun.
+   * Creates the workers.
    *
    * @param parameters the model, updated
    * @param senders one for each worker
@@ -67,7 +68,7 @@ public final class CompressedRounds {
   }
 
   /** Several rounds; returns the mean of what is measured after each of the last ones. */
-  double rounds(int count, int localSteps, int measured, java.util.function.DoubleSupplier value) {
+  double rounds(int count, int localSteps, int measured, DoubleSupplier value) {
     double[] last = new double[measured];
     for (int round = 0; round < count; round++) {
       round(localSteps);

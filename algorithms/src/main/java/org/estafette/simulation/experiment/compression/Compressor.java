@@ -1,13 +1,13 @@
 package org.estafette.simulation.experiment.compression;
 
-/** Replaces a vector by what is left of it when it is sent in fewer numbers or bits. */
+/** Lossy compression: replaces a vector by its sparsified or quantized form. */
 @FunctionalInterface
 public interface Compressor {
   /**
    * Compresses a vector in place.
    *
-   * @param call number of the vector, for what depends on it: where several workers send the same
-   *     coordinates, they go by this
+   * @param call index of the vector in its sequence; lets several workers choose the same
+   *     coordinates
    */
   void compress(double[] v, long call);
 }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
 
-/** The compressors of the literature, as their equations say. */
+/** Reference implementations of published compressors. */
 public final class Compressors {
   private Compressors() {}
 
@@ -30,7 +30,7 @@ public final class Compressors {
     return (v, call) -> {
       double norm = Math.sqrt(Arrays.stream(v).map(x -> x * x).sum());
       for (int i = 0; i < v.length && norm > 0; i++) {
-        // A number of [0, 1) is below the fraction with the fraction's probability.
+        // Rounds up with a probability equal to the fractional part.
         double exact = levels * Math.abs(v[i]) / norm;
         double level = Math.floor(exact) + (random.at(call, i) < exact - Math.floor(exact) ? 1 : 0);
         v[i] = norm * Math.signum(v[i]) * level / levels;
@@ -39,7 +39,7 @@ public final class Compressors {
   }
 
   /**
-   * Levels at equal distances between ± the largest element of a block, unbiased.
+   * Evenly spaced levels between ± the largest magnitude in a block; unbiased.
    *
    * @param levels their number
    */
@@ -58,7 +58,7 @@ public final class Compressors {
     };
   }
 
-  /** The k largest elements; of equal ones the first. */
+  /** The k largest elements; ties go to the lower index. */
   public static Compressor largest(int k) {
     return (v, call) -> {
       double[] sizes = Arrays.stream(v).map(Math::abs).sorted().toArray();
@@ -102,7 +102,7 @@ public final class Compressors {
    * k coordinates drawn anew for each vector.
    *
    * @param unbiased whether they are multiplied by d/k, so that the mean is right
-   * @param key the same for workers that shall send the same coordinates
+   * @param key the same for workers that must send the same coordinates
    */
   public static Compressor random(int k, boolean unbiased, long key) {
     return (v, call) -> {
@@ -116,7 +116,8 @@ public final class Compressors {
 
   /**
    * E3M0, the four bits of Streaming DiLoCo (arXiv 2501.18512): a sign, and 0, ¼, ½, 1, 2, 4, 8 or
-   * 16 times the smallest power of two s with max |v| ≤ 16·s. The nearest one, of two the smaller.
+   * 16 times the smallest power of two s with max |v| ≤ 16·s. Rounds to the nearest, ties towards
+   * zero.
    */
   public static Compressor floatingPoint() {
     return (v, call) -> {

@@ -19,7 +19,7 @@ public final class DifferentDataClaims implements CompressionClaims {
 
   @Override
   public List<Claim> measure(Effort effort) {
-    DifferentWorkers task = new DifferentWorkers(10, DIMENSION, effort.seed());
+    HeterogeneousQuadratics task = new HeterogeneousQuadratics(10, DIMENSION, effort.seed());
     long key = CounterRandom.key(effort.seed(), 22);
     Compressor largest = Compressors.largest(KEPT);
     double plain =
@@ -27,7 +27,7 @@ public final class DifferentDataClaims implements CompressionClaims {
             LossySender.plain(
                 DIMENSION,
                 Compressors.quantized(1, Compressors.Uniform.of(CounterRandom.key(key, k)))));
-    double remembered = task.floor(k -> LossySender.remembering(DIMENSION, largest));
+    double withFeedback = task.floor(k -> LossySender.withFeedback(DIMENSION, largest));
     double shifted =
         task.floor(k ->
             LossySender.shifted(
@@ -37,16 +37,16 @@ public final class DifferentDataClaims implements CompressionClaims {
                 (double) KEPT / DIMENSION));
     // The same coordinates from all workers: their mean is that of one worker with all data.
     double shared =
-        task.floor(k -> LossySender.remembering(DIMENSION, Compressors.random(KEPT, false, key)));
+        task.floor(k -> LossySender.withFeedback(DIMENSION, Compressors.random(KEPT, false, key)));
     return List.of(
         Claim.of(
             "error feedback around learned shifts, and with the same coordinates from all workers,"
                 + " reach the optimum where QSGD and plain error feedback do not",
-            Math.max(shifted, shared) < 1e-20 && Math.min(plain, remembered) > 1e-6,
+            Math.max(shifted, shared) < 1e-20 && Math.min(plain, withFeedback) > 1e-6,
             "squared distance %.0e and %.0e; QSGD %.1e, error feedback %.1e",
             shifted,
             shared,
             plain,
-            remembered));
+            withFeedback));
   }
 }

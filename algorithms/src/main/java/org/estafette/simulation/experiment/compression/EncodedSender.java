@@ -12,7 +12,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 
-/** A codec as runs use it. */
+/** Sends through the same codec that real runs use. */
 final class EncodedSender implements Sender {
   private final PushEncoder encoder;
   private final int slot;
@@ -23,7 +23,7 @@ final class EncodedSender implements Sender {
   /**
    * A worker's codec.
    *
-   * @param feedback whether it gets error feedback, wanted or not
+   * @param feedback whether to use error feedback, regardless of the codec's default
    */
   EncodedSender(
       CodecProvider codec, Map<String, ?> options, boolean feedback, Layout layout, int slot) {
@@ -60,7 +60,7 @@ final class EncodedSender implements Sender {
     parameters.copyFrom(vector);
   }
 
-  /** Bytes sent for each of the float32 vectors. */
+  /** Bytes sent, as a fraction of the float32 size. */
   double share() {
     return (double) bytes / sent;
   }

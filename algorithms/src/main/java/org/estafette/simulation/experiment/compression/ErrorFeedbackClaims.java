@@ -24,8 +24,8 @@ public final class ErrorFeedbackClaims implements CompressionClaims {
   public List<Claim> measure(Effort effort) {
     Layout layout = Layout.of("x", DIMENSION);
     Map<String, Object> share = Map.of("share", (double) KEPT / DIMENSION);
-    DifferentWorkers task = new DifferentWorkers(10, DIMENSION, effort.seed());
-    double remembered =
+    HeterogeneousQuadratics task = new HeterogeneousQuadratics(10, DIMENSION, effort.seed());
+    double withFeedback =
         task.floor(k -> new EncodedSender(new TopKProvider(), share, true, layout, k));
     double random =
         task.floor(k ->
@@ -36,9 +36,9 @@ public final class ErrorFeedbackClaims implements CompressionClaims {
         Claim.of(
             "where workers' data differ, top-k gets 10 times nearer to the optimum than unbiased"
                 + " compression to as many elements",
-            10 * remembered <= random,
+            10 * withFeedback <= random,
             "squared distance %.1e against %.1e",
-            remembered,
+            withFeedback,
             random));
   }
 }

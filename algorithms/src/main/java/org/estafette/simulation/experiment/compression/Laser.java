@@ -28,7 +28,7 @@ final class Laser {
   private int steps;
 
   /**
-   * Workers that have not begun.
+   * Creates the workers.
    *
    * @param key of first factor and noise
    */

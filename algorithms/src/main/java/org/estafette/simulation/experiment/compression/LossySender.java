@@ -5,7 +5,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 
 /**
- * A compressor C with what the literature puts around it. With the error e and the shift h, both 0
+ * A compressor C with optional error feedback and shifts. With the error e and the shift h, both 0
  * at first, a pseudo-gradient Δ becomes
  *
  * <pre>
@@ -20,36 +20,36 @@ import org.estafette.memory.Float64Vector;
  */
 public final class LossySender implements Sender {
   private final Compressor compressor;
-  private final boolean remembers;
+  private final boolean feedback;
   private final boolean stepsAhead;
-  private final Compressor learner;
-  private final double learned;
+  private final Compressor shiftCompressor;
+  private final double shiftRate;
   private final double[] error;
   private final double[] shift;
 
   private LossySender(
       int dimension,
       Compressor compressor,
-      boolean remembers,
+      boolean feedback,
       boolean stepsAhead,
-      Compressor learner,
-      double learned) {
+      Compressor shiftCompressor,
+      double shiftRate) {
     this.compressor = compressor;
-    this.remembers = remembers;
+    this.feedback = feedback;
     this.stepsAhead = stepsAhead;
-    this.learner = learner;
-    this.learned = learned;
+    this.shiftCompressor = shiftCompressor;
+    this.shiftRate = shiftRate;
     this.error = new double[dimension];
     this.shift = new double[dimension];
   }
 
-  /** Forgets what it leaves out, as is right for an unbiased compressor. */
+  /** No error feedback, which suits an unbiased compressor. */
   public static LossySender plain(int dimension, Compressor compressor) {
     return new LossySender(dimension, compressor, false, false, (v, call) -> {}, 0);
   }
 
   /** Error feedback. */
-  public static LossySender remembering(int dimension, Compressor compressor) {
+  public static LossySender withFeedback(int dimension, Compressor compressor) {
     return new LossySender(dimension, compressor, true, false, (v, call) -> {}, 0);
   }
 
@@ -61,12 +61,12 @@ public final class LossySender implements Sender {
   /**
    * Error feedback around the difference to a shift.
    *
-   * @param learner U, whose messages are sent, too
+   * @param shiftCompressor U, whose messages are sent, too
    * @param rate a; at most 1/(1 + ω) for the variance ω of U
    */
   public static LossySender shifted(
-      int dimension, Compressor compressor, Compressor learner, double rate) {
-    return new LossySender(dimension, compressor, true, false, learner, rate);
+      int dimension, Compressor compressor, Compressor shiftCompressor, double rate) {
+    return new LossySender(dimension, compressor, true, false, shiftCompressor, rate);
   }
 
   @Override
@@ -82,12 +82,12 @@ public final class LossySender implements Sender {
     compressor.compress(sent, round);
     for (int i = 0; i < n; i++) {
       push.set(i, sent[i] + shift[i]);
-      error[i] = remembers ? error[i] - sent[i] : 0;
+      error[i] = feedback ? error[i] - sent[i] : 0;
     }
-    if (learned > 0) {
-      learner.compress(off, round);
+    if (shiftRate > 0) {
+      shiftCompressor.compress(off, round);
       for (int i = 0; i < n; i++) {
-        shift[i] += learned * off[i];
+        shift[i] += shiftRate * off[i];
       }
     }
   }
@@ -99,7 +99,7 @@ public final class LossySender implements Sender {
     }
   }
 
-  /** What was left out so far: e. */
+  /** The accumulated error e. */
   public Float64Vector error() {
     return Float64Vector.of(error);
   }

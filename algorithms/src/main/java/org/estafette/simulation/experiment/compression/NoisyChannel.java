@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A channel over which workers send numbers as amplitudes, all at once, so that the receiver has
  * their sum with noise: white and Gaussian, of variance 1 for each number, while the worker with
- * most to send uses its whole power p. Scaled back, the mean of the vectors x_w of W workers
+ * the largest norm uses the full power p. Scaled back, the mean of the vectors x_w of W workers
  * arrives as
  *
  * <pre>

@@ -11,12 +11,12 @@ import org.estafette.memory.Layout;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
-/** Levels where the values are, against as many at equal distances, with random rounding. */
+/** Levels fitted to the data against evenly spaced ones, both with stochastic rounding. */
 @AutoService(CompressionClaims.class)
 public final class OrqClaims implements CompressionClaims {
   private static final int SAMPLES = 1 << 14;
 
-  /** As many as the codec gives levels of their own. */
+  /** The codec's block size: each block has its own levels. */
   private static final int BLOCK = 2048;
 
   @Override

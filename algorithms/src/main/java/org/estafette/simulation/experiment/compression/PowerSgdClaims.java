@@ -4,6 +4,7 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.codec.PowerProvider;
+import org.estafette.memory.Float64Vector;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
@@ -21,8 +22,8 @@ public final class PowerSgdClaims implements CompressionClaims {
     double exact = task.best(k -> Sender.WHOLE);
     EncodedSender first = sender(true, 0);
     double rank2 = task.best(k -> sender(true, k));
-    double forgetful = task.best(k -> sender(false, k));
-    first.send(org.estafette.memory.Float64Vector.zeros(MatrixRegression.LAYOUT.length()), 0);
+    double withoutFeedback = task.best(k -> sender(false, k));
+    first.send(Float64Vector.zeros(MatrixRegression.LAYOUT.length()), 0);
     return List.of(
         Claim.of(
             "rank 2 with memory ends within 3 % of exact gradients, at 12 % of their numbers",
@@ -33,9 +34,9 @@ public final class PowerSgdClaims implements CompressionClaims {
             100 * first.share()),
         Claim.of(
             "without memory the loss is 1.5 times higher",
-            forgetful >= 1.5 * rank2,
+            withoutFeedback >= 1.5 * rank2,
             "%.5f",
-            forgetful));
+            withoutFeedback));
   }
 
   private static EncodedSender sender(boolean feedback, int k) {

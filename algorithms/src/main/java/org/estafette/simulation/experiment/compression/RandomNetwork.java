@@ -20,8 +20,8 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
 /**
- * Workers that learn what a random network says: a perceptron of 6,288 parameters, in float32.
- * Labels are drawn from the random network's probabilities.
+ * A teacher-student task: workers learn to imitate a random network, a perceptron of 6,288
+ * parameters, in float32. Labels are drawn from the random network's probabilities.
  */
 final class RandomNetwork implements AutoCloseable {
   private static final int INPUTS = 32;
@@ -31,7 +31,7 @@ final class RandomNetwork implements AutoCloseable {
   private static final int ROWS = 1 << 17;
   private static final int VALIDATION = 1 << 13;
 
-  /** Of the random network's weights, against those that training begins with. */
+  /** Scale of the teacher's weights relative to the usual initialization. */
   private static final float SHARPNESS = 2;
 
   private static final MlpConfig CONFIG =
@@ -45,9 +45,9 @@ final class RandomNetwork implements AutoCloseable {
   private final double least;
 
   /**
-   * A task; nothing is trained yet.
+   * Generates the task.
    *
-   * @param partition deals rows to workers by their labels
+   * @param partition assigns rows to workers by their labels
    */
   RandomNetwork(int workers, Partition partition, long seed) {
     try (Mlp model = new Mlp(device, CONFIG, BATCH)) {

@@ -4,7 +4,7 @@ import java.util.function.DoubleUnaryOperator;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.memory.Float64Vector;
 
-/** Random vectors, and what a sender makes of them. */
+/** Random vectors, and a sender's error on them. */
 final class Samples {
   private Samples() {}
 

@@ -2,7 +2,7 @@ package org.estafette.simulation.experiment.compression;
 
 import org.estafette.memory.FlatVector;
 
-/** What becomes of one worker's pseudo-gradients on their way to the server. */
+/** Transforms one worker's pseudo-gradients on their way to the server. */
 public interface Sender {
   /** Sends everything as it is. */
   Sender WHOLE = (push, round) -> {};

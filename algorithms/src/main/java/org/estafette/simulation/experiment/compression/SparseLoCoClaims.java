@@ -27,7 +27,7 @@ public final class SparseLoCoClaims implements CompressionClaims {
       // The mean over all workers is small where few of them have sent an element.
       Rules.Sgd outer = new Rules.Sgd(NetworkRuns.WORKERS);
       double sparse = runs.loss(outer, k -> sender(RandomNetwork.layout(), true, k));
-      double forgetful = runs.loss(outer, k -> sender(RandomNetwork.layout(), false, k));
+      double withoutFeedback = runs.loss(outer, k -> sender(RandomNetwork.layout(), false, k));
       double factor = factor(effort);
       return List.of(
           Claim.of(
@@ -39,11 +39,11 @@ public final class SparseLoCoClaims implements CompressionClaims {
               factor),
           Claim.of(
               "without error feedback it loses 40 %",
-              forgetful >= 1.4 * sparse, "%.0f against %.0f", forgetful, sparse));
+              withoutFeedback >= 1.4 * sparse, "%.0f against %.0f", withoutFeedback, sparse));
     }
   }
 
-  /** For a tensor so large that the heads of its sections do not matter. */
+  /** The compression ratio for a tensor so large that section headers are negligible. */
   private static double factor(Effort effort) {
     Float64Vector v = Samples.normal(1 << 18, effort.seed());
     EncodedSender sender = sender(Layout.of("v", (int) v.length()), true, 0);

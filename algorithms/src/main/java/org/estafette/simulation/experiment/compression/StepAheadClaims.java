@@ -14,7 +14,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
-/** Error feedback, with gradients taken where the worker has got to, and with errors averaged. */
+/** Error feedback with gradients taken at x − e, and with errors averaged across workers. */
 @AutoService(CompressionClaims.class)
 public final class StepAheadClaims implements CompressionClaims {
   private static final int WORKERS = 4;
@@ -56,7 +56,7 @@ public final class StepAheadClaims implements CompressionClaims {
   private static double[] losses(Partition partition, Compressor compressor, Effort effort) {
     try (RandomNetwork task = new RandomNetwork(WORKERS, partition, effort.seed())) {
       return new double[] {
-        loss(task, compressor, LossySender::remembering, false),
+        loss(task, compressor, LossySender::withFeedback, false),
         loss(task, compressor, LossySender::steppingAhead, false),
         loss(task, compressor, LossySender::steppingAhead, true)
       };

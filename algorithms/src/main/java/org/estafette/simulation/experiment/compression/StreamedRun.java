@@ -14,7 +14,7 @@ import org.estafette.memory.Float32Vector;
 final class StreamedRun {
   private static final int FRAGMENTS = 4;
 
-  /** Elements that stay together, dealt out to the fragments in turn. */
+  /** Size of the blocks that are assigned to fragments round-robin. */
   private static final int BLOCK = 16;
 
   private final NetworkRuns runs;
@@ -24,9 +24,9 @@ final class StreamedRun {
   private final FlatVector[] means = new FlatVector[FRAGMENTS];
 
   /**
-   * A run that has not begun.
+   * Sets up the run.
    *
-   * @param delay steps for which a fragment is under way
+   * @param delay steps for which a fragment is in flight
    * @param alpha what workers keep of their own fragment
    * @param sender makes the senders of fragments, for a number of elements
    */

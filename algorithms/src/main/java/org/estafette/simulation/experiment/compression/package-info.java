@@ -1,8 +1,8 @@
 /**
- * What is claimed of compressed communication, one class a method, on small problems.
+ * What is claimed of compressed communication, one class per method, on small problems.
  *
- * <p>Allowed here: the algorithms with their codecs, seeded randomness. Not allowed: results that
- * are written down instead of measured.
+ * <p>Allowed here: the algorithms with their codecs, seeded randomness. Not allowed: hard-coded
+ * results.
  */
 @NullMarked
 package org.estafette.simulation.experiment.compression;

@@ -3,6 +3,7 @@ package org.estafette.simulation.experiment.optimizer;
 import static org.estafette.simulation.experiment.optimizer.Rounds.text;
 
 import com.google.auto.service.AutoService;
+import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.outer.AveragingOuter;
 import org.estafette.algorithm.outer.LinearOuter;
@@ -55,10 +56,10 @@ public final class AveragingClaims implements OptimizerClaims {
     }
   }
 
-  /** Losses after half of the steps and all, each the mean over the steps around. */
+  /** The losses halfway and at the end, each averaged over a window of steps. */
   private static double[] losses(LearningRate rate, boolean averaged, long seed) {
     double[] curvature = new double[DIMENSION];
-    java.util.Arrays.setAll(curvature, i -> Math.pow(10, -i / (DIMENSION - 1.0)));
+    Arrays.setAll(curvature, i -> Math.pow(10, -i / (DIMENSION - 1.0)));
     DiagonalQuadratics task = DiagonalQuadratics.alone(curvature);
     Float64Vector x = Float64Vector.zeros(DIMENSION);
     x.fill(1);

@@ -1,5 +1,6 @@
 package org.estafette.simulation.experiment.optimizer;
 
+import java.util.Arrays;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.algorithm.train.ReferenceTrainer;
@@ -7,7 +8,7 @@ import org.estafette.memory.Float64Vector;
 
 /**
  * Logistic regression on sparse features: each row is a bag of words, few of which are frequent.
- * Every client prefers other words.
+ * Every client prefers different words.
  */
 final class BagsOfWords implements ReferenceTrainer.Objective {
   static final int WORDS = 400;
@@ -23,7 +24,7 @@ final class BagsOfWords implements ReferenceTrainer.Objective {
    * Draws the rows.
    *
    * @param training clients that are trained on
-   * @param others clients that are only measured on
+   * @param others held-out clients
    */
   BagsOfWords(int training, int others, long seed) {
     this.training = training;
@@ -45,7 +46,7 @@ final class BagsOfWords implements ReferenceTrainer.Objective {
       for (int r = 0; r < ROWS; r++) {
         double score = 0;
         for (int i = 0; i < LENGTH; i++) {
-          int found = java.util.Arrays.binarySearch(upTo, random.nextDouble() * sum);
+          int found = Arrays.binarySearch(upTo, random.nextDouble() * sum);
           int word = Math.min(WORDS - 1, found < 0 ? -found - 1 : found);
           rows[c][r][i] = word;
           score += truth[word];
@@ -79,7 +80,7 @@ final class BagsOfWords implements ReferenceTrainer.Objective {
     return margin > 0 ? Math.log1p(Math.exp(-margin)) : -margin + Math.log1p(Math.exp(margin));
   }
 
-  /** Mean loss over the rows of the clients that nobody has trained on. */
+  /** Mean loss over the rows of the held-out clients. */
   double loss(Float64Vector x) {
     Float64Vector unused = Float64Vector.zeros(x.length());
     double loss = 0;

@@ -3,30 +3,17 @@ package org.estafette.simulation.experiment.optimizer;
 import static org.estafette.simulation.experiment.optimizer.Rounds.text;
 
 import com.google.auto.service.AutoService;
+import java.util.Arrays;
 import java.util.List;
-import org.estafette.algorithm.Decision;
-import org.estafette.algorithm.mailbox.FifoQueue;
-import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StalenessPolicy;
-import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
-import org.estafette.algorithm.pace.ShardChoice;
-import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.GradientNoise;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
-import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
-import org.estafette.simulation.ServerSimulator;
-import org.estafette.simulation.SimulationPlan;
-import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
@@ -72,8 +59,8 @@ public final class CriticalDelayClaims implements OptimizerClaims {
   }
 
   /**
-   * For a quadratic whose gradient is that of one of M coordinates, M times as long: the rate at
-   * which the second moments of the last parameters neither grow nor shrink.
+   * The rate at which the second moments of the last parameters neither grow nor shrink, for a
+   * quadratic whose stochastic gradient is one of M coordinates scaled by M.
    */
   private static double largestRate(int noise, int delay, int halvings) {
     double stable = 0;
@@ -94,7 +81,7 @@ public final class CriticalDelayClaims implements OptimizerClaims {
     int n = delay + 1;
     double[][] moments = new double[n][n];
     for (double[] row : moments) {
-      java.util.Arrays.fill(row, 1);
+      Arrays.fill(row, 1);
     }
     double logarithm = 0;
     int steps = 400 * n;
@@ -128,44 +115,18 @@ public final class CriticalDelayClaims implements OptimizerClaims {
   /** |x| after pushes of x²/2's gradients by equally fast workers, from x = 1. */
   private static double distance(int workers, double rate) {
     Float64Vector x = Float64Vector.of(1);
-    long[] sizes = new long[workers];
-    java.util.Arrays.fill(sizes, 1);
     ServerPlan plan =
-        new ServerPlan(
-            1,
-            1,
-            new StalenessPolicy.Constant(),
-            0,
-            new LocalSteps.Fixed(1),
-            GraceWindow.NONE,
-            new ShardChoice.Own(),
-            sizes,
-            Long.MAX_VALUE,
-            ServerPlan.ScheduleScope.RUN,
-            0);
+        IdealCluster.plan(
+            workers, new LocalSteps.Fixed(1), Long.MAX_VALUE, ServerPlan.ScheduleScope.RUN);
     ParameterServer server =
         new ParameterServer(plan, x, new LinearOuter(new Rules.Sgd(1), 1, Precision.FLOAT64));
-    long[] pushes = {0};
-    try (ServerSimulator simulator =
-        new ServerSimulator(
-            SimulationPlan.of(workers, Link.INSTANT),
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(100, 1))),
-            (slot, incarnation) ->
-                new WorkerSetup<>(
-                    new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
-                    new ReferenceTrainer(
-                        1,
-                        (shard, step, at, gradient) -> {
-                          gradient.copyFrom(at);
-                          return at.squaredNorm() / 2;
-                        },
-                        t -> rate),
-                    StepTime.constant(1)),
-            () -> Lease.unpooled(Float64Vector.zeros(1)),
-            (at, who, decision) -> pushes[0] += decision instanceof Decision.Applied ? 1 : 0)) {
-      simulator.start();
-      simulator.run(Double.POSITIVE_INFINITY, () -> pushes[0] >= 2000);
-    }
+
+    ReferenceTrainer.Objective parabola =
+        (shard, step, at, gradient) -> {
+          gradient.copyFrom(at);
+          return at.squaredNorm() / 2;
+        };
+    IdealCluster.run(server, workers, parabola, t -> rate, () -> server.version() >= 2000);
     return Math.abs(x.get(0));
   }
 }

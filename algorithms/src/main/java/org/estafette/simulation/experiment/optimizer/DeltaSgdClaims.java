@@ -17,7 +17,7 @@ import org.estafette.simulation.experiment.DiagonalQuadratics;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
-/** Δ-SGD as it comes against SGD at the best rate of a grid, on clients of unequal steepness. */
+/** Untuned Δ-SGD against SGD at the best rate of a grid, on clients of unequal curvature. */
 @AutoService(OptimizerClaims.class)
 public final class DeltaSgdClaims implements OptimizerClaims {
   private static final int CLIENTS = 10;
@@ -70,7 +70,7 @@ public final class DeltaSgdClaims implements OptimizerClaims {
             Float64Vector.zeros(DIMENSION),
             CLIENTS,
             task,
-            k -> inner,
+            inner,
             rate,
             5,
             new LinearOuter(new Rules.Sgd(1), DIMENSION, Precision.FLOAT64));

@@ -12,7 +12,9 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
-/** A narrow, deep valley beside a wide one: who stays in it? Each parameter is a run of its own. */
+/**
+ * Which optimizer leaves a narrow, deep valley for a wide one? Each parameter is a separate run.
+ */
 @AutoService(OptimizerClaims.class)
 public final class EntropySgdClaims implements OptimizerClaims {
   private static final double NARROW = 0.1;

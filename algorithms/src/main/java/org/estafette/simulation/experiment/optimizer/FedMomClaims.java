@@ -53,7 +53,7 @@ public final class FedMomClaims implements OptimizerClaims {
             Float64Vector.zeros(LogisticClients.WIDTH),
             CLIENTS,
             task,
-            k -> new Sgd(0),
+            new Sgd(0),
             rate,
             5,
             new LinearOuter(rule, LogisticClients.WIDTH, Precision.FLOAT64));

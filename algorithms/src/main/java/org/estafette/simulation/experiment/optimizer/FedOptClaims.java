@@ -115,7 +115,7 @@ public final class FedOptClaims implements OptimizerClaims {
 
   private static double loss(BagsOfWords task, double rate, OuterOptimizer server) {
     Float64Vector start = Float64Vector.zeros(BagsOfWords.WORDS);
-    Rounds run = new Rounds(start, CLIENTS, task, k -> new Sgd(0), rate, 4, server);
+    Rounds run = new Rounds(start, CLIENTS, task, new Sgd(0), rate, 4, server);
     for (int round = 0; round < ROUNDS; round++) {
       run.round(Rounds.draw(CounterRandom.key(2, round), CLIENTS, PARTICIPANTS));
     }

@@ -1,13 +1,14 @@
 package org.estafette.simulation.experiment.optimizer;
 
+import java.util.Arrays;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.Float64Vector;
 
 /**
- * Logistic regression with a ridge, on all rows of a client at once. With heterogeneity the clients
- * differ in their features and in what the labels follow.
+ * Full-batch logistic regression with an L2 penalty. Heterogeneous clients differ in their feature
+ * means and in their true weights.
  */
 final class LogisticClients implements ReferenceTrainer.Objective {
   static final int WIDTH = 20;
@@ -19,7 +20,7 @@ final class LogisticClients implements ReferenceTrainer.Objective {
   LogisticClients(int clients, int perClient, double heterogeneity, long seed) {
     RandomStream random = CounterRandom.stream(CounterRandom.key(seed, 3));
     double[] truth = new double[WIDTH];
-    java.util.Arrays.setAll(truth, i -> random.nextGaussian());
+    Arrays.setAll(truth, i -> random.nextGaussian());
     rows = new double[clients][perClient][WIDTH];
     signs = new double[clients][perClient];
     for (int c = 0; c < clients; c++) {

@@ -76,8 +76,7 @@ public final class NewtonClaims implements OptimizerClaims {
                 .<OuterOptimizer>map(stages -> new StagedOuter(stages, mean))
                 .orElse(mean)
             : mean;
-    Rounds run =
-        new Rounds(Float64Vector.zeros(n), CLIENTS, task, k -> inner, rate, GRADIENTS, outer);
+    Rounds run = new Rounds(Float64Vector.zeros(n), CLIENTS, task, inner, rate, GRADIENTS, outer);
     for (int round = 0; round < ROUNDS; round++) {
       run.round();
     }

@@ -27,7 +27,7 @@ final class Perceptron {
   private final long seed;
 
   /**
-   * A task; nothing is trained yet.
+   * Generates the task.
    *
    * @param clusters of each of the five classes
    * @param rows to train on

@@ -4,37 +4,24 @@ import static org.estafette.simulation.experiment.optimizer.Rounds.text;
 
 import com.google.auto.service.AutoService;
 import java.util.List;
-import org.estafette.algorithm.mailbox.FifoQueue;
-import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
-import org.estafette.algorithm.outer.StalenessPolicy;
-import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.QuadraticSync;
-import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.schedule.WarmupCosine;
-import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.Float64Vector;
-import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
-import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
-import org.estafette.simulation.ServerSimulator;
-import org.estafette.simulation.SimulationPlan;
-import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
 /**
- * A valley, ½(1 + s²)y², whose floor y = 0 is the flatter the smaller s is. Only noise moves the
- * workers along the floor.
+ * A valley, ½(1 + s²)y², whose floor y = 0 gets flatter as s shrinks. Only noise moves the workers
+ * along the floor.
  */
 @AutoService(OptimizerClaims.class)
 public final class QuadraticSyncClaims implements OptimizerClaims {
@@ -66,21 +53,8 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
 
   private static End run(LocalSteps schedule, long seed) {
     LearningRate rate = new WarmupCosine(STEPS, 0, PEAK, 0);
-    long[] sizes = new long[WORKERS];
-    java.util.Arrays.fill(sizes, 1);
     ServerPlan plan =
-        new ServerPlan(
-                1,
-                1,
-                new StalenessPolicy.Constant(),
-                0,
-                schedule,
-                GraceWindow.NONE,
-                new ShardChoice.Own(),
-                sizes,
-                WORKERS * STEPS,
-                ServerPlan.ScheduleScope.SHARD,
-                0)
+        IdealCluster.plan(WORKERS, schedule, WORKERS * STEPS, ServerPlan.ScheduleScope.SHARD)
             .with(rate);
     Float64Vector x = Float64Vector.of(1.5, 0);
     RoundCoordinator server =
@@ -101,20 +75,7 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
               1, (1 + s * s) * y + CounterRandom.gaussian(CounterRandom.key(key, shard), step));
           return (1 + s * s) * y * y / 2;
         };
-    try (ServerSimulator simulator =
-        new ServerSimulator(
-            SimulationPlan.of(WORKERS, Link.INSTANT),
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(100, 1))),
-            (slot, incarnation) ->
-                new WorkerSetup<>(
-                    new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
-                    new ReferenceTrainer(2, valley, rate::at),
-                    StepTime.constant(1)),
-            () -> Lease.unpooled(Float64Vector.zeros(2)),
-            (at, who, decision) -> {})) {
-      simulator.start();
-      simulator.run(Double.POSITIVE_INFINITY, server::finished);
-    }
+    IdealCluster.run(server, WORKERS, valley, rate, server::finished);
     return new End(x.get(0) * x.get(0) + 1, server.version());
   }
 }

@@ -1,7 +1,7 @@
 package org.estafette.simulation.experiment.optimizer;
 
+import java.util.Arrays;
 import java.util.Locale;
-import java.util.function.IntFunction;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.Rules;
@@ -30,7 +30,7 @@ final class Rounds {
   private final FlatVector[] mean;
 
   /**
-   * Workers that have not begun.
+   * Creates the workers.
    *
    * @param start copied
    * @param rate of the workers
@@ -40,7 +40,7 @@ final class Rounds {
       Float64Vector start,
       int workers,
       ReferenceTrainer.Objective objective,
-      IntFunction<InnerOptimizer> inner,
+      InnerOptimizer inner,
       double rate,
       int localSteps,
       OuterOptimizer outer) {
@@ -53,12 +53,12 @@ final class Rounds {
     this.mean = new FlatVector[] {Float64Vector.zeros(x.length())};
     int dimension = Math.toIntExact(x.length());
     for (int k = 0; k < workers; k++) {
-      this.workers[k] = new ReferenceTrainer(dimension, objective, t -> rate, inner.apply(k));
+      this.workers[k] = new ReferenceTrainer(dimension, objective, t -> rate, inner);
     }
   }
 
   /**
-   * Where one worker alone gets.
+   * The parameters that a single worker reaches.
    *
    * @param start copied
    */
@@ -70,7 +70,7 @@ final class Rounds {
       int steps) {
     int n = Math.toIntExact(start.length());
     OuterOptimizer server = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
-    Rounds run = new Rounds(start, 1, objective, k -> optimizer, rate, steps, server);
+    Rounds run = new Rounds(start, 1, objective, optimizer, rate, steps, server);
     run.round();
     return run.x;
   }
@@ -78,7 +78,7 @@ final class Rounds {
   /** A round of all workers. */
   void round() {
     int[] all = new int[workers.length];
-    java.util.Arrays.setAll(all, k -> k);
+    Arrays.setAll(all, k -> k);
     round(all);
   }
 
@@ -108,8 +108,8 @@ final class Rounds {
   /** Some of n workers, drawn without replacement. */
   static int[] draw(long key, int n, int count) {
     int[] drawn = new int[count];
-    java.util.Arrays.setAll(drawn, i -> (int) Permutations.at(key, n, i));
-    java.util.Arrays.sort(drawn);
+    Arrays.setAll(drawn, i -> (int) Permutations.at(key, n, i));
+    Arrays.sort(drawn);
     return drawn;
   }
 

@@ -71,7 +71,7 @@ public final class SavicClaims implements OptimizerClaims {
       OuterOptimizer outer =
           global ? new StagedOuter(((Savic) inner).server(n, Precision.FLOAT64), mean) : mean;
       Float64Vector start = Float64Vector.zeros(n);
-      Rounds run = new Rounds(start, WORKERS, task, w -> inner, Math.pow(2, k / 2.0), 5, outer);
+      Rounds run = new Rounds(start, WORKERS, task, inner, Math.pow(2, k / 2.0), 5, outer);
       for (int round = 0; round < ROUNDS; round++) {
         run.round();
       }

@@ -15,7 +15,7 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
-/** Gradients from losses alone, with equally many losses: a sigmoid loss with an l1 penalty. */
+/** Zeroth-order methods with equal numbers of evaluations, on a sigmoid loss with an L1 penalty. */
 @AutoService(OptimizerClaims.class)
 public final class ZerothOrderClaims implements OptimizerClaims {
   private static final int SAMPLES = 200;

@@ -1,9 +1,8 @@
 /**
- * What is claimed of the optimizers, schedules and gradient sources, one class a method, on small
+ * What is claimed of the optimizers, schedules and gradient sources, one class per method, on small
  * problems in float64.
  *
- * <p>Allowed here: the algorithms, seeded randomness. Not allowed: results that are written down
- * instead of measured.
+ * <p>Allowed here: the algorithms, seeded randomness. Not allowed: hard-coded results.
  */
 @NullMarked
 package org.estafette.simulation.experiment.optimizer;

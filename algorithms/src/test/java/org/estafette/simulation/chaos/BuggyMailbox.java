@@ -9,16 +9,16 @@ import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
 
-/** Mailboxes, and carriers, that are wrong on purpose. */
-abstract class SpoiltMailbox implements UpdateQueue {
+/** Mailboxes, and carriers, with one deliberate bug each. */
+abstract class BuggyMailbox implements UpdateQueue {
   final UpdateQueue good;
   private long offered;
 
-  SpoiltMailbox(UpdateQueue good) {
+  BuggyMailbox(UpdateQueue good) {
     this.good = good;
   }
 
-  /** Whether it is this message's turn to be spoilt. */
+  /** Whether the bug affects this message. */
   final boolean turn() {
     return ++offered % 7 == 0;
   }
@@ -54,7 +54,7 @@ abstract class SpoiltMailbox implements UpdateQueue {
   }
 
   /** Loses messages, and says that they wait. */
-  static final class Dropping extends SpoiltMailbox {
+  static final class Dropping extends BuggyMailbox {
     Dropping(UpdateQueue good) {
       super(good);
     }
@@ -69,8 +69,8 @@ abstract class SpoiltMailbox implements UpdateQueue {
     }
   }
 
-  /** Lets shares make way for others, as only models may. */
-  static final class Superseding extends SpoiltMailbox {
+  /** Supersedes shares, which is only allowed for models. */
+  static final class Superseding extends BuggyMailbox {
     Superseding(UpdateQueue good) {
       super(good);
     }
@@ -87,7 +87,7 @@ abstract class SpoiltMailbox implements UpdateQueue {
   }
 
   /** Hands messages out twice. */
-  static final class Repeating extends SpoiltMailbox {
+  static final class Repeating extends BuggyMailbox {
     private @Nullable Update again;
 
     Repeating(UpdateQueue good) {
@@ -128,7 +128,7 @@ abstract class SpoiltMailbox implements UpdateQueue {
   }
 
   /** Alters what it hands out. */
-  static final class Altering extends SpoiltMailbox {
+  static final class Altering extends BuggyMailbox {
     Altering(UpdateQueue good) {
       super(good);
     }

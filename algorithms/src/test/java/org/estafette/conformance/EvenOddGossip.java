@@ -1,6 +1,7 @@
 package org.estafette.conformance;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -16,7 +17,7 @@ import org.estafette.memory.Lease;
  * A gossip method over two graphs at once, the even coordinates over one and the odd ones over the
  * other: two methods of whole vectors, of each of which half the coordinates count.
  */
-final class Halves implements PeerMethod {
+final class EvenOddGossip implements PeerMethod {
   private final PeerMethod even;
   private final PeerMethod odd;
   private final Neighbourhood aroundEven;
@@ -25,7 +26,7 @@ final class Halves implements PeerMethod {
   private final Float64Vector xOdd;
   private final Float64Vector delta;
 
-  private Halves(
+  private EvenOddGossip(
       PeerMethod even, PeerMethod odd, Neighbourhood aroundEven, Neighbourhood aroundOdd) {
     this.even = even;
     this.odd = odd;
@@ -46,7 +47,7 @@ final class Halves implements PeerMethod {
     List<PeerMethod> all = new ArrayList<>();
     for (PeerId id : workers) {
       all.add(
-          new Halves(
+          new EvenOddGossip(
               even.get(id.slot()),
               odd.get(id.slot()),
               a.around(id, workers, 1, 0),
@@ -61,7 +62,7 @@ final class Halves implements PeerMethod {
       SortedSet<PeerId> all = new TreeSet<>(a.around(self, live, round, exchange).to());
       all.addAll(b.around(self, live, round, exchange).to());
       List<PeerId> both = List.copyOf(all);
-      List<Double> none = java.util.Collections.nCopies(both.size(), 0.0);
+      List<Double> none = Collections.nCopies(both.size(), 0.0);
       return new Neighbourhood(self, live.size(), both, both, 1, none, none);
     };
   }

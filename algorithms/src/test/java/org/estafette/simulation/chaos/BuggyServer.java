@@ -1,83 +1,25 @@
 package org.estafette.simulation.chaos;
 
+import java.util.List;
+import java.util.function.Function;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Message;
-import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
-import org.estafette.algorithm.server.Release;
+import org.estafette.algorithm.server.ForwardingServer;
 import org.estafette.algorithm.server.Server;
-import org.estafette.algorithm.server.ServerState;
-import org.estafette.memory.FlatVector;
 
-/** A server that works, until a test spoils one thing about it. */
-abstract class SpoiltServer implements Server {
-  final Server good;
-
-  SpoiltServer(Server good) {
-    this.good = good;
-  }
-
-  @Override
-  public void on(Event event, Effects effects) {
-    good.on(event, effects);
-  }
-
-  @Override
-  public FlatVector parameters() {
-    return good.parameters();
-  }
-
-  @Override
-  public long version() {
-    return good.version();
-  }
-
-  @Override
-  public long counter() {
-    return good.counter();
-  }
-
-  @Override
-  public ServerState state() {
-    return good.state();
-  }
-
-  @Override
-  public boolean atRest() {
-    return good.atRest();
-  }
-
-  @Override
-  public void restore(ServerState state) {
-    good.restore(state);
-  }
-
-  @Override
-  public void budget(long localSteps) {
-    good.budget(localSteps);
-  }
-
-  @Override
-  public Release release(PeerId worker, String by, Effects effects) {
-    return good.release(worker, by, effects);
-  }
-
-  @Override
-  public boolean finished() {
-    return good.finished();
-  }
-
-  @Override
-  public void close() {
-    good.close();
+/** Servers with one deliberate bug each. */
+abstract class BuggyServer extends ForwardingServer {
+  BuggyServer(Server good) {
+    super(good);
   }
 
   /** Takes every push twice, the second time under a name that was never used. */
-  static final class Doubling extends SpoiltServer {
+  static final class Doubling extends BuggyServer {
     Doubling(Server good) {
       super(good);
     }
@@ -106,8 +48,8 @@ abstract class SpoiltServer implements Server {
     }
   }
 
-  /** Moves the parameters a little whenever it is told something. */
-  static final class Drifting extends SpoiltServer {
+  /** Moves the parameters a little on every event. */
+  static final class Drifting extends BuggyServer {
     Drifting(Server good) {
       super(good);
     }
@@ -119,8 +61,8 @@ abstract class SpoiltServer implements Server {
     }
   }
 
-  /** Says nothing of what it refuses. */
-  static final class Silent extends SpoiltServer {
+  /** Does not report its refusals. */
+  static final class Silent extends BuggyServer {
     Silent(Server good) {
       super(good);
     }
@@ -131,12 +73,11 @@ abstract class SpoiltServer implements Server {
     }
   }
 
-  /** Tells what it decides, but not as it was. */
-  static final class Lying extends SpoiltServer {
-    private final java.util.function.Function<Decision.Applied, java.util.List<Decision>> lie;
+  /** Misreports its decisions. */
+  static final class Lying extends BuggyServer {
+    private final Function<Decision.Applied, List<Decision>> lie;
 
-    private Lying(
-        Server good, java.util.function.Function<Decision.Applied, java.util.List<Decision>> lie) {
+    private Lying(Server good, Function<Decision.Applied, List<Decision>> lie) {
       super(good);
       this.lie = lie;
     }
@@ -146,7 +87,7 @@ abstract class SpoiltServer implements Server {
       return new Lying(
           good,
           a ->
-              java.util.List.of(
+              List.of(
                   new Decision.Applied(
                       a.header(),
                       a.report(),
@@ -158,7 +99,7 @@ abstract class SpoiltServer implements Server {
 
     /** Applies each push twice. */
     static Lying twice(Server good) {
-      return new Lying(good, a -> java.util.List.of(a, a));
+      return new Lying(good, a -> List.of(a, a));
     }
 
     /** Goes by the epoch before its own. */
@@ -176,7 +117,7 @@ abstract class SpoiltServer implements Server {
                     h.epoch() - 1,
                     h.version(),
                     h.round());
-            return java.util.List.of(
+            return List.of(
                 new Decision.Applied(
                     former, a.report(), a.staleness(), a.weight(), a.version(), a.merged()));
           });

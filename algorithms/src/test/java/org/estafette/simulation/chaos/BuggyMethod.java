@@ -9,11 +9,11 @@ import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 
-/** Methods without a server that are wrong on purpose. */
-abstract class SpoiltMethod implements PeerMethod {
+/** Methods without a server with one deliberate bug each. */
+abstract class BuggyMethod implements PeerMethod {
   final PeerMethod good;
 
-  SpoiltMethod(PeerMethod good) {
+  BuggyMethod(PeerMethod good) {
     this.good = good;
   }
 
@@ -102,8 +102,8 @@ abstract class SpoiltMethod implements PeerMethod {
     good.close();
   }
 
-  /** Sends back to a neighbour, beside the sum of the others, what came from it. */
-  static final class Echoing extends SpoiltMethod {
+  /** Includes a neighbour's own contribution in the sum that it sends back. */
+  static final class Echoing extends BuggyMethod {
     private final Map<PeerId, FlatVector> last = new HashMap<>();
     private final Map<PeerId, Double> counts = new HashMap<>();
 
@@ -133,7 +133,7 @@ abstract class SpoiltMethod implements PeerMethod {
   }
 
   /** Sends a little more than its share; what it says of the mass is right. */
-  static final class Padding extends SpoiltMethod {
+  static final class Padding extends BuggyMethod {
     private final int part;
 
     Padding(PeerMethod good, int part) {
@@ -152,7 +152,7 @@ abstract class SpoiltMethod implements PeerMethod {
   }
 
   /** Takes what comes in twice. */
-  static final class Doubling extends SpoiltMethod {
+  static final class Doubling extends BuggyMethod {
     Doubling(PeerMethod good) {
       super(good);
     }
@@ -166,7 +166,7 @@ abstract class SpoiltMethod implements PeerMethod {
   }
 
   /** Throws away a hundredth of what comes in. */
-  static final class Leaking extends SpoiltMethod {
+  static final class Leaking extends BuggyMethod {
     Leaking(PeerMethod good) {
       super(good);
     }
@@ -178,7 +178,7 @@ abstract class SpoiltMethod implements PeerMethod {
   }
 
   /** Its parameters drift a little in each average. */
-  static final class Drifting extends SpoiltMethod {
+  static final class Drifting extends BuggyMethod {
     Drifting(PeerMethod good) {
       super(good);
     }

@@ -13,9 +13,9 @@ import org.estafette.memory.Precision;
 
 /**
  * Workers with functions ½Σ aₖᵢxᵢ² − bₖᵢxᵢ whose gradients at the common optimum are far from 0,
- * but for their mean. Gradients are exact, so all that remains is due to compression.
+ * although their mean is 0. Gradients are exact, so any remaining error is due to compression.
  */
-final class DifferentWorkers {
+final class HeterogeneousQuadratics {
   private static final double RATE = 0.02;
   private static final int STEPS = 4000;
 
@@ -23,7 +23,7 @@ final class DifferentWorkers {
   private final double[][] slope;
   private final double[] optimum;
 
-  DifferentWorkers(int workers, int dimension, long seed) {
+  HeterogeneousQuadratics(int workers, int dimension, long seed) {
     RandomStream random = CounterRandom.stream(CounterRandom.key(seed, 21));
     curvature = new double[workers][dimension];
     slope = new double[workers][dimension];
@@ -41,7 +41,7 @@ final class DifferentWorkers {
     }
   }
 
-  /** The squared distance to the optimum at which plain steps end, mean of the last quarter. */
+  /** SGD's squared distance to the optimum, averaged over the last quarter of the steps. */
   double floor(IntFunction<Sender> senders) {
     int n = optimum.length;
     List<ReferenceTrainer> workers = new ArrayList<>();

@@ -1,5 +1,7 @@
 package org.estafette.simulation.chaos;
 
+import java.util.HashSet;
+import java.util.Set;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Ending;
@@ -12,11 +14,11 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.memory.FlatVector;
 
-/** Workers without a server that are wrong on purpose. */
-abstract class SpoiltPeer implements Peer {
+/** Workers without a server with one deliberate bug each. */
+abstract class BuggyPeer implements Peer {
   final Peer good;
 
-  SpoiltPeer(Peer good) {
+  BuggyPeer(Peer good) {
     this.good = good;
   }
 
@@ -50,8 +52,8 @@ abstract class SpoiltPeer implements Peer {
     good.close();
   }
 
-  /** Says nothing of what it refuses. */
-  static final class Silent extends SpoiltPeer {
+  /** Does not report its refusals. */
+  static final class Silent extends BuggyPeer {
     Silent(Peer good) {
       super(good);
     }
@@ -72,7 +74,7 @@ abstract class SpoiltPeer implements Peer {
   }
 
   /** Averages a message twice, or says so. */
-  static final class Repeating extends SpoiltPeer {
+  static final class Repeating extends BuggyPeer {
     Repeating(Peer good) {
       super(good);
     }
@@ -94,11 +96,11 @@ abstract class SpoiltPeer implements Peer {
   }
 
   /** Takes messages of the former graph for messages of the present one. */
-  static final class Reviving extends SpoiltPeer {
-    private final java.util.Set<String> seen = new java.util.HashSet<>();
+  static final class IgnoringEpochs extends BuggyPeer {
+    private final Set<String> seen = new HashSet<>();
     private long epoch;
 
-    Reviving(Peer good) {
+    IgnoringEpochs(Peer good) {
       super(good);
     }
 
@@ -123,8 +125,8 @@ abstract class SpoiltPeer implements Peer {
   }
 
   /** Numbers its rounds wrongly now and then. */
-  static final class Stumbling extends SpoiltPeer {
-    Stumbling(Peer good) {
+  static final class Misnumbering extends BuggyPeer {
+    Misnumbering(Peer good) {
       super(good);
     }
 
@@ -158,8 +160,8 @@ abstract class SpoiltPeer implements Peer {
     }
   }
 
-  /** Moves its parameters a little whenever it is told something. */
-  static final class Drifting extends SpoiltPeer {
+  /** Moves its parameters a little on every event. */
+  static final class Drifting extends BuggyPeer {
     Drifting(Peer good) {
       super(good);
     }

@@ -10,20 +10,20 @@ import org.estafette.simulation.chaos.PeerChaosRun.Mutation;
 import org.junit.jupiter.api.Test;
 
 /**
- * A checker that never complains is worth nothing: methods, mailboxes and workers without a server
- * are spoilt on purpose, and exactly the promise that they break must be told.
+ * Tests the checker itself, on methods, mailboxes and workers with deliberate bugs. It must report
+ * exactly the guarantee that each bug violates.
  */
-class PeerCheckerNoticesTest {
+class PeerCheckerMutationTest {
   private static final int RUNS = 3;
 
   private static final List<String> KINDS =
       PeerScenario.ALL.stream().map(PeerScenario::name).toList();
 
-  private static Set<Guarantee> broken(String kind, Mutation spoil) {
+  private static Set<Guarantee> broken(String kind, Mutation mutation) {
     Set<Guarantee> all = EnumSet.noneOf(Guarantee.class);
     for (int i = 0; i < RUNS; i++) {
       long seed = KINDS.indexOf(kind) + (long) i * KINDS.size();
-      PeerChaosRun.of(PeerChaosCase.of(seed), spoil)
+      PeerChaosRun.of(PeerChaosCase.of(seed), mutation)
           .violations()
           .forEach(v -> all.add(v.promise()));
     }
@@ -31,106 +31,106 @@ class PeerCheckerNoticesTest {
   }
 
   @Test
-  void contributionsThatAreSentBackShouldBeNoticedAsCountedTwice() {
-    assertThat(broken("relay", Mutation.method(SpoiltMethod.Echoing::new)))
+  void contributionsThatAreSentBackShouldBeDetectedAsCountedTwice() {
+    assertThat(broken("relay", Mutation.method(BuggyMethod.Echoing::new)))
         .containsExactly(Guarantee.COUNTED_ONCE);
-    assertThat(broken("relay-overlapped", Mutation.method(SpoiltMethod.Echoing::new)))
+    assertThat(broken("relay-overlapped", Mutation.method(BuggyMethod.Echoing::new)))
         .containsExactly(Guarantee.COUNTED_ONCE);
-    assertThat(broken("gradients", Mutation.method(SpoiltMethod.Echoing::new)))
+    assertThat(broken("gradients", Mutation.method(BuggyMethod.Echoing::new)))
         .containsExactly(Guarantee.COUNTED_ONCE);
   }
 
   @Test
-  void sumsThatAreNotThoseOfTheirContributionsShouldBeNoticed() {
+  void sumsThatAreNotThoseOfTheirContributionsShouldBeDetected() {
     for (String kind : new String[] {"relay", "relay-overlapped", "gradients"}) {
-      assertThat(broken(kind, Mutation.method(m -> new SpoiltMethod.Padding(m, 0))))
+      assertThat(broken(kind, Mutation.method(m -> new BuggyMethod.Padding(m, 0))))
           .as("%s", kind)
           .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
     }
-    assertThat(broken("relay-half", Mutation.method(SpoiltMethod.Drifting::new)))
+    assertThat(broken("relay-half", Mutation.method(BuggyMethod.Drifting::new)))
         .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
   }
 
   @Test
-  void massThatIsTakenTwiceOrLostShouldBeNoticed() {
+  void massThatIsTakenTwiceOrLostShouldBeDetected() {
     for (String kind : new String[] {"push-sum-weighted", "push-sum"}) {
-      assertThat(broken(kind, Mutation.method(SpoiltMethod.Doubling::new)))
+      assertThat(broken(kind, Mutation.method(BuggyMethod.Doubling::new)))
           .as("%s", kind)
           .containsExactly(Guarantee.MASS_CONSERVED);
     }
-    assertThat(broken("push-sum-weighted", Mutation.method(SpoiltMethod.Leaking::new)))
+    assertThat(broken("push-sum-weighted", Mutation.method(BuggyMethod.Leaking::new)))
         .containsExactly(Guarantee.MASS_CONSERVED);
-    assertThat(broken("push-sum-asynchronous", Mutation.method(SpoiltMethod.Leaking::new)))
+    assertThat(broken("push-sum-asynchronous", Mutation.method(BuggyMethod.Leaking::new)))
         .containsExactly(Guarantee.MASS_CONSERVED);
-    assertThat(broken("ad-psgd", Mutation.peer(SpoiltPeer.Drifting::new)))
+    assertThat(broken("ad-psgd", Mutation.peer(BuggyPeer.Drifting::new)))
         .containsExactly(Guarantee.MASS_CONSERVED);
   }
 
   @Test
-  void meansThatMoveShouldBeNoticed() {
+  void meansThatMoveShouldBeDetected() {
     for (String kind : new String[] {"dp-sgd", "qg", "sgp"}) {
-      assertThat(broken(kind, Mutation.method(SpoiltMethod.Drifting::new)))
+      assertThat(broken(kind, Mutation.method(BuggyMethod.Drifting::new)))
           .as("%s", kind)
           .containsExactly(Guarantee.MEAN_CONSERVED);
     }
   }
 
   @Test
-  void correctionsThatDoNotCancelShouldBeNoticed() {
-    assertThat(broken("gradient-tracking", Mutation.method(m -> new SpoiltMethod.Padding(m, 1))))
+  void correctionsThatDoNotCancelShouldBeDetected() {
+    assertThat(broken("gradient-tracking", Mutation.method(m -> new BuggyMethod.Padding(m, 1))))
         .containsExactly(Guarantee.CORRECTIONS_CANCEL);
-    assertThat(broken("exact-diffusion", Mutation.method(m -> new SpoiltMethod.Padding(m, 0))))
+    assertThat(broken("exact-diffusion", Mutation.method(m -> new BuggyMethod.Padding(m, 0))))
         .containsExactly(Guarantee.CORRECTIONS_CANCEL);
   }
 
   @Test
-  void parametersThatAreNotTheReplayShouldBeNoticed() {
-    Mutation secretly = new Mutation(SpoiltMethod.Drifting::new, q -> q, p -> p, false);
+  void parametersThatAreNotTheReplayShouldBeDetected() {
+    Mutation secretly = new Mutation(BuggyMethod.Drifting::new, q -> q, p -> p, false);
     assertThat(broken("gossip-dp-sgd-asynchronous", secretly))
         .containsExactly(Guarantee.PARAMETERS_ARE_THE_REPLAY);
   }
 
   @Test
-  void messagesThatVanishShouldBeNoticed() {
+  void messagesThatVanishShouldBeDetected() {
     for (String kind : new String[] {"dp-sgd", "push-sum-weighted", "ad-psgd"}) {
-      assertThat(broken(kind, Mutation.peer(SpoiltPeer.Silent::new)))
+      assertThat(broken(kind, Mutation.peer(BuggyPeer.Silent::new)))
           .as("%s", kind)
           .containsExactly(Guarantee.ACCOUNTED_FOR);
     }
-    assertThat(broken("dp-sgd", Mutation.mailbox(SpoiltMailbox.Dropping::new)))
+    assertThat(broken("dp-sgd", Mutation.mailbox(BuggyMailbox.Dropping::new)))
         .containsExactly(Guarantee.ACCOUNTED_FOR);
   }
 
   @Test
-  void messagesThatAreHandedOutOrAveragedTwiceShouldBeNoticed() {
-    assertThat(broken("dp-sgd", Mutation.mailbox(SpoiltMailbox.Repeating::new)))
+  void messagesThatAreHandedOutOrAveragedTwiceShouldBeDetected() {
+    assertThat(broken("dp-sgd", Mutation.mailbox(BuggyMailbox.Repeating::new)))
         .containsExactly(Guarantee.APPLIED_ONLY_WHAT_CAME);
-    assertThat(broken("push-sum-weighted", Mutation.peer(SpoiltPeer.Repeating::new)))
+    assertThat(broken("push-sum-weighted", Mutation.peer(BuggyPeer.Repeating::new)))
         .contains(Guarantee.APPLIED_AT_MOST_ONCE)
         .doesNotContain(Guarantee.MASS_CONSERVED, Guarantee.ACCOUNTED_FOR);
   }
 
   @Test
-  void messagesThatAreAlteredShouldBeNoticed() {
-    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.mailbox(SpoiltMailbox.Altering::new)))
+  void messagesThatAreAlteredShouldBeDetected() {
+    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.mailbox(BuggyMailbox.Altering::new)))
         .containsExactly(Guarantee.UNALTERED);
   }
 
   @Test
-  void sharesThatMakeWayShouldBeNoticed() {
-    assertThat(broken("push-sum-weighted", Mutation.mailbox(SpoiltMailbox.Superseding::new)))
+  void supersededSharesShouldBeDetected() {
+    assertThat(broken("push-sum-weighted", Mutation.mailbox(BuggyMailbox.Superseding::new)))
         .containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
   }
 
   @Test
-  void anOldEpochThatComesBackShouldBeNoticed() {
-    assertThat(broken("dp-sgd", Mutation.peer(SpoiltPeer.Reviving::new)))
+  void anOldEpochThatComesBackShouldBeDetected() {
+    assertThat(broken("dp-sgd", Mutation.peer(BuggyPeer.IgnoringEpochs::new)))
         .containsExactly(Guarantee.EPOCHS_FENCE);
   }
 
   @Test
-  void roundsThatGoBackShouldBeNoticed() {
-    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.peer(SpoiltPeer.Stumbling::new)))
+  void roundsThatGoBackShouldBeDetected() {
+    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.peer(BuggyPeer.Misnumbering::new)))
         .containsExactly(Guarantee.VERSIONS_INCREASE);
   }
 
