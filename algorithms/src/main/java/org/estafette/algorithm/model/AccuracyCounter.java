@@ -13,7 +13,7 @@ final class AccuracyCounter {
   }
 
   /**
-   * Of equal logits the first counts; a row with a NaN is no hit.
+   * Ties go to the lower class; a row that contains a NaN counts as wrong.
    *
    * @param from where the rows' labels begin
    */

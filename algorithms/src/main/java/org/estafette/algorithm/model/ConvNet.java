@@ -17,12 +17,12 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small convolutional network with softmax cross-entropy, as {@link ConvNetConfig} says. Group
+ * A small convolutional network with softmax cross-entropy, sized by a {@link ConvNetConfig}. Group
  * norm instead of batch norm: an image's result depends on no other image, so that workers with
  * different data have nothing to average but parameters.
  *
- * <p>A batch goes through in parts of a few images whose activations stay in the cache; the
- * gradient is the sum of the parts'.
+ * <p>A batch is processed a few images at a time, so that activations stay in the cache; the
+ * gradients are accumulated.
  */
 public final class ConvNet implements Model {
   private final Device device;
@@ -32,14 +32,14 @@ public final class ConvNet implements Model {
   private final int batch;
   private final ConvNetPlan plan;
   private final ModelWorkspace<ConvNetActivations> workspace;
-  private final AccuracyCounter hits;
+  private final AccuracyCounter accuracy;
   private @Nullable Tensors parameters;
   private @Nullable Tensors gradient;
 
   /**
    * Allocates nothing on the device.
    *
-   * @param batch most images of a batch
+   * @param batch maximum images per batch
    * @throws IllegalArgumentException if the batch is below 1
    */
   public ConvNet(Device device, ConvNetConfig config, int batch) {
@@ -51,14 +51,14 @@ public final class ConvNet implements Model {
     this.config = config;
     this.layout = config.layout();
     this.batch = batch;
-    this.plan = new ConvNetPlan(device, config, batch);
+    this.plan = new ConvNetPlan(config, batch);
     this.workspace =
         new ModelWorkspace<>(
             device,
             "activations of " + config + ", " + plan.images() + " images",
-            plan.cuts().length(),
-            memory -> new ConvNetActivations(memory, plan));
-    this.hits = new AccuracyCounter(plan.images(), config.classes());
+            SliceAllocator.elements(a -> new ConvNetActivations(ops, config, plan, a)),
+            memory -> new ConvNetActivations(ops, config, plan, new SliceAllocator(memory)));
+    this.accuracy = new AccuracyCounter(plan.images(), config.classes());
   }
 
   /** The sizes. */
@@ -71,7 +71,7 @@ public final class ConvNet implements Model {
     return layout;
   }
 
-  /** As torch's Conv2d, GroupNorm and Linear begin: uniform in ±1/√inputs, norms 1 and 0. */
+  /** PyTorch's defaults for Conv2d, GroupNorm and Linear: uniform in ±1/√inputs, norms 1 and 0. */
   @Override
   public void initialize(Float32Vector parameters, long seed) {
     parameters.fill(0);
@@ -118,14 +118,14 @@ public final class ConvNet implements Model {
     Tensors p = parameters(parameters);
     int classes = config.classes();
     double loss = 0;
-    int right = 0;
+    int correct = 0;
     for (int from = 0; from < rows.size(); from += plan.images()) {
       ConvNetPlan.Shapes s = plan.shapes(Math.min(plan.images(), rows.size() - from));
       forward(rows, from, s, p, at);
-      right += hits.count(device, at.logits, rows.labels(), from, s.images(), classes);
+      correct += accuracy.count(device, at.logits, rows.labels(), from, s.images(), classes);
       loss += device.crossEntropy(at.logits, at.targets, s.images(), classes);
     }
-    return new Score(loss / rows.size(), (double) right / rows.size());
+    return new Score(loss / rows.size(), (double) correct / rows.size());
   }
 
   private void forward(
@@ -190,9 +190,7 @@ public final class ConvNet implements Model {
   }
 
   private Batch.Rows check(Batch given) {
-    Batch.Rows rows = RowsCheck.rows(given, batch, config.form().size());
-    RowsCheck.labels(rows, config.classes());
-    return rows;
+    return RowsCheck.check(given, batch, config.form().size(), config.classes());
   }
 
   private Tensors parameters(DeviceVector source) {
@@ -219,7 +217,7 @@ public final class ConvNet implements Model {
     workspace.close();
   }
 
-  /** The slices of one flat vector, cut once. */
+  /** The slices of one flat vector. */
   private final class Tensors {
     final DeviceVector source;
     final DeviceVector[] conv = new DeviceVector[config.blocks()];

@@ -1,16 +1,16 @@
 package org.estafette.algorithm.model;
 
 import org.estafette.device.DeviceVector;
-import org.estafette.memory.Layout;
+import org.estafette.device.ImageOps;
 
-/** What a {@link ConvNet} computes for a few images on its way, cut once. */
+/** The activations of a {@link ConvNet} for a few images, as slices of one allocation. */
 final class ConvNetActivations {
   final DeviceVector input;
   final DeviceVector targets;
   final DeviceVector logits;
   final DeviceVector scratch;
 
-  /** Gradient behind a norm, and then behind its convolution: one at a time is needed. */
+  /** Holds the gradient of a norm's output, and then that of its convolution's output. */
   final DeviceVector dNorm;
 
   final DeviceVector[] conv;
@@ -20,35 +20,38 @@ final class ConvNetActivations {
   final DeviceVector[] pooled;
   final DeviceVector[] dPooled;
 
-  /**
-   * Cuts them.
-   *
-   * @param memory as long as the plan's cuts
-   */
-  ConvNetActivations(DeviceVector memory, ConvNetPlan plan) {
-    Layout cuts = plan.cuts();
-    input = memory.slice(cuts.get("input"));
-    targets = memory.slice(cuts.get("targets"));
-    logits = memory.slice(cuts.get("logits"));
-    scratch = memory.slice(cuts.get("scratch"));
-    dNorm = memory.slice(cuts.get("dNorm"));
-    conv = cut(memory, plan, "conv");
-    norm = cut(memory, plan, "norm");
-    mean = cut(memory, plan, "mean");
-    rstd = cut(memory, plan, "rstd");
-    pooled = cut(memory, plan, "pooled");
-    dPooled = cut(memory, plan, "dPooled");
-  }
-
-  private static DeviceVector[] cut(DeviceVector memory, ConvNetPlan plan, String name) {
-    DeviceVector[] vectors = new DeviceVector[plan.blocks()];
-    for (int i = 0; i < vectors.length; i++) {
-      vectors[i] = memory.slice(plan.cuts().get(name + i));
+  ConvNetActivations(
+      ImageOps ops, ConvNetConfig config, ConvNetPlan plan, SliceAllocator allocator) {
+    long images = plan.images();
+    int blocks = config.blocks();
+    input = allocator.next(images * config.form().size());
+    targets = allocator.next(images);
+    logits = allocator.next(images * config.classes());
+    dNorm = allocator.next(images * plan.widest);
+    conv = new DeviceVector[blocks];
+    norm = new DeviceVector[blocks];
+    mean = new DeviceVector[blocks];
+    rstd = new DeviceVector[blocks];
+    pooled = new DeviceVector[blocks];
+    dPooled = new DeviceVector[blocks];
+    ConvNetPlan.Shapes shapes = plan.shapes(plan.images());
+    long scratchSize = 0;
+    for (int i = 0; i < blocks; i++) {
+      int channels = config.channels().get(i);
+      long planes = images * channels;
+      conv[i] = allocator.next(planes * plan.area(i));
+      norm[i] = allocator.next(planes * plan.area(i));
+      mean[i] = allocator.next(planes);
+      rstd[i] = allocator.next(planes);
+      pooled[i] = allocator.next(planes * plan.windows[i].count());
+      dPooled[i] = allocator.next(planes * plan.windows[i].count());
+      scratchSize = Math.max(scratchSize, ops.convolutionScratch(shapes.convolution(i)));
+      scratchSize = Math.max(scratchSize, 2L * channels);
     }
-    return vectors;
+    scratch = allocator.next(Math.toIntExact(scratchSize));
   }
 
-  /** What block {@code block} gets. */
+  /** The input of a block. */
   DeviceVector in(int block) {
     return block == 0 ? input : pooled[block - 1];
   }

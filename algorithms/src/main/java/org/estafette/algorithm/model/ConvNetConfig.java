@@ -11,7 +11,7 @@ import org.estafette.memory.Layout;
  * the mean over the image; then a linear layer.
  *
  * @param form size of the images
- * @param channels channels behind each block; at least one
+ * @param channels channels after each block; at least one
  * @param groups groups of the group norms; a divisor of all channels
  * @param classes classes, at least 2
  */
@@ -19,7 +19,7 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
   /** Rows and columns of a filter. */
   static final int KERNEL = 3;
 
-  /** Rows and columns that pooling makes one of. */
+  /** Side length of a pooling window. */
   static final int POOL = 2;
 
   /**
@@ -60,7 +60,7 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
     return channels.size();
   }
 
-  /** Images as block {@code block} gets them. */
+  /** The shape of a block's input. */
   ImageForm form(int block) {
     return new ImageForm(
         form.height() >> block,

@@ -2,26 +2,26 @@ package org.estafette.algorithm.model;
 
 import org.estafette.algorithm.data.ImageForm;
 import org.estafette.device.ConvolutionShape;
-import org.estafette.device.Device;
 import org.estafette.device.GroupShape;
 import org.estafette.kernel.Windows;
-import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /** How many images go through a {@link ConvNet} at once, and all sizes that follow from that. */
 final class ConvNetPlan {
-  /** Floats of the widest activation that stay in the second-level cache, with those around it. */
+  /** Target size of the widest activation, so that it and its neighbours fit the L2 cache. */
   private static final long CACHED = 1L << 16;
 
   private final ConvNetConfig config;
   private final int images;
-  private final Layout cuts;
   private final @Nullable Shapes[] shapes;
 
   /** Windows of each block's pooling. */
   final Windows[] windows;
 
-  ConvNetPlan(Device device, ConvNetConfig config, int batch) {
+  /** Elements of one image's widest activation. */
+  final int widest;
+
+  ConvNetPlan(ConvNetConfig config, int batch) {
     this.config = config;
     int blocks = config.blocks();
     long widest = 0;
@@ -31,14 +31,7 @@ final class ConvNetPlan {
     this.images = (int) Math.clamp(CACHED / widest, 1L, batch);
     this.shapes = new Shapes[images + 1];
     this.windows = new Windows[blocks];
-    Layout.Builder plan =
-        Layout.builder()
-            .add("input", images, config.form().size())
-            .add("targets", images)
-            .add("logits", images, config.classes())
-            .add("dNorm", images, Math.toIntExact(widest));
-    long working = 0;
-    Shapes all = shapes(images);
+    this.widest = Math.toIntExact(widest);
     for (int i = 0; i < blocks; i++) {
       int channels = config.channels().get(i);
       ImageForm form = config.form(i);
@@ -46,19 +39,10 @@ final class ConvNetPlan {
           i < blocks - 1
               ? Windows.tiles(form.height(), form.width(), channels, ConvNetConfig.POOL)
               : Windows.whole(form.height(), form.width(), channels);
-      plan.add("conv" + i, images, area(i), channels)
-          .add("norm" + i, images, area(i), channels)
-          .add("mean" + i, images, channels)
-          .add("rstd" + i, images, channels)
-          .add("pooled" + i, images, windows[i].count(), channels)
-          .add("dPooled" + i, images, windows[i].count(), channels);
-      working = Math.max(working, device.images().convolutionScratch(all.convolution(i)));
-      working = Math.max(working, 2L * channels);
     }
-    this.cuts = plan.add("scratch", Math.toIntExact(working)).build();
   }
 
-  private int area(int block) {
+  int area(int block) {
     return config.form(block).height() * config.form(block).width();
   }
 
@@ -67,16 +51,7 @@ final class ConvNetPlan {
     return images;
   }
 
-  int blocks() {
-    return config.blocks();
-  }
-
-  /** The memory layout of the {@link ConvNetActivations}. */
-  Layout cuts() {
-    return cuts;
-  }
-
-  /** The sizes for that many images, 1 … {@link #images}; made once. */
+  /** The sizes for that many images, 1 … {@link #images}; cached. */
   Shapes shapes(int count) {
     Shapes made = shapes[count];
     if (made == null) {

@@ -7,36 +7,37 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.Layout;
 
 /**
- * What all decoders do alike, whatever their blocks compute.
+ * The logic shared by all decoder-only transformers.
  *
  * <p>A batch goes through in passes of a few sequences each, so that a layer's activations stay in
  * the cache; gradients add up over the passes, in the batch's order.
  *
  * @param <T> tensors of the parameters or of their gradients
  */
-public abstract class Decoder<T> implements LanguageModel {
+public abstract class Decoder<T extends DecoderTensors> implements LanguageModel {
   private final Device device;
   private final DecoderConfig config;
   private final Layout layout;
   private final TextLimits limits;
   private final int sequences;
   private final ModelWorkspace<DecoderPasses<T>> workspace;
-  private PassShape whole;
+  private final PassShape whole;
   private PassShape rest;
 
   /** Makes the passes of a decoder. */
   @FunctionalInterface
-  protected interface Maker<T> {
+  protected interface PassesFactory<T extends DecoderTensors> {
     /**
-     * Cuts their activations.
+     * Allocates their activations.
      *
      * @param largest the largest pass
      */
-    DecoderPasses<T> make(Layout layout, PassShape largest, SliceAllocator allocator);
+    DecoderPasses<T> create(Layout layout, PassShape largest, SliceAllocator allocator);
   }
 
   /** Allocates nothing on the device. */
-  protected Decoder(Device device, DecoderConfig config, TextLimits limits, Maker<T> passes) {
+  protected Decoder(
+      Device device, DecoderConfig config, TextLimits limits, PassesFactory<T> passes) {
     this.device = device;
     this.config = config;
     this.layout = config.layout();
@@ -49,9 +50,9 @@ public abstract class Decoder<T> implements LanguageModel {
         new ModelWorkspace<>(
             device,
             "activations of " + config + " for " + largest.rows() + " tokens",
-            SliceAllocator.elements(allocator -> passes.make(layout, largest, allocator)),
+            SliceAllocator.elements(allocator -> passes.create(layout, largest, allocator)),
             memory -> {
-              DecoderPasses<T> made = passes.make(layout, largest, new SliceAllocator(memory));
+              DecoderPasses<T> made = passes.create(layout, largest, new SliceAllocator(memory));
               made.prepare();
               return made;
             });
@@ -99,7 +100,7 @@ public abstract class Decoder<T> implements LanguageModel {
       PassShape shape = shape(Math.min(sequences, tokens.size() - s), tokens.length());
       loss += passes.lossAndGradient(tokens, s, p, g, shape, scale, s > 0);
     }
-    passes.finish(g);
+    g.scatter(device);
     return loss / tokens.tokens();
   }
 
@@ -184,7 +185,7 @@ public abstract class Decoder<T> implements LanguageModel {
   }
 
   /**
-   * Two shapes alternate in training, whole passes and the rest of a batch: no new ones per step.
+   * Caches the shapes of a full pass and of a batch's remainder, so that steps allocate nothing.
    */
   private PassShape shape(int count, int tokens) {
     if (whole.is(count, tokens)) {

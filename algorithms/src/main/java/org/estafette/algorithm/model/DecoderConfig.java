@@ -4,12 +4,12 @@ import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 
-/** The form of a decoder: what all of them have, whatever their blocks compute. */
+/** The configuration common to all decoders. */
 public interface DecoderConfig {
-  /** Different tokens. */
+  /** Vocabulary size. */
   int vocabulary();
 
-  /** Elements of a token's vector, C. */
+  /** Embedding width, C. */
   int width();
 
   /** Transformer blocks, L. */
@@ -18,9 +18,9 @@ public interface DecoderConfig {
   /** The tensors. */
   Layout layout();
 
-  /** The attention of a block to some texts. */
+  /** The shape of a block's attention for that many sequences and tokens. */
   AttentionShape attentionShape(int layer, int sequences, int tokens);
 
-  /** A model of this form. */
+  /** Creates the model. */
   LanguageModel create(Device device, TextLimits limits);
 }

@@ -4,13 +4,13 @@ import java.util.List;
 import org.estafette.device.DeviceVector;
 
 /**
- * Sees the products with a frozen model's matrices on the way back. Gradients of the matrices would
- * take a third of the time, and only adapters beside them are trained.
+ * Receives the input and output gradient of each matrix product in a frozen model's backward pass.
+ * This is all that adapters need, and it saves the weight gradients, a third of the time.
  */
 @FunctionalInterface
 public interface FrozenProducts {
   /**
-   * Matrices of a block whose products with the same input stand side by side.
+   * Matrices of a block that share their input and whose outputs are concatenated.
    *
    * @param names in the model's layout
    * @param outputs of each

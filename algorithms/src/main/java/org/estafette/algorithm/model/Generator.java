@@ -7,7 +7,7 @@ import org.estafette.device.DeviceVector;
 
 /** Continues a text with a language model, one token after another. */
 public final class Generator {
-  /** Contexts up to this are read again for every token where a text outgrows them. */
+  /** Contexts up to this length slide by one token at a time once the text outgrows them. */
   private static final int SHORT = 64;
 
   private final LanguageModel model;
@@ -35,21 +35,21 @@ public final class Generator {
   }
 
   /**
-   * Continues a text until it has {@code most} new tokens, or the model chooses one of {@code
+   * Continues a text until it has {@code maxTokens} new tokens, or the model chooses one of {@code
    * stops}. If the text outgrows the model's context, the model sees its latest tokens, at least
    * seven eighths of the context.
    *
    * @param prompt the text; must not be empty
-   * @param out is told each new token as soon as it is chosen, but none of {@code stops}
+   * @param out receives each new token as soon as it is chosen, but none of {@code stops}
    * @return the new tokens
    */
   public int[] generate(
-      int[] prompt, int most, Sampling sampling, Set<Integer> stops, IntConsumer out) {
+      int[] prompt, int maxTokens, Sampling sampling, Set<Integer> stops, IntConsumer out) {
     if (prompt.length == 0) {
       throw new IllegalArgumentException("prompt is empty (expected at least one token)");
     }
     InitialValues random = new InitialValues(sampling.seed(), 0);
-    int[] text = Arrays.copyOf(prompt, prompt.length + most);
+    int[] text = Arrays.copyOf(prompt, prompt.length + maxTokens);
     int end = prompt.length;
     try (KeyValueCache cache = model.newCache()) {
       while (end < text.length) {
@@ -65,16 +65,16 @@ public final class Generator {
     return Arrays.copyOfRange(text, prompt.length, end);
   }
 
-  /** Computes the logits behind the first {@code end} tokens. */
+  /** Computes the logits after the first {@code end} tokens. */
   private void read(int[] text, int end, KeyValueCache cache) {
     int context = model.context();
     if (cache.tokens() > 0 && cache.tokens() < context) {
       model.logits(text, end - 1, 1, parameters, cache, logits);
       return;
     }
-    // Of longer ones an eighth is forgotten at a time.
-    int forgotten = cache.tokens() == 0 ? 0 : Math.max(1, (context - SHORT) / 8) - 1;
-    int seen = Math.min(end, context - forgotten);
+    // Longer contexts drop about an eighth at a time.
+    int dropped = cache.tokens() == 0 ? 0 : Math.max(1, (context - SHORT) / 8) - 1;
+    int seen = Math.min(end, context - dropped);
     cache.clear();
     model.logits(text, end - seen, seen, parameters, cache, logits);
   }

@@ -22,7 +22,7 @@ public final class Gpt extends Decoder<GptTensors> {
   /**
    * Allocates nothing on the device.
    *
-   * @param batch most sequences of a batch
+   * @param batch maximum sequences per batch
    * @throws IllegalArgumentException if the batch is below 1
    */
   public Gpt(Device device, GptConfig config, int batch) {
@@ -39,8 +39,8 @@ public final class Gpt extends Decoder<GptTensors> {
         device,
         config,
         checked(limits, config),
-        (layout, largest, cut) ->
-            new GptPasses(device, config, layout, largest, limits.recompute(), cut));
+        (layout, largest, allocator) ->
+            new GptPasses(device, config, layout, largest, limits.recompute(), allocator));
     this.config = config;
   }
 
@@ -56,15 +56,15 @@ public final class Gpt extends Decoder<GptTensors> {
     return limits;
   }
 
-  /**
-   * GPT-2's initial values: normal of deviation 0.02, for the projections into the residual stream
-   * 0.02/√(2L); biases 0, layer norms 1.
-   */
   /** The sizes. */
   public GptConfig config() {
     return config;
   }
 
+  /**
+   * GPT-2's initialization: normal with standard deviation 0.02, or 0.02/√(2L) for projections into
+   * the residual stream; biases 0, layer norms 1.
+   */
   @Override
   public void initialize(Float32Vector parameters, long seed) {
     parameters.fill(0);

@@ -3,11 +3,10 @@ package org.estafette.algorithm.model;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a pass through a GPT writes: one piece of memory, cut once. R rows (tokens of all
- * sequences of a pass), C the width, V the vocabulary.
+ * The activations of a GPT pass, as slices of one allocation. R is the number of rows (tokens of
+ * all sequences in the pass), C the width, V the vocabulary size.
  */
 final class GptActivations {
   /** R ints. */
@@ -18,7 +17,7 @@ final class GptActivations {
 
   final Block[] blocks;
 
-  /** R×C: what enters the last layer norm. */
+  /** R×C: the input of the last layer norm. */
   final DeviceVector residual;
 
   /** R×C. */
@@ -45,8 +44,6 @@ final class GptActivations {
   final DeviceVector scratch;
 
   /**
-   * Cuts them.
-   *
    * @param shape of the largest pass
    * @param recompute whether all blocks share their activations, which are computed again for the
    *     gradient
@@ -63,15 +60,12 @@ final class GptActivations {
     inputs = allocator.next(rows);
     targets = allocator.next(rows);
     blocks = new Block[config.layers()];
+    DeviceVector firstIn = allocator.next(width);
+    SliceAllocator shared = allocator.duplicate();
     for (int l = 0; l < blocks.length; l++) {
-      blocks[l] =
-          new Block(
-              allocator,
-              rows,
-              width,
-              inner,
-              device.attentionKept(shape),
-              recompute && l > 0 ? blocks[0] : null);
+      DeviceVector in = l == 0 ? firstIn : allocator.next(width);
+      SliceAllocator memory = recompute && l > 0 ? shared.duplicate() : allocator;
+      blocks[l] = new Block(memory, rows, width, inner, device.attentionKept(shape), in);
     }
     residual = allocator.next(width);
     norm = allocator.next(width);
@@ -87,7 +81,7 @@ final class GptActivations {
 
   /** What one transformer block keeps for its gradient. */
   static final class Block {
-    /** R×C: what enters the block. */
+    /** R×C: the input of the block. */
     final DeviceVector in;
 
     final DeviceVector norm1;
@@ -102,46 +96,22 @@ final class GptActivations {
     /** R×C. */
     final DeviceVector attended;
 
-    /** R×C: what enters the second layer norm. */
+    /** R×C: the input of the second layer norm. */
     final DeviceVector middle;
 
     final DeviceVector norm2;
     final DeviceVector mean2;
     final DeviceVector rstd2;
 
-    /** R×I: what enters the GELU, and behind it the slope there. */
+    /** R×I: the input of the GELU, later overwritten by its derivative. */
     final DeviceVector up;
 
-    /** R×I, behind the GELU. */
+    /** R×I: the output of the GELU. */
     final DeviceVector hidden;
 
-    /**
-     * @param shared the block whose activations this one uses, too, except for {@link #in}; null if
-     *     it has its own
-     */
     private Block(
-        SliceAllocator allocator,
-        int rows,
-        long width,
-        long inner,
-        long kept,
-        @Nullable Block shared) {
-      in = allocator.next(width);
-      if (shared != null) {
-        norm1 = shared.norm1;
-        mean1 = shared.mean1;
-        rstd1 = shared.rstd1;
-        qkv = shared.qkv;
-        this.kept = shared.kept;
-        attended = shared.attended;
-        middle = shared.middle;
-        norm2 = shared.norm2;
-        mean2 = shared.mean2;
-        rstd2 = shared.rstd2;
-        up = shared.up;
-        hidden = shared.hidden;
-        return;
-      }
+        SliceAllocator allocator, int rows, long width, long inner, long kept, DeviceVector in) {
+      this.in = in;
       norm1 = allocator.next(width);
       mean1 = allocator.next(rows);
       rstd1 = allocator.next(rows);

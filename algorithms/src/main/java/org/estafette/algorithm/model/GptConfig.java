@@ -11,12 +11,12 @@ import org.estafette.memory.Layout;
 /**
  * Sizes of a GPT-2-like language model.
  *
- * @param vocabulary different tokens; 256 for bytes
- * @param context most tokens that it sees at once, T
+ * @param vocabulary vocabulary size; 256 for bytes
+ * @param context context length, T
  * @param layers transformer blocks, L
  * @param heads attention heads of a block
- * @param width elements of a token's vector, C; a multiple of {@code heads}
- * @param inner elements between the two matrices of a block's network, usually 4·width
+ * @param width embedding width, C; a multiple of {@code heads}
+ * @param inner hidden width of a block's feed-forward network, usually 4·width
  * @param tied whether the output uses the token table instead of a matrix of its own
  */
 public record GptConfig(

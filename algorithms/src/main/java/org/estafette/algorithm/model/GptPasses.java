@@ -7,18 +7,10 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /** The passes of a GPT. */
-final class GptPasses implements DecoderPasses<GptTensors> {
-  private final Device device;
+final class GptPasses extends DecoderPasses<GptTensors> {
   private final GptConfig config;
-  private final Layout layout;
   private final boolean recompute;
   private final GptActivations a;
-
-  /** Scratch space for unused gradients. */
-  private final DeviceVector unread;
-
-  private @Nullable GptTensors parameters;
-  private @Nullable GptTensors gradient;
 
   GptPasses(
       Device device,
@@ -27,45 +19,15 @@ final class GptPasses implements DecoderPasses<GptTensors> {
       PassShape largest,
       boolean recompute,
       SliceAllocator allocator) {
-    this.device = device;
+    super(device, layout, config.vocabulary(), allocator);
     this.config = config;
-    this.layout = layout;
     this.recompute = recompute;
     this.a = new GptActivations(device, config, largest.block(0), recompute, allocator);
-    this.unread = allocator.next(TensorSlices.ofFrozen(layout));
   }
 
   @Override
-  public GptTensors parameters(DeviceVector source) {
-    GptTensors tensors = parameters;
-    if (tensors == null || !tensors.at.source().equals(source)) {
-      tensors = new GptTensors(config, new TensorSlices(layout, source, null));
-      parameters = tensors;
-    }
-    return tensors;
-  }
-
-  @Override
-  public GptTensors gradient(DeviceVector source) {
-    GptTensors tensors = gradient;
-    if (tensors == null || !tensors.at.source().equals(source)) {
-      tensors = new GptTensors(config, new TensorSlices(layout, source, null));
-      gradient = tensors;
-      // The padding between tensors, which nothing writes later.
-      device.fill(source, 0);
-    }
-    tensors.clear(device);
-    return tensors;
-  }
-
-  @Override
-  public GptTensors frozen(FrozenProducts products) {
-    GptTensors tensors = gradient;
-    if (tensors == null || !products.equals(tensors.at.frozen())) {
-      tensors = new GptTensors(config, new TensorSlices(layout, unread, products));
-      gradient = tensors;
-    }
-    return tensors;
+  protected GptTensors tensors(TensorSlices at, boolean isGradient) {
+    return new GptTensors(config, at);
   }
 
   @Override
@@ -99,7 +61,7 @@ final class GptPasses implements DecoderPasses<GptTensors> {
       @Nullable KeyValueCache cache,
       float[] into) {
     int count = shape.tokens();
-    TokenInput.upload(device, tokens, from, count, config.vocabulary(), a.inputs);
+    upload(tokens, from, count, a.inputs);
     forward(p, shape, cache);
     int width = config.width();
     DeviceVector last = a.norm.slice((long) (count - 1) * width, width);
@@ -110,8 +72,8 @@ final class GptPasses implements DecoderPasses<GptTensors> {
   private void read(Batch.Tokens tokens, int first, GptTensors p, PassShape shape) {
     int from = first * tokens.length();
     int v = config.vocabulary();
-    TokenInput.upload(device, tokens.inputs(), from, shape.rows(), v, a.inputs);
-    TokenInput.upload(device, tokens.targets(), from, shape.rows(), v, a.targets);
+    upload(tokens.inputs(), from, shape.rows(), a.inputs);
+    upload(tokens.targets(), from, shape.rows(), a.targets);
     forward(p, shape, null);
     device.multiply(
         false, true, shape.rows(), v, config.width(), a.norm, p.output, false, a.logits);
@@ -130,7 +92,7 @@ final class GptPasses implements DecoderPasses<GptTensors> {
     device.layerNorm(first.norm1, first.mean1, first.rstd1, first.in, w.gamma1, w.beta1, r, c);
     for (int l = 0; l < config.layers(); l++) {
       block(p.blocks[l], l, shape, cache);
-      leave(p, l, shape);
+      finishBlock(p, l, shape);
     }
   }
 
@@ -164,8 +126,8 @@ final class GptPasses implements DecoderPasses<GptTensors> {
     device.biasGelu(x.hidden, x.up, w.upBias, r, inner);
   }
 
-  /** From a block's GELU to the next block's first norm, or to the norm in front of the output. */
-  private void leave(GptTensors p, int l, PassShape shape) {
+  /** From a block's GELU to the next block's first norm, or to the final norm. */
+  private void finishBlock(GptTensors p, int l, PassShape shape) {
     int r = shape.rows();
     int c = config.width();
     int inner = config.inner();
@@ -204,7 +166,7 @@ final class GptPasses implements DecoderPasses<GptTensors> {
   }
 
   /**
-   * From the gradient of the logits, which lies in the logits' place.
+   * Starts from the gradient of the logits, which has overwritten them.
    *
    * @param add whether the matrices' gradients add to what earlier passes left
    */
@@ -244,7 +206,7 @@ final class GptPasses implements DecoderPasses<GptTensors> {
     }
   }
 
-  /** The gradient of a matrix, or what is wanted in its place. */
+  /** Computes a weight gradient or, if the model is frozen, reports the product instead. */
   private void matrixGradient(
       FrozenProducts.Matrices matrix,
       DeviceVector gradient,

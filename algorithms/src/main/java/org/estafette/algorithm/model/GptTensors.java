@@ -1,12 +1,10 @@
 package org.estafette.algorithm.model;
 
-import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.TensorSpec;
 
-/** The slices of one flat vector of parameters or gradients, cut once. */
-final class GptTensors {
-  final TensorSlices at;
+/** The slices of one flat vector of parameters or gradients. */
+final class GptTensors extends DecoderTensors {
   final DeviceVector tokenTable;
   final DeviceVector positionTable;
   final Block[] blocks;
@@ -16,10 +14,8 @@ final class GptTensors {
   /** [vocabulary, width]: the output matrix, which may be the token table. */
   final DeviceVector output;
 
-  private final AddedGradients added;
-
   GptTensors(GptConfig config, TensorSlices at) {
-    this.at = at;
+    super(at, t -> isAccumulated(t, config));
     tokenTable = at.of("wte.weight");
     positionTable = at.of("wpe.weight");
     blocks = new Block[config.layers()];
@@ -29,22 +25,16 @@ final class GptTensors {
     normGamma = at.of("ln_f.weight");
     normBeta = at.of("ln_f.bias");
     output = config.tied() ? tokenTable : at.of("lm_head.weight");
-    added = new AddedGradients(at, t -> isAdded(t, config));
   }
 
   /**
    * Biases, norms and the tables that are looked up. A token table that is also the output matrix
    * is one of the matrices, which the batch's first pass writes.
    */
-  private static boolean isAdded(TensorSpec t, GptConfig config) {
+  private static boolean isAccumulated(TensorSpec t, GptConfig config) {
     return t.shape().size() == 1
         || t.name().equals("wpe.weight")
         || (t.name().equals("wte.weight") && !config.tied());
-  }
-
-  /** Zeroes what a batch's gradients are added to; the matrices are left alone. */
-  void clear(Device device) {
-    added.clear(device);
   }
 
   /** One transformer block. */

@@ -6,8 +6,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * Normal numbers by counter: (seed, tensor) decides a tensor's values, on every platform the same
- * (SplitMix64 and the polar method over StrictMath).
+ * Random initial values that depend only on (seed, tensor) and are identical on every platform:
+ * SplitMix64 and the polar method, using StrictMath.
  */
 public final class InitialValues {
 

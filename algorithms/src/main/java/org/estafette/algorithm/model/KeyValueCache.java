@@ -7,8 +7,8 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 
 /**
- * The keys and values of a text's tokens in each layer, so that the next token costs only its own
- * way through the model.
+ * The keys and values of a text's tokens in each layer, so that only each new token has to pass
+ * through the model.
  */
 public final class KeyValueCache implements AutoCloseable {
   private final Device device;
@@ -22,7 +22,7 @@ public final class KeyValueCache implements AutoCloseable {
   /**
    * Allocates room for one sequence.
    *
-   * @param shape of the attention to all tokens that there is to be room for
+   * @param shape of the attention to the maximum number of tokens
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public KeyValueCache(Device device, AttentionShape shape, int layers) {
@@ -53,7 +53,7 @@ public final class KeyValueCache implements AutoCloseable {
     tokens = 0;
   }
 
-  /** Checks that so many tokens can follow. */
+  /** Checks that {@code count} tokens can follow. */
   public void checkRoom(int count) {
     if (count < 1 || count > capacity - tokens || (count > 1 && tokens > 0)) {
       throw new IllegalArgumentException(

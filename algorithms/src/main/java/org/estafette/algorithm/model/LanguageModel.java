@@ -5,23 +5,23 @@ import org.estafette.device.DeviceVector;
 
 /** A model that continues texts. */
 public interface LanguageModel extends Model {
-  /** Different tokens. */
+  /** Vocabulary size. */
   int vocabulary();
 
-  /** Most tokens of a text that it sees at once. */
+  /** Context length in tokens. */
   int context();
 
-  /** Most tokens that go through it together; a larger batch is cut. */
+  /** Maximum tokens per pass; larger batches are split. */
   int tokensAtOnce();
 
   /**
-   * Mean loss over the batch, in nats, where the model itself is not trained.
+   * Mean loss over the batch, in nats, with the model's own weights frozen.
    *
-   * @param products sees what adapters of its matrices need for their gradients; always the same
+   * @param products receives what adapters need for their gradients; the same object in every call
    */
   double lossAndProducts(Batch batch, DeviceVector parameters, FrozenProducts products);
 
-  /** Room for the keys and values of a text; the caller closes it. */
+  /** Allocates a cache for one text; the caller closes it. */
   KeyValueCache newCache();
 
   /**
@@ -29,7 +29,7 @@ public interface LanguageModel extends Model {
    *
    * @param tokens contains the tokens that follow those in the cache
    * @param from the first of them
-   * @param count how many: one, or where the cache is empty up to {@link #context}
+   * @param count how many: one, or up to {@link #context} if the cache is empty
    * @param cache receives their keys and values
    * @param into one logit per token of the vocabulary
    */

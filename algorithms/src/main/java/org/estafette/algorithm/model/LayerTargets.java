@@ -4,9 +4,9 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * What the outputs of each hidden layer are compared with where there is no backward pass: the
- * signs of a random projection of the labels, the same on all workers. A ReLU, which is never
- * negative, gets 0 in place of −1.
+ * Targets for the hidden layers when training without a backward pass: the signs of a random
+ * projection of the labels, the same on all workers. A ReLU, which is never negative, gets 0 in
+ * place of −1.
  */
 final class LayerTargets {
   private final int[] widths;
@@ -17,7 +17,7 @@ final class LayerTargets {
    * Targets for layers of these widths.
    *
    * @param widths of the input, the hidden layers and the output
-   * @param batch most rows of a batch
+   * @param batch maximum rows per batch
    */
   LayerTargets(int[] widths, int batch, MlpConfig.Activation activation) {
     this.widths = widths;

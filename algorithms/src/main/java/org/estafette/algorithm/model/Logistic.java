@@ -10,7 +10,8 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
 /**
- * Binary logistic regression with a ridge, without an intercept (add a constant feature for one):
+ * Binary logistic regression with an L2 penalty, without an intercept (add a constant feature for
+ * one):
  *
  * <pre>f(w) = mean log(1 + exp(−y·xᵀw)) + ½·ridge·‖w‖²,   y = +1 for class 1, −1 for class 0</pre>
  */
@@ -21,14 +22,14 @@ public final class Logistic implements Model {
   private final double ridge;
   private final Layout layout;
   private final ModelWorkspace<Activations> workspace;
-  private final AccuracyCounter hits;
+  private final AccuracyCounter accuracy;
 
   /**
    * Allocates nothing on the device.
    *
    * @param features elements of a row
    * @param ridge weight of ½‖w‖²
-   * @param batch most rows of a batch
+   * @param batch maximum rows per batch
    * @throws IllegalArgumentException if one of them is too small
    */
   public Logistic(Device device, int features, double ridge, int batch) {
@@ -46,7 +47,7 @@ public final class Logistic implements Model {
     this.batch = batch;
     this.ridge = ridge;
     this.layout = Layout.of("weight", features);
-    Layout cuts =
+    Layout slices =
         Layout.builder()
             .add("rows", batch, features)
             .add("targets", batch)
@@ -58,9 +59,9 @@ public final class Logistic implements Model {
         new ModelWorkspace<>(
             device,
             "logistic regression of " + batch + " rows",
-            cuts.length(),
-            memory -> new Activations(device, memory, cuts));
-    this.hits = new AccuracyCounter(batch, 2);
+            slices.length(),
+            memory -> new Activations(device, memory, slices));
+    this.accuracy = new AccuracyCounter(batch, 2);
   }
 
   @Override
@@ -99,11 +100,11 @@ public final class Logistic implements Model {
     Activations a = workspace.get();
     forward(given, parameters, a);
     int n = given.size();
-    int right = hits.count(device, a.logits, given.labels(), 0, n, 2);
+    int correct = accuracy.count(device, a.logits, given.labels(), 0, n, 2);
     double loss =
         device.crossEntropy(a.logits, a.targets, n, 2) / n
             + 0.5 * ridge * device.squaredNorm(parameters);
-    return new Score(loss, (double) right / n);
+    return new Score(loss, (double) correct / n);
   }
 
   /** Logits (0, xᵀw): their softmax cross-entropy is the logistic loss. */
@@ -116,9 +117,7 @@ public final class Logistic implements Model {
   }
 
   private Batch.Rows check(Batch given) {
-    Batch.Rows checked = RowsCheck.rows(given, batch, features);
-    RowsCheck.labels(checked, 2);
-    return checked;
+    return RowsCheck.check(given, batch, features, 2);
   }
 
   @Override
@@ -131,22 +130,21 @@ public final class Logistic implements Model {
     workspace.close();
   }
 
-  /** What is computed for a batch on the way, cut once. */
   private static final class Activations {
     final DeviceVector rows;
     final DeviceVector targets;
     final DeviceVector scores;
     final DeviceVector logits;
 
-    /** (0, 1): makes of a score the logits of two classes. */
+    /** (0, 1): turns a score into the logits of two classes. */
     final DeviceVector pick;
 
-    Activations(Device device, DeviceVector memory, Layout cuts) {
-      rows = memory.slice(cuts.get("rows"));
-      targets = memory.slice(cuts.get("targets"));
-      scores = memory.slice(cuts.get("scores"));
-      logits = memory.slice(cuts.get("logits"));
-      pick = memory.slice(cuts.get("pick"));
+    Activations(Device device, DeviceVector memory, Layout slices) {
+      rows = memory.slice(slices.get("rows"));
+      targets = memory.slice(slices.get("targets"));
+      scores = memory.slice(slices.get("scores"));
+      logits = memory.slice(slices.get("logits"));
+      pick = memory.slice(slices.get("pick"));
       device.upload(new float[] {0, 1}, 0, 2, pick);
     }
   }

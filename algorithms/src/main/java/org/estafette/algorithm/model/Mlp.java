@@ -26,8 +26,8 @@ public final class Mlp implements Model {
   private final Layout layout;
   private final int batch;
   private final int[] widths;
-  private final ModelWorkspace<MlpActivations> workspace;
-  private final AccuracyCounter hits;
+  private final ModelWorkspace<Activations> workspace;
+  private final AccuracyCounter accuracy;
   private @Nullable Tensors parameters;
   private @Nullable Tensors gradient;
   private @Nullable LayerTargets targets;
@@ -35,7 +35,7 @@ public final class Mlp implements Model {
   /**
    * Allocates nothing on the device.
    *
-   * @param batch most rows of a batch
+   * @param batch maximum rows per batch
    * @throws IllegalArgumentException if the batch is below 1
    */
   public Mlp(Device device, MlpConfig config, int batch) {
@@ -47,14 +47,13 @@ public final class Mlp implements Model {
     this.layout = config.layout();
     this.batch = batch;
     this.widths = config.widths().stream().mapToInt(Integer::intValue).toArray();
-    Layout cuts = MlpActivations.cuts(batch, widths);
     this.workspace =
         new ModelWorkspace<>(
             device,
             "activations of " + config + " for " + batch + " rows",
-            cuts.length(),
-            memory -> new MlpActivations(memory, cuts, widths.length));
-    this.hits = new AccuracyCounter(batch, widths[widths.length - 1]);
+            SliceAllocator.elements(Activations::new),
+            memory -> new Activations(new SliceAllocator(memory)));
+    this.accuracy = new AccuracyCounter(batch, widths[widths.length - 1]);
   }
 
   /** The sizes. */
@@ -86,7 +85,7 @@ public final class Mlp implements Model {
   @Override
   public double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
     Batch.Rows rows = check(batch);
-    MlpActivations a = workspace.get();
+    Activations a = workspace.get();
     Tensors p = parameters(parameters);
     Tensors g = gradient(gradient);
     device.fill(gradient, 0);
@@ -122,7 +121,7 @@ public final class Mlp implements Model {
   @Override
   public double forwardGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
     Batch.Rows rows = check(batch);
-    MlpActivations a = workspace.get();
+    Activations a = workspace.get();
     Tensors p = parameters(parameters);
     Tensors g = gradient(gradient);
     if (targets == null) {
@@ -161,16 +160,16 @@ public final class Mlp implements Model {
   @Override
   public Score score(Batch batch, DeviceVector parameters) {
     Batch.Rows rows = check(batch);
-    MlpActivations a = workspace.get();
+    Activations a = workspace.get();
     forward(rows, parameters(parameters), a);
     int last = widths.length - 1;
     int n = rows.size();
-    int right = hits.count(device, a.outputs[last], rows.labels(), 0, n, widths[last]);
+    int correct = accuracy.count(device, a.outputs[last], rows.labels(), 0, n, widths[last]);
     double loss = device.crossEntropy(a.outputs[last], a.targets, n, widths[last]);
-    return new Score(loss / n, (double) right / n);
+    return new Score(loss / n, (double) correct / n);
   }
 
-  private void forward(Batch.Rows rows, Tensors p, MlpActivations a) {
+  private void forward(Batch.Rows rows, Tensors p, Activations a) {
     int n = rows.size();
     device.upload(rows.features(), 0, n * widths[0], a.outputs[0]);
     device.upload(rows.labels(), 0, n, a.targets);
@@ -190,9 +189,7 @@ public final class Mlp implements Model {
   }
 
   private Batch.Rows check(Batch given) {
-    Batch.Rows rows = RowsCheck.rows(given, batch, widths[0]);
-    RowsCheck.labels(rows, widths[widths.length - 1]);
-    return rows;
+    return RowsCheck.check(given, batch, widths[0], widths[widths.length - 1]);
   }
 
   private Tensors parameters(DeviceVector source) {
@@ -219,7 +216,25 @@ public final class Mlp implements Model {
     workspace.close();
   }
 
-  /** The slices of one flat vector, cut once. */
+  private final class Activations {
+    final DeviceVector targets;
+
+    /** Index 0 is the input, l + 1 the output of layer l; the last are the logits. */
+    final DeviceVector[] outputs = new DeviceVector[widths.length];
+
+    /** Gradients of the outputs; index 0 is unused. */
+    final DeviceVector[] gradients = new DeviceVector[widths.length];
+
+    Activations(SliceAllocator allocator) {
+      targets = allocator.next(batch);
+      for (int i = 0; i < widths.length; i++) {
+        outputs[i] = allocator.next((long) batch * widths[i]);
+        gradients[i] = allocator.next((long) batch * widths[i]);
+      }
+    }
+  }
+
+  /** The slices of one flat vector. */
   private final class Tensors {
     final DeviceVector source;
     final DeviceVector[] weights;
@@ -239,7 +254,7 @@ public final class Mlp implements Model {
   /** {@code model.kind = "mlp"}. */
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
-    private static final int LABELS_SEEN = 8;
+    private static final int SAMPLED_BATCHES = 8;
 
     private static final Option<List<Integer>> HIDDEN =
         Option.wholes(
@@ -270,14 +285,14 @@ public final class Mlp implements Model {
       return new Mlp(request.device(), config, request.batch());
     }
 
-    /** What images say, or one more than the largest label of the first validation rows. */
+    /** The class count of an image dataset; otherwise inferred from the first validation labels. */
     private static int classes(Dataset dataset) {
       if (dataset instanceof Images images) {
         return images.classes();
       }
       Batch batch = dataset.newBatch(256);
       int most = 0;
-      for (long b = 0; b < Math.min(LABELS_SEEN, dataset.validationBatches(256)); b++) {
+      for (long b = 0; b < Math.min(SAMPLED_BATCHES, dataset.validationBatches(256)); b++) {
         dataset.fillValidation(batch, b);
         for (int label : ((Batch.Rows) batch).labels()) {
           most = Math.max(most, label);

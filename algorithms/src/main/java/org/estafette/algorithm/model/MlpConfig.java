@@ -7,8 +7,8 @@ import org.estafette.memory.Layout;
  * Sizes of a multi-layer perceptron for classification.
  *
  * @param widths elements of the input, of each hidden layer, and classes; at least two
- * @param activation behind each hidden layer
- * @param initialization how the matrices begin; biases begin with 0, but for TORCH
+ * @param activation after each hidden layer
+ * @param initialization of the weights; biases start at 0, except with TORCH
  */
 public record MlpConfig(
     List<Integer> widths, Activation activation, Initialization initialization) {
@@ -20,13 +20,13 @@ public record MlpConfig(
     TANH
   }
 
-  /** How the first values are drawn; normal around 0 unless said otherwise. */
+  /** How initial weights are drawn; by default zero-mean normal with the given variance. */
   public enum Initialization {
     /** 2/in (He et al., 2015), for ReLU. */
     HE,
     /** 2/(in + out) (Glorot and Bengio, 2010), for tanh. */
     XAVIER,
-    /** Uniform in ±1/√in, biases too: what torch's Linear begins with. */
+    /** Uniform in ±1/√in, biases too: the default of torch's Linear. */
     TORCH;
 
     double deviation(int in, int out) {
@@ -49,7 +49,7 @@ public record MlpConfig(
     }
   }
 
-  /** ReLU with He's, tanh with Glorot's values. */
+  /** Uses He initialization for ReLU and Xavier for tanh. */
   public static MlpConfig of(Activation activation, Integer... widths) {
     Initialization initialization =
         activation == Activation.RELU ? Initialization.HE : Initialization.XAVIER;

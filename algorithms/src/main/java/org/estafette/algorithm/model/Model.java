@@ -7,8 +7,8 @@ import org.estafette.memory.Layout;
 
 /**
  * A differentiable model: parameters are one flat vector, a batch gives a loss and a flat gradient.
- * What it computes on the way, its activations, is sized for one batch form and lies in memory that
- * it is given ({@link #memory}) or allocates itself. It is used by one thread.
+ * Its activations are sized for one batch shape and live in memory that the caller provides ({@link
+ * #memory}) or that it allocates itself. Not thread-safe.
  */
 public interface Model extends AutoCloseable {
   /** The tensors of the parameters. */
@@ -32,8 +32,8 @@ public interface Model extends AutoCloseable {
   }
 
   /**
-   * The mean loss, and gradients of losses that each layer has of its own: its output is compared
-   * with a fixed random projection of the labels, so that there is no backward pass.
+   * The mean loss, and the gradients of layer-local losses: each layer's output is compared with a
+   * fixed random projection of the labels, so that there is no backward pass.
    *
    * @param gradient overwritten
    * @throws UnsupportedOperationException if the model does not {@link #learnsForward}
@@ -46,20 +46,17 @@ public interface Model extends AutoCloseable {
   /** Mean loss over the batch, in nats, without a gradient. */
   double loss(Batch batch, DeviceVector parameters);
 
-  /**
-   * As {@link #loss}, with the accuracy where the model classifies: {@link Score#of} the loss
-   * unless a model says otherwise.
-   */
+  /** The loss and, for classifiers, the accuracy. By default there is only the loss. */
   default Score score(Batch batch, DeviceVector parameters) {
     return Score.of(loss(batch, parameters));
   }
 
-  /** Memory for its activations: its own, unless a model says otherwise. */
+  /** Memory for its activations; by default the model allocates its own. */
   default ModelMemory memory() {
     return ModelMemory.ITS_OWN;
   }
 
-  /** Gives back what the model allocated itself. */
+  /** Releases what the model allocated itself. */
   @Override
   void close();
 }

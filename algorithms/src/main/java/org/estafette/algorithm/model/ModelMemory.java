@@ -3,11 +3,11 @@ package org.estafette.algorithm.model;
 import org.estafette.device.DeviceVector;
 
 /**
- * Device memory that a model asks for, besides parameters and gradient: so much is allocated in one
- * piece with the trainer's own.
+ * Device memory that a model needs besides parameters and gradient. The trainer allocates it in one
+ * block with its own.
  */
 public interface ModelMemory {
-  /** For a model that sees to its memory itself. */
+  /** For a model that manages its own memory. */
   ModelMemory ITS_OWN =
       new ModelMemory() {
         @Override
@@ -24,18 +24,18 @@ public interface ModelMemory {
         public void workIn(DeviceVector memory) {}
       };
 
-  /** 4-byte elements; 0 where nothing is to be given. */
+  /** The number of 4-byte elements needed; may be 0. */
   long elements();
 
-  /** What it holds, in words: for the message where it does not fit. */
+  /** Describes its content, for out-of-memory messages. */
   String purpose();
 
   /**
-   * Gives it. Called at most once, before the first loss; a model that is used without it allocates
-   * its own.
+   * Provides the memory. Called at most once, before the first loss; a model that is used without
+   * it allocates its own.
    *
-   * @param memory at least so many zeros, aligned to 64 bytes; the model's alone until it is
-   *     closed, and not to be given back by it. Where this throws, it is not used any more
+   * @param memory at least {@link #elements} zeros, aligned to 64 bytes. The model has exclusive
+   *     use until it is closed, but must not release it, nor use it after this method throws
    */
   void workIn(DeviceVector memory);
 }

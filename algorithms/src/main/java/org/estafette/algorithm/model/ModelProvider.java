@@ -9,35 +9,35 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.device.Device;
 
 /**
- * Makes a model: those that come along and those of users. {@code estafette.model.kind} gives its
- * name, or names its class, which is public and has a public constructor without parameters. It is
- * asked on every node, once a worker.
+ * Creates a built-in or user-defined model. {@code estafette.model.kind} selects it by name or by
+ * class name; the class must be public and have a public no-argument constructor. It is called once
+ * per worker on every node.
  */
 @FunctionalInterface
 public interface ModelProvider extends MethodProvider {
   /**
-   * A model of its own for one worker.
+   * Creates a new model for one worker.
    *
-   * @throws IllegalArgumentException if an option makes no sense, or the model cannot learn such
-   *     data; say which
+   * @throws IllegalArgumentException if an option is invalid or the model does not suit the data;
+   *     the message should say which
    */
   Model create(Request request);
 
-  /** Width of the hidden layers, which a tuned learning rate follows; 0 if it is not known. */
+  /** Width of the hidden layers, used to scale a tuned learning rate; 0 if it is not known. */
   default int width(OptionValues values) {
     return 0;
   }
 
   /**
-   * What Python's transformers wants in the config.json beside the weights, whose tensors then have
-   * the names of GPT-2's state dict; empty for a model that it does not know.
+   * The config.json with which Python's transformers loads the weights, whose tensors must then be
+   * named as in GPT-2's state dict; empty if transformers does not support the model.
    */
   default Map<String, Object> transformersConfig(int context, OptionValues values) {
     return Map.of();
   }
 
   /**
-   * The same for a model whose form depends on the data, such as on the number of tokens that the
+   * The same for a model whose shape depends on the data, such as on the number of tokens that the
    * dataset's {@linkplain Dataset#tokenizer() tokenizer} has.
    */
   default Map<String, Object> transformersConfig(Request request) {
@@ -45,12 +45,12 @@ public interface ModelProvider extends MethodProvider {
   }
 
   /**
-   * What the model is for.
+   * The settings with which to create a model.
    *
    * @param device where the worker's state lives
    * @param dataset what will be trained on
    * @param batch samples of a step
-   * @param context most tokens of a sequence, for models of text
+   * @param context maximum tokens per sequence, for models of text
    * @param values of the options that {@link #methodInfo} declares
    * @param options {@code estafette.model.options}, as text
    * @param limits batch and context again, with how much memory a language model may take

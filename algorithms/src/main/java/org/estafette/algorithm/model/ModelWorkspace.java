@@ -8,10 +8,10 @@ import org.estafette.device.DeviceVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a model computes: in memory that it was given, or in an arena of its own from its first use
- * on. Used by one thread.
+ * A model's working memory: provided by the trainer, or else allocated on first use. Not
+ * thread-safe.
  *
- * @param <A> what is cut from the memory
+ * @param <A> the buffers sliced from the memory
  */
 public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
   private static final long ALIGNMENT = 64;
@@ -19,9 +19,9 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
   private final Device device;
   private final String purpose;
   private final long elements;
-  private final Function<DeviceVector, A> cut;
+  private final Function<DeviceVector, A> slicer;
   private @Nullable DeviceArena own;
-  private @Nullable A place;
+  private @Nullable A buffers;
   private boolean closed;
 
   /**
@@ -29,14 +29,14 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
    *
    * @param purpose what the memory holds, in words
    * @param elements 4-byte elements that are needed
-   * @param cut makes of that many zeros what the model works with; called once
+   * @param slicer slices the zeroed memory into the model's buffers; called once
    */
   public ModelWorkspace(
-      Device device, String purpose, long elements, Function<DeviceVector, A> cut) {
+      Device device, String purpose, long elements, Function<DeviceVector, A> slicer) {
     this.device = device;
     this.purpose = purpose;
     this.elements = elements;
-    this.cut = cut;
+    this.slicer = slicer;
   }
 
   @Override
@@ -53,11 +53,11 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
    * {@inheritDoc}
    *
    * @throws IllegalArgumentException if the memory is too short or not aligned
-   * @throws IllegalStateException if there is memory already, or the model is closed
+   * @throws IllegalStateException if it already has memory, or the model is closed
    */
   @Override
   public void workIn(DeviceVector memory) {
-    if (place != null || closed) {
+    if (buffers != null || closed) {
       String state =
           closed
               ? "is closed"
@@ -82,29 +82,29 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
               elements,
               ALIGNMENT));
     }
-    place = cut.apply(memory);
+    buffers = slicer.apply(memory);
   }
 
   /**
-   * What was cut. The first call allocates where no memory was given, others allocate nothing.
+   * The buffers. The first call allocates them if no memory was provided.
    *
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    * @throws IllegalStateException if the model is closed
    */
   public A get() {
-    A known = place;
-    return known == null ? ofItsOwn() : known;
+    A known = buffers;
+    return known == null ? allocate() : known;
   }
 
-  private A ofItsOwn() {
+  private A allocate() {
     if (closed) {
       throw new IllegalStateException(purpose + ": the model is closed (expected no more losses)");
     }
     DeviceArena arena = device.allocate(purpose, elements);
     try {
-      A made = cut.apply(arena.all());
+      A made = slicer.apply(arena.all());
       own = arena;
-      place = made;
+      buffers = made;
       return made;
     } catch (RuntimeException | Error e) {
       arena.close();
@@ -112,11 +112,11 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
     }
   }
 
-  /** Gives back what was allocated here; memory that was given stays. */
+  /** Releases the memory if it was allocated here. */
   @Override
   public void close() {
     closed = true;
-    place = null;
+    buffers = null;
     if (own != null) {
       own.close();
     }

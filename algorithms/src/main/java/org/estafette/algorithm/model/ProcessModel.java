@@ -9,8 +9,8 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
 /**
- * The tensors of a model that processes of the user's own train. Only they can compute it and know
- * its first values.
+ * The layout of a model that the user's own processes train. Only they can initialize and evaluate
+ * it.
  */
 public final class ProcessModel implements Model {
   /** Name of this kind of model, and of the data that goes with it. */

@@ -53,14 +53,14 @@ public final class Quadratic implements Model {
       heights[i] = height;
       highest = Math.max(highest, height);
     }
-    Layout cuts = plan.add("residual", highest).build();
+    Layout slices = plan.add("residual", highest).build();
     List<QuadraticTerm> all = List.copyOf(terms);
     workspace =
         new ModelWorkspace<>(
             device,
             terms.size() + " quadratic terms",
-            cuts.length(),
-            memory -> new OnDevice(device, all, memory, cuts));
+            slices.length(),
+            memory -> new OnDevice(device, all, memory, slices));
   }
 
   @Override
@@ -104,7 +104,7 @@ public final class Quadratic implements Model {
     return loss / rows.size();
   }
 
-  /** Leaves A·x − b in the residual's place, filled up with zeros, and ξ in the noise's. */
+  /** Leaves A·x − b, padded with zeros, in {@code residual} and ξ in {@code noise}. */
   private double term(Batch.Rows rows, int r, DeviceVector parameters, OnDevice at) {
     int i = rows.labels()[r];
     device.fill(at.residual, 0);
@@ -126,9 +126,7 @@ public final class Quadratic implements Model {
 
   private Batch.Rows check(Batch given) {
     int width = given instanceof Batch.Rows r && r.width() == 0 ? 0 : dimension;
-    Batch.Rows rows = RowsCheck.rows(given, Integer.MAX_VALUE, width);
-    RowsCheck.labels(rows, heights.length);
-    return rows;
+    return RowsCheck.check(given, Integer.MAX_VALUE, width, heights.length);
   }
 
   @Override
@@ -141,7 +139,7 @@ public final class Quadratic implements Model {
     workspace.close();
   }
 
-  /** The terms, and what is computed for a row, cut once. */
+  /** The terms, and what is computed for a row. */
   private static final class OnDevice {
     final DeviceVector[] matrices;
     final DeviceVector[] offsets;
@@ -150,15 +148,15 @@ public final class Quadratic implements Model {
     /** As long as the padded parameters; the padding stays zero. */
     final DeviceVector noise;
 
-    OnDevice(Device device, List<QuadraticTerm> terms, DeviceVector memory, Layout cuts) {
-      noise = memory.slice(cuts.get("noise"));
-      residual = memory.slice(cuts.get("residual"));
+    OnDevice(Device device, List<QuadraticTerm> terms, DeviceVector memory, Layout slices) {
+      noise = memory.slice(slices.get("noise"));
+      residual = memory.slice(slices.get("residual"));
       matrices = new DeviceVector[terms.size()];
       offsets = new DeviceVector[terms.size()];
       for (int i = 0; i < terms.size(); i++) {
         QuadraticTerm term = terms.get(i);
-        matrices[i] = memory.slice(cuts.get("a" + i));
-        offsets[i] = memory.slice(cuts.get("b" + i));
+        matrices[i] = memory.slice(slices.get("a" + i));
+        offsets[i] = memory.slice(slices.get("b" + i));
         int d = term.dimension();
         for (int r = 0; r < term.b().length; r++) {
           device.upload(term.a()[r], 0, d, matrices[i].slice((long) r * d, d));

@@ -7,25 +7,22 @@ import org.estafette.algorithm.data.Batch;
 final class RowsCheck {
   private RowsCheck() {}
 
-  static Batch.Rows rows(Batch given, int most, int width) {
+  static Batch.Rows check(Batch given, int maxRows, int width, int classes) {
     if (!(given instanceof Batch.Rows rows)) {
       throw new IllegalArgumentException(
           "batch=" + given.getClass().getSimpleName() + " (expected Rows: features with classes)");
     }
-    if (rows.size() < 1 || rows.size() > most || rows.width() != width) {
+    if (rows.size() < 1 || rows.size() > maxRows || rows.width() != width) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
               "batch of %d rows of %d features (expected 1 … %d rows of %d)",
               rows.size(),
               rows.width(),
-              most,
+              maxRows,
               width));
     }
-    return rows;
-  }
 
-  static void labels(Batch.Rows rows, int classes) {
     for (int i = 0; i < rows.size(); i++) {
       int label = rows.labels()[i];
       if (label < 0 || label >= classes) {
@@ -34,5 +31,6 @@ final class RowsCheck {
                 Locale.ROOT, "label %d of row %d (expected 0 … %d)", label, i, classes - 1));
       }
     }
+    return rows;
   }
 }

@@ -23,6 +23,13 @@ public final class SliceAllocator {
     return unbounded.end;
   }
 
+  /** An allocator that hands out the same memory as this one will from now on. */
+  public SliceAllocator duplicate() {
+    SliceAllocator copy = new SliceAllocator(all);
+    copy.end = end;
+    return copy;
+  }
+
   /** The next slice. */
   public DeviceVector next(long elements) {
     DeviceVector piece = all.slice(end, elements);

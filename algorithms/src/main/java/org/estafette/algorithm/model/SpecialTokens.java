@@ -8,8 +8,8 @@ public final class SpecialTokens {
   private SpecialTokens() {}
 
   /**
-   * Writes them, where the model has a tokenizer that transformers can read. Bytes have no such
-   * tokens there.
+   * Writes them if the model has a tokenizer that transformers can read. Bytes have no such tokens
+   * there.
    */
   public static void put(Map<String, Object> config, Tokenizer tokenizer) {
     if (tokenizer.files().isEmpty()) {

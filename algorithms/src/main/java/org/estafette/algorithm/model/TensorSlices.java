@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a model's tensors are in a flat vector of parameters or gradients.
  *
- * @param frozen null, or what sees the products instead of a gradient: then the matrices are
- *     nowhere, and all biases and norms at the beginning of {@code source}, for nobody to read
+ * @param frozen null unless the model is frozen. If it is, matrices get empty slices, and all
+ *     biases and norms share the start of {@code source}, which is never read
  */
 public record TensorSlices(Layout layout, DeviceVector source, @Nullable FrozenProducts frozen) {
   /** Elements that a frozen model's biases and norms need. */

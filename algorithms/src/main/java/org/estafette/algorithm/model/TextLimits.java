@@ -3,11 +3,11 @@ package org.estafette.algorithm.model;
 import java.util.Locale;
 
 /**
- * What a language model has to be ready for.
+ * The largest input that a language model must handle.
  *
- * @param batch most sequences of a batch
- * @param atOnce most sequences that are to be in the device's memory at once
- * @param length most tokens of a sequence
+ * @param batch maximum sequences per batch
+ * @param atOnce maximum sequences in device memory at once
+ * @param length maximum tokens per sequence
  * @param recompute whether to compute activations again for the gradient instead of keeping them:
  *     takes a third more time, and memory for one block only
  */
@@ -27,12 +27,12 @@ public record TextLimits(int batch, int atOnce, int length, boolean recompute) {
     }
   }
 
-  /** All sequences may be there at once, with all activations. */
+  /** Keeps the activations of the whole batch in memory. */
   public static TextLimits of(int batch, int length) {
     return new TextLimits(batch, batch, length, false);
   }
 
-  /** For one text that is only continued. */
+  /** For generating a single text. */
   public static TextLimits ofOneText(int length) {
     return new TextLimits(1, 1, length, true);
   }

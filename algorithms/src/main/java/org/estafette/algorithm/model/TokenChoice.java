@@ -13,7 +13,7 @@ final class TokenChoice {
   /**
    * A token.
    *
-   * @param uniform a number in [0, 1) that decides
+   * @param uniform a random number in [0, 1)
    */
   int of(float[] logits, Sampling sampling, double uniform) {
     int likeliest = 0;

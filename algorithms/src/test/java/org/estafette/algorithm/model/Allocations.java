@@ -9,7 +9,7 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.device.DeviceVector;
 
-/** Notes what is allocated on a device, and refuses what is too much. */
+/** Records the allocations on a device, and refuses those above a limit. */
 public final class Allocations {
   private final Device device;
   private final long most;
@@ -17,13 +17,13 @@ public final class Allocations {
   private final List<Long> elements = new ArrayList<>();
   private int open;
 
-  /** Of a device on which no more than {@code most} elements are allocated at once. */
+  /** Simulates a device on which no more than {@code most} elements are allocated at once. */
   public Allocations(Device device, long most) {
     this.device = device;
     this.most = most;
   }
 
-  /** The device, with this between it and who allocates. */
+  /** The device, wrapped so that allocations are recorded. */
   public Device device() {
     return (Device)
         Proxy.newProxyInstance(
@@ -77,7 +77,7 @@ public final class Allocations {
     return elements;
   }
 
-  /** Arenas that were not given back. */
+  /** Arenas that were not released. */
   public int open() {
     return open;
   }

@@ -81,7 +81,7 @@ class GptTest {
   }
 
   @Test
-  void shouldGiveTheLogitsOfTheLastTokenWhateverStandsBehindIt() {
+  void shouldGiveTheLogitsOfTheLastTokenWhateverFollowsIt() {
     GptConfig config = new GptConfig(11, 8, 2, 2, 8, true);
     try (Gpt gpt = new Gpt(device, config, 2);
         DeviceArena arena = device.allocate("test", gpt.layout().length())) {

@@ -20,7 +20,7 @@ class GradientCheckTest {
   private final Random random = new Random(SEED);
 
   @Test
-  void gptGradientShouldFollowTheLossInEveryTensor() {
+  void gptGradientShouldMatchFiniteDifferencesInEveryTensor() {
     for (boolean tied : new boolean[] {true, false}) {
       GptConfig config = new GptConfig(13, 9, 2, 3, 12, tied);
       check(new Gpt(device, config, 5), tokens(5, 9, 13), 0.5);
@@ -28,13 +28,13 @@ class GradientCheckTest {
   }
 
   @Test
-  void gptGradientShouldFollowTheLossWhereABatchTakesSeveralPasses() {
+  void gptGradientShouldMatchFiniteDifferencesWhenABatchTakesSeveralPasses() {
     GptConfig config = new GptConfig(13, 160, 1, 2, 8, true);
     check(new Gpt(device, config, 4), tokens(4, 160, 13), 0.5);
   }
 
   @Test
-  void mlpGradientShouldFollowTheLossInEveryTensor() {
+  void mlpGradientShouldMatchFiniteDifferencesInEveryTensor() {
     for (MlpConfig.Activation activation : MlpConfig.Activation.values()) {
       check(new Mlp(device, MlpConfig.of(activation, 5, 17, 9, 3), 7), rows(7, 5, 3), 1);
     }
@@ -42,7 +42,7 @@ class GradientCheckTest {
   }
 
   @Test
-  void convNetGradientShouldFollowTheLossInEveryTensor() {
+  void convNetGradientShouldMatchFiniteDifferencesInEveryTensor() {
     ImageForm form = new ImageForm(9, 8, 3);
     for (int groups : new int[] {1, 2, 4}) {
       ConvNetConfig config = new ConvNetConfig(form, List.of(4, 8), groups, 5);
@@ -53,19 +53,19 @@ class GradientCheckTest {
   }
 
   @Test
-  void convNetGradientShouldFollowTheLossWhereABatchTakesSeveralPasses() {
+  void convNetGradientShouldMatchFiniteDifferencesWhenABatchTakesSeveralPasses() {
     ImageForm form = new ImageForm(48, 40, 1);
     ConvNetConfig config = new ConvNetConfig(form, List.of(16, 4), 2, 3);
     check(new ConvNet(device, config, 5), rows(5, form.size(), 3), 0.5);
   }
 
   @Test
-  void logisticGradientShouldFollowTheLoss() {
+  void logisticGradientShouldMatchFiniteDifferences() {
     check(new Logistic(device, 6, 0.1, 11), rows(11, 6, 2), 1);
   }
 
   @Test
-  void quadraticGradientShouldFollowTheLossWithAndWithoutNoise() {
+  void quadraticGradientShouldMatchFiniteDifferencesWithAndWithoutNoise() {
     List<QuadraticTerm> terms = List.of(term(4, 3), term(2, 3), term(5, 3));
     check(new Quadratic(device, terms), rows(4, 3, 3), 1);
     check(new Quadratic(device, terms), new Batch.Rows(3, 0, new float[0], new int[] {2, 0, 1}), 1);

@@ -17,7 +17,7 @@ class ModelWorkspaceTest {
   }
 
   @Test
-  void shouldAllocateAtItsFirstUseAndGiveThatBack() {
+  void shouldAllocateOnFirstUseAndReleaseOnClose() {
     try (ModelWorkspace<DeviceVector> place = place(100)) {
       assertThat(allocations.elements()).isEmpty();
       DeviceVector first = place.get();
@@ -81,7 +81,7 @@ class ModelWorkspaceTest {
   }
 
   @Test
-  void shouldHoldNothingWhereItCannotBeCut() {
+  void shouldReleaseItsMemoryIfSlicingFails() {
     ModelWorkspace<DeviceVector> place =
         new ModelWorkspace<>(allocations.device(), "work", 10, memory -> memory.slice(0, 11));
     assertThatThrownBy(place::get).isInstanceOf(IllegalArgumentException.class);

@@ -8,9 +8,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * Tensors that are used as one: matrices whose products with the same input stand side by side, or
- * their biases. They usually are neighbours in memory. Where their sizes leave gaps between them,
- * there is a copy without gaps.
+ * Tensors that are used as one: matrices that share their input, or their biases. They are usually
+ * adjacent in memory; if padding separates them, a contiguous copy is used.
  */
 final class JoinedTensors {
   /** All of them, one after another. */
@@ -26,11 +25,11 @@ final class JoinedTensors {
   }
 
   /**
-   * Finds or places them.
+   * Joins the named tensors.
    *
-   * @param room for copies
+   * @param allocator for copies
    */
-  static JoinedTensors of(TensorSlices at, SliceAllocator room, String... names) {
+  static JoinedTensors of(TensorSlices at, SliceAllocator allocator, String... names) {
     Layout layout = at.layout();
     TensorSpec first = layout.get(names[0]);
     long size = 0;
@@ -43,7 +42,7 @@ final class JoinedTensors {
     if (neighbours || at.frozen() != null) {
       return new JoinedTensors(at.of(first, size), new DeviceVector[0], new DeviceVector[0]);
     }
-    DeviceVector all = room.next(size);
+    DeviceVector all = allocator.next(size);
     DeviceVector[] parts = new DeviceVector[names.length];
     DeviceVector[] copies = new DeviceVector[names.length];
     long end = 0;

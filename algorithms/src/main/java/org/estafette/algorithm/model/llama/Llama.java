@@ -9,7 +9,7 @@ import org.estafette.memory.TensorSpec;
 
 /**
  * A decoder of the Llama family (Touvron et al., 2023): blocks of causal attention with rotary
- * positions and a SwiGLU network, each behind an RMS norm; softmax over the vocabulary.
+ * positions and a SwiGLU network, each preceded by an RMS norm; softmax over the vocabulary.
  */
 public final class Llama extends Decoder<LlamaTensors> {
   private static final double DEVIATION = 0.02;
@@ -22,14 +22,14 @@ public final class Llama extends Decoder<LlamaTensors> {
         device,
         config,
         limits,
-        (layout, largest, cut) ->
-            new LlamaPasses(device, config, layout, largest, limits.recompute(), cut));
+        (layout, largest, allocator) ->
+            new LlamaPasses(device, config, layout, largest, limits.recompute(), allocator));
     this.config = config;
   }
 
   /**
-   * Matrices are normal of deviation 0.02, those into the residual stream 0.02/√(2L); norms are 1,
-   * biases 0.
+   * Matrices are normal with standard deviation 0.02, those into the residual stream 0.02/√(2L);
+   * norms are 1, biases 0.
    */
   @Override
   public void initialize(Float32Vector parameters, long seed) {
@@ -38,8 +38,8 @@ public final class Llama extends Decoder<LlamaTensors> {
     for (TensorSpec tensor : layout().tensors()) {
       String name = tensor.name();
       if (tensor.shape().size() > 1) {
-        boolean ends = name.endsWith("o_proj.weight") || name.endsWith("down_proj.weight");
-        InitialValues.normal(parameters, layout(), name, ends ? residual : DEVIATION, seed);
+        boolean intoResidual = name.endsWith("o_proj.weight") || name.endsWith("down_proj.weight");
+        InitialValues.normal(parameters, layout(), name, intoResidual ? residual : DEVIATION, seed);
       } else if (name.endsWith(".weight")) {
         InitialValues.constant(parameters, layout(), name, 1);
       }

@@ -5,15 +5,16 @@ import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that a pass writes: one piece of memory, cut once. R rows (tokens of all sequences of
- * a pass), C the width, I the inner width, V the vocabulary.
+ * The activations of a pass, as slices of one allocation. R is the number of rows (tokens of all
+ * sequences in the pass), C the width, I the inner width, V the vocabulary size.
  */
 final class LlamaActivations {
-  /** Elements of the logits that are there at once, 128 MiB: large vocabularies have more. */
-  private static final int LOGITS = 1 << 25;
+  /**
+   * Limits the logits in memory to 128 MiB; with a large vocabulary they are computed in chunks.
+   */
+  private static final int MAX_LOGITS = 1 << 25;
 
   /** R ints. */
   final DeviceVector inputs;
@@ -26,7 +27,7 @@ final class LlamaActivations {
 
   final Block[] blocks;
 
-  /** R×C: what enters the last norm. */
+  /** R×C: the input of the last norm. */
   final DeviceVector residual;
 
   /** R×C. */
@@ -34,13 +35,13 @@ final class LlamaActivations {
 
   final DeviceVector normRstd;
 
-  /** Rows whose logits are there at once. */
+  /** Rows whose logits are computed at once. */
   final int outputRows;
 
   /** outputRows×V. */
   final DeviceVector logits;
 
-  /** {@link #norm}, {@link #targets} and {@link #branch}, cut into outputRows each. */
+  /** {@link #norm}, {@link #targets} and {@link #branch}, in chunks of outputRows. */
   final Output[] outputs;
 
   /** R×C: a branch before it joins the residual; in the backward pass the gradient of one. */
@@ -60,12 +61,10 @@ final class LlamaActivations {
 
   final DeviceVector scratch;
 
-  /** Some rows in front of the output. */
+  /** One chunk of rows for the output layer. */
   record Output(DeviceVector norm, DeviceVector targets, DeviceVector dNorm) {}
 
   /**
-   * Cuts them.
-   *
    * @param largest the largest pass
    * @param recompute whether all blocks share their activations, which are computed again for the
    *     gradient
@@ -84,13 +83,17 @@ final class LlamaActivations {
     targets = allocator.next(rows);
     angles = allocator.next((long) largest.tokens() * attention.headWidth());
     blocks = new Block[config.layers()];
+    DeviceVector firstIn = allocator.next(width);
+    SliceAllocator shared = allocator.duplicate();
     for (int l = 0; l < blocks.length; l++) {
-      blocks[l] = new Block(allocator, config, rows, device.attentionKept(shape), first(recompute));
+      DeviceVector in = l == 0 ? firstIn : allocator.next(width);
+      SliceAllocator memory = recompute && l > 0 ? shared.duplicate() : allocator;
+      blocks[l] = new Block(memory, config, rows, device.attentionKept(shape), in);
     }
     residual = allocator.next(width);
     norm = allocator.next(width);
     normRstd = allocator.next(rows);
-    outputRows = Math.clamp(LOGITS / config.vocabulary(), 1, rows);
+    outputRows = Math.clamp(MAX_LOGITS / config.vocabulary(), 1, rows);
     logits = allocator.next((long) outputRows * config.vocabulary());
     branch = allocator.next(width);
     outputs = new Output[(rows + outputRows - 1) / outputRows];
@@ -109,13 +112,9 @@ final class LlamaActivations {
     scratch = allocator.next(device.attentionScratch(shape));
   }
 
-  private @Nullable Block first(boolean recompute) {
-    return recompute ? blocks[0] : null;
-  }
-
   /** What one transformer block keeps for its gradient. */
   static final class Block {
-    /** R×C: what enters the block. */
+    /** R×C: the input of the block. */
     final DeviceVector in;
 
     final DeviceVector norm1;
@@ -135,43 +134,22 @@ final class LlamaActivations {
     /** R × width of all heads. */
     final DeviceVector attended;
 
-    /** R×C: what enters the second norm. */
+    /** R×C: the input of the second norm. */
     final DeviceVector middle;
 
     final DeviceVector norm2;
     final DeviceVector rstd2;
 
-    /** R×2I: what enters the SwiGLU, and behind it its derivatives. */
+    /** R×2I: the input of the SwiGLU, later overwritten by its derivatives. */
     final DeviceVector gates;
 
-    /** R×I, behind the SwiGLU. */
+    /** R×I: the output of the SwiGLU. */
     final DeviceVector hidden;
 
-    /**
-     * @param shared the block whose activations this one uses, too, except for {@link #in}; null if
-     *     it has its own
-     */
     private Block(
-        SliceAllocator allocator, LlamaConfig config, int rows, long kept, @Nullable Block shared) {
+        SliceAllocator allocator, LlamaConfig config, int rows, long kept, DeviceVector in) {
       long width = (long) rows * config.width();
-      in = allocator.next(width);
-      if (shared != null) {
-        norm1 = shared.norm1;
-        rstd1 = shared.rstd1;
-        qkv = shared.qkv;
-        queries = shared.queries;
-        keys = shared.keys;
-        queryRstd = shared.queryRstd;
-        keyRstd = shared.keyRstd;
-        this.kept = shared.kept;
-        attended = shared.attended;
-        middle = shared.middle;
-        norm2 = shared.norm2;
-        rstd2 = shared.rstd2;
-        gates = shared.gates;
-        hidden = shared.hidden;
-        return;
-      }
+      this.in = in;
       LlamaConfig.Attention a = config.attention();
       long normed = a.normed() ? rows : 0;
       norm1 = allocator.next(width);

@@ -11,14 +11,14 @@ import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 
 /**
- * The form of a model of the Llama family.
+ * The configuration of a model of the Llama family.
  *
- * @param vocabulary different tokens
- * @param width elements of a token's vector, C
- * @param inner elements between the matrices of a block's network
+ * @param vocabulary vocabulary size
+ * @param width embedding width, C
+ * @param inner hidden width of a block's feed-forward network
  * @param attention of all blocks
  * @param windows for each block the number of latest tokens that a token sees; {@link #ALL} for all
- * @param rotary the rotation by positions
+ * @param rotary the rotary position embedding
  * @param epsilon of the RMS norms
  * @param innerBias whether the network's matrices have biases
  * @param tied whether the output uses the token table instead of a matrix of its own
@@ -34,7 +34,7 @@ public record LlamaConfig(
     boolean innerBias,
     boolean tied)
     implements DecoderConfig {
-  /** Of a block without a window. */
+  /** The window of a block with full attention. */
   public static final int ALL = Integer.MAX_VALUE;
 
   /**
@@ -44,7 +44,7 @@ public record LlamaConfig(
    * @param keyHeads those with keys and values of their own; the others share them
    * @param headWidth elements of a query, key or value, an even number
    * @param bias whether queries, keys and values have biases
-   * @param outBias whether the matrix behind them has one
+   * @param outBias whether the output projection has one
    * @param normed whether queries and keys are normed before their rotation
    */
   public record Attention(
@@ -170,7 +170,7 @@ public record LlamaConfig(
    * The content of {@code config.json} for {@code LlamaForCausalLM} of Python's transformers, for a
    * new model: without windows, normed queries and stretched rotations, which other classes have.
    *
-   * @param positions most tokens of a text
+   * @param positions maximum tokens per text
    */
   public Map<String, Object> forTransformers(int positions) {
     Map<String, Object> config = new LinkedHashMap<>();

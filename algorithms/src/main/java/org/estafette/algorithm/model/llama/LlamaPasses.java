@@ -7,7 +7,6 @@ import org.estafette.algorithm.model.KeyValueCache;
 import org.estafette.algorithm.model.PassShape;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.TensorSlices;
-import org.estafette.algorithm.model.TokenInput;
 import org.estafette.device.DecoderOps;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -15,25 +14,17 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /** The passes of a model of the Llama family. */
-final class LlamaPasses implements DecoderPasses<LlamaTensors> {
-  private final Device device;
+final class LlamaPasses extends DecoderPasses<LlamaTensors> {
   private final DecoderOps ops;
   private final LlamaConfig config;
-  private final Layout layout;
   private final boolean recompute;
   private final float epsilon;
   private final LlamaActivations a;
 
   /** For copies of tensors that are not adjacent. */
-  private final DeviceVector parameterRoom;
+  private final DeviceVector parameterCopies;
 
-  private final DeviceVector gradientRoom;
-
-  /** Scratch space for unused gradients. */
-  private final DeviceVector unread;
-
-  private @Nullable LlamaTensors parameters;
-  private @Nullable LlamaTensors gradient;
+  private final DeviceVector gradientCopies;
 
   LlamaPasses(
       Device device,
@@ -42,18 +33,16 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
       PassShape largest,
       boolean recompute,
       SliceAllocator allocator) {
-    this.device = device;
+    super(device, layout, config.vocabulary(), allocator);
     this.ops = device.decoder();
     this.config = config;
-    this.layout = layout;
     this.recompute = recompute;
     this.epsilon = (float) config.epsilon();
     this.a = new LlamaActivations(device, config, largest, recompute, allocator);
     TensorSlices anywhere = new TensorSlices(layout, new DeviceVector(0, layout.length()), null);
-    long room = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, c));
-    this.parameterRoom = allocator.next(room);
-    this.gradientRoom = allocator.next(room);
-    this.unread = allocator.next(TensorSlices.ofFrozen(layout));
+    long copies = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, c));
+    this.parameterCopies = allocator.next(copies);
+    this.gradientCopies = allocator.next(copies);
   }
 
   @Override
@@ -65,45 +54,9 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
   }
 
   @Override
-  public LlamaTensors parameters(DeviceVector source) {
-    LlamaTensors tensors = parameters;
-    if (tensors == null || !tensors.at.source().equals(source)) {
-      TensorSlices at = new TensorSlices(layout, source, null);
-      tensors = new LlamaTensors(config, at, new SliceAllocator(parameterRoom));
-      parameters = tensors;
-    }
-    tensors.gather(device);
-    return tensors;
-  }
-
-  @Override
-  public LlamaTensors gradient(DeviceVector source) {
-    LlamaTensors tensors = gradient;
-    if (tensors == null || !tensors.at.source().equals(source)) {
-      TensorSlices at = new TensorSlices(layout, source, null);
-      tensors = new LlamaTensors(config, at, new SliceAllocator(gradientRoom));
-      gradient = tensors;
-      // The padding between tensors, which nothing writes later.
-      device.fill(source, 0);
-    }
-    tensors.clear(device);
-    return tensors;
-  }
-
-  @Override
-  public LlamaTensors frozen(FrozenProducts products) {
-    LlamaTensors tensors = gradient;
-    if (tensors == null || !products.equals(tensors.at.frozen())) {
-      TensorSlices at = new TensorSlices(layout, unread, products);
-      tensors = new LlamaTensors(config, at, new SliceAllocator(gradientRoom));
-      gradient = tensors;
-    }
-    return tensors;
-  }
-
-  @Override
-  public void finish(LlamaTensors tensors) {
-    tensors.scatter(device);
+  protected LlamaTensors tensors(TensorSlices at, boolean isGradient) {
+    return new LlamaTensors(
+        config, at, new SliceAllocator(isGradient ? gradientCopies : parameterCopies));
   }
 
   @Override
@@ -160,7 +113,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
       @Nullable KeyValueCache cache,
       float[] into) {
     int count = shape.tokens();
-    TokenInput.upload(device, tokens, from, count, config.vocabulary(), a.inputs);
+    upload(tokens, from, count, a.inputs);
     forward(p, shape, cache);
     int width = config.width();
     logits(a.norm.slice((long) (count - 1) * width, width), p, 1);
@@ -169,9 +122,8 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
 
   private void read(Batch.Tokens tokens, int first, LlamaTensors p, PassShape shape) {
     int from = first * tokens.length();
-    int v = config.vocabulary();
-    TokenInput.upload(device, tokens.inputs(), from, shape.rows(), v, a.inputs);
-    TokenInput.upload(device, tokens.targets(), from, shape.rows(), v, a.targets);
+    upload(tokens.inputs(), from, shape.rows(), a.inputs);
+    upload(tokens.targets(), from, shape.rows(), a.targets);
     forward(p, shape, null);
   }
 
@@ -228,7 +180,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
           headWidth,
           epsilon);
       ops.headNorm(
-          behindQueries(x.qkv),
+          keysAndValues(x.qkv),
           x.keys,
           x.keyRstd,
           w.keyNorm,
@@ -256,7 +208,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
     ops.swiGlu(x.hidden, x.gates, r, inner);
   }
 
-  private DeviceVector behindQueries(DeviceVector qkv) {
+  private DeviceVector keysAndValues(DeviceVector qkv) {
     int queries = config.attention().width();
     return qkv.slice(queries, qkv.length() - queries);
   }
@@ -279,7 +231,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
     }
   }
 
-  /** The gradient of matrices, or what is wanted in its place. */
+  /** Computes a weight gradient or, if the model is frozen, reports the product instead. */
   private void matrixGradient(
       FrozenProducts.Matrices matrices,
       DeviceVector gradient,
@@ -361,7 +313,7 @@ final class LlamaPasses implements DecoderPasses<LlamaTensors> {
           attention.heads(),
           headWidth);
       ops.headNormBackward(
-          behindQueries(a.dQkv),
+          keysAndValues(a.dQkv),
           g.keyNorm,
           x.keys,
           x.keyRstd,

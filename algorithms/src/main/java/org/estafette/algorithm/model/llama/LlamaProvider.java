@@ -2,6 +2,7 @@ package org.estafette.algorithm.model.llama;
 
 import com.google.auto.service.AutoService;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,8 +21,8 @@ import org.estafette.algorithm.model.SpecialTokens;
 public final class LlamaProvider implements ModelProvider {
   private static final double EPSILON = 1e-5;
 
-  /** Multiple of a usual inner width. */
-  private static final int INNER = 64;
+  /** The default inner width is rounded up to a multiple of this. */
+  private static final int INNER_MULTIPLE = 64;
 
   private static final Option<String> SIZE =
       Option.choice(
@@ -63,7 +64,7 @@ public final class LlamaProvider implements ModelProvider {
     static final Map<String, Size> ALL = sizes();
 
     private static Map<String, Size> sizes() {
-      Map<String, Size> sizes = new java.util.LinkedHashMap<>();
+      Map<String, Size> sizes = new LinkedHashMap<>();
       sizes.put("20m", new Size(6, 256, 4));
       sizes.put("60m", new Size(3, 896, 16));
       sizes.put("150m", new Size(12, 896, 16));
@@ -114,7 +115,9 @@ public final class LlamaProvider implements ModelProvider {
               width,
               heads));
     }
-    int inner = o.get(INNER_WIDTH).orElse((8 * width / 3 + INNER - 1) / INNER * INNER);
+    int inner =
+        o.get(INNER_WIDTH)
+            .orElse((8 * width / 3 + INNER_MULTIPLE - 1) / INNER_MULTIPLE * INNER_MULTIPLE);
     return new LlamaConfig(
         request.dataset().tokenizer().vocabulary(),
         width,

@@ -2,7 +2,7 @@ package org.estafette.algorithm.model.llama;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.estafette.algorithm.model.AddedGradients;
+import org.estafette.algorithm.model.DecoderTensors;
 import org.estafette.algorithm.model.FrozenProducts;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.TensorSlices;
@@ -11,9 +11,8 @@ import org.estafette.device.DeviceVector;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
-/** The slices of one flat vector of parameters or gradients, cut once. */
-final class LlamaTensors {
-  final TensorSlices at;
+/** The slices of one flat vector of parameters or gradients. */
+final class LlamaTensors extends DecoderTensors {
   final DeviceVector table;
   final Block[] blocks;
   final DeviceVector norm;
@@ -23,43 +22,34 @@ final class LlamaTensors {
 
   private final List<JoinedTensors> joined = new ArrayList<>();
 
-  private final AddedGradients added;
-
   /**
-   * @param room for copies of tensors that do not lie side by side
+   * @param allocator for copies of tensors that are not adjacent
    */
-  LlamaTensors(LlamaConfig config, TensorSlices at, SliceAllocator room) {
-    this.at = at;
+  LlamaTensors(LlamaConfig config, TensorSlices at, SliceAllocator allocator) {
+    super(at, t -> isAccumulated(t, config));
     table = at.of(LlamaNames.TABLE);
     blocks = new Block[config.layers()];
     for (int l = 0; l < blocks.length; l++) {
-      blocks[l] = new Block(config, new LlamaNames(l), room);
+      blocks[l] = new Block(config, new LlamaNames(l), allocator);
     }
     norm = at.of(LlamaNames.NORM);
     output = config.tied() ? table : at.of(LlamaNames.HEAD);
-    added = new AddedGradients(at, t -> isAdded(t, config));
   }
 
   /** A token table that is also the output matrix is written by the batch's first pass. */
-  private static boolean isAdded(TensorSpec t, LlamaConfig config) {
+  private static boolean isAccumulated(TensorSpec t, LlamaConfig config) {
     return t.shape().size() == 1 || (t.name().equals(LlamaNames.TABLE) && !config.tied());
   }
 
-  /** Zeroes what a batch's gradients are added to; the matrices are left alone. */
-  void clear(Device device) {
-    added.clear(device);
-    gather(device);
-  }
-
-  /** Must precede the use of a vector that may have changed. */
-  void gather(Device device) {
+  @Override
+  protected void gather(Device device) {
     for (int i = 0; i < joined.size(); i++) {
       joined.get(i).gather(device);
     }
   }
 
-  /** Must follow the last change. */
-  void scatter(Device device) {
+  @Override
+  protected void scatter(Device device) {
     for (int i = 0; i < joined.size(); i++) {
       joined.get(i).scatter(device);
     }
@@ -82,7 +72,7 @@ final class LlamaTensors {
     final @Nullable DeviceVector outBias;
     final DeviceVector norm2;
 
-    /** [2·inner, width]: gates, then the others. */
+    /** [2·inner, width]: the gate projection, then the up projection. */
     final DeviceVector gates;
 
     final @Nullable DeviceVector gatesBias;
@@ -96,7 +86,7 @@ final class LlamaTensors {
     final FrozenProducts.Matrices gatesMatrices;
     final FrozenProducts.Matrices downMatrix;
 
-    private Block(LlamaConfig config, LlamaNames n, SliceAllocator room) {
+    private Block(LlamaConfig config, LlamaNames n, SliceAllocator allocator) {
       LlamaConfig.Attention a = config.attention();
       String q = "self_attn.q_proj";
       String k = "self_attn.k_proj";
@@ -105,15 +95,15 @@ final class LlamaTensors {
       String gate = "mlp.gate_proj";
       String up = "mlp.up_proj";
       norm1 = at.of(n.weight("input_layernorm"));
-      attention = join(room, n.weight(q), n.weight(k), n.weight(v));
-      attentionBias = a.bias() ? join(room, n.bias(q), n.bias(k), n.bias(v)) : null;
+      attention = join(allocator, n.weight(q), n.weight(k), n.weight(v));
+      attentionBias = a.bias() ? join(allocator, n.bias(q), n.bias(k), n.bias(v)) : null;
       queryNorm = slice(a.normed(), n.weight("self_attn.q_norm"));
       keyNorm = slice(a.normed(), n.weight("self_attn.k_norm"));
       out = at.of(n.weight(o));
       outBias = slice(a.outBias(), n.bias(o));
       norm2 = at.of(n.weight("post_attention_layernorm"));
-      gates = join(room, n.weight(gate), n.weight(up));
-      gatesBias = config.innerBias() ? join(room, n.bias(gate), n.bias(up)) : null;
+      gates = join(allocator, n.weight(gate), n.weight(up));
+      gatesBias = config.innerBias() ? join(allocator, n.bias(gate), n.bias(up)) : null;
       down = at.of(n.weight("mlp.down_proj"));
       downBias = slice(config.innerBias(), n.bias("mlp.down_proj"));
       int width = config.width();
@@ -130,14 +120,14 @@ final class LlamaTensors {
       downMatrix = FrozenProducts.Matrices.of(n.weight("mlp.down_proj"), width, inner);
     }
 
-    private DeviceVector join(SliceAllocator room, String... names) {
-      JoinedTensors tensors = JoinedTensors.of(at, room, names);
+    private DeviceVector join(SliceAllocator allocator, String... names) {
+      JoinedTensors tensors = JoinedTensors.of(at, allocator, names);
       joined.add(tensors);
       return tensors.all;
     }
 
-    private @Nullable DeviceVector slice(boolean there, String name) {
-      return there ? at.of(name) : null;
+    private @Nullable DeviceVector slice(boolean present, String name) {
+      return present ? at.of(name) : null;
     }
   }
 }

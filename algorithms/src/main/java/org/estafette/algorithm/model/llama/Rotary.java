@@ -5,7 +5,7 @@ package org.estafette.algorithm.model.llama;
  * the angle p·f(i), with f(i) = base^(−2i/headWidth) unless it is stretched.
  *
  * @param base the slowest rotation takes about 2π·base tokens
- * @param stretch how a model was made to see longer texts than it began with
+ * @param stretch the RoPE scaling that extends the model's original context
  */
 public record Rotary(double base, Stretch stretch) {
   /** Changes frequencies. */

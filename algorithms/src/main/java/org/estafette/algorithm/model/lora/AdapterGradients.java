@@ -29,7 +29,7 @@ final class AdapterGradients implements FrozenProducts {
   private AdapterMatrices gradient;
 
   /**
-   * @param rows most of a pass
+   * @param rows maximum rows per pass
    */
   AdapterGradients(Device device, LoraLayout layout, int rows, SliceAllocator allocator) {
     this.device = device;
@@ -50,7 +50,7 @@ final class AdapterGradients implements FrozenProducts {
   void begin(AdapterMatrices parameters, AdapterMatrices gradient) {
     this.parameters = parameters;
     this.gradient = gradient;
-    // Added to zeros: so the result is float32 whatever the device computes in.
+    // Accumulating into zeros gives float32 results, whatever precision the device computes in.
     device.fill(gradient.source, 0);
   }
 

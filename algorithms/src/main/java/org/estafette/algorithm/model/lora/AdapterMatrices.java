@@ -3,7 +3,7 @@ package org.estafette.algorithm.model.lora;
 import java.util.List;
 import org.estafette.device.DeviceVector;
 
-/** The adapters in a vector of parameters or gradients, cut once. */
+/** The adapters in a vector of parameters or gradients. */
 final class AdapterMatrices {
   static final AdapterMatrices NONE = new AdapterMatrices(List.of(), new DeviceVector(0, 0));
 
@@ -17,7 +17,7 @@ final class AdapterMatrices {
     this.b = targets.stream().map(t -> source.slice(t.b())).toArray(DeviceVector[]::new);
   }
 
-  /** These, or where they are in another vector. */
+  /** The adapters in {@code vector}; this object if the vector is the same. */
   AdapterMatrices in(DeviceVector vector, List<LoraLayout.Target> targets) {
     return source.equals(vector) ? this : new AdapterMatrices(targets, vector);
   }

@@ -38,7 +38,7 @@ public final class Adapters {
   }
 
   /**
-   * Adds adapters to a model's own weights for good.
+   * Merges adapters permanently into a model's weights.
    *
    * @param weights of the model, changed in place
    */

@@ -15,8 +15,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * A model whose own weights stay as they are, while low-rank adapters are trained (LoRA; Hu et al.,
- * 2021): its parameters are the adapters alone.
+ * A model whose own weights are frozen while low-rank adapters are trained (LoRA; Hu et al., 2021):
+ * its parameters are the adapters alone.
  *
  * <pre>W = W₀ + alpha/r·B·A</pre>
  *
@@ -31,12 +31,11 @@ public final class LoraModel implements Model {
   private AdapterMatrices parameters = AdapterMatrices.NONE;
   private AdapterMatrices gradient = AdapterMatrices.NONE;
 
-  /** What it works with on the device. */
   private final class Buffers {
     /** The model's own weights with the adapters added. */
     final DeviceVector merged;
 
-    /** The adapted matrices as they were. */
+    /** The original values of the adapted matrices. */
     final DeviceVector[] frozen;
 
     final Adapters adapters;
@@ -81,7 +80,7 @@ public final class LoraModel implements Model {
   /**
    * Allocates nothing on the device.
    *
-   * @param base computes; closed with this one
+   * @param base the frozen model; closed with this one
    * @param layout of the adapters of such a model
    * @param weights the model's own, not changed; several models may share them
    */
@@ -107,7 +106,7 @@ public final class LoraModel implements Model {
     return layout.adapters();
   }
 
-  /** A is uniform in ±1/√inputs and B is 0, so that the model begins as it is. */
+  /** A is uniform in ±1/√inputs and B is 0, so that training starts from the base model. */
   @Override
   public void initialize(Float32Vector x, long seed) {
     x.fill(0);

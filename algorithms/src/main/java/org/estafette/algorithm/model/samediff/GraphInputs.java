@@ -88,7 +88,7 @@ final class GraphInputs {
     return arrays;
   }
 
-  /** Class numbers where the placeholder is of an integer type, else one-hot rows. */
+  /** Class indices if the placeholder is of an integer type, else one-hot rows. */
   private INDArray labels(int[] labels, int count, long... shape) {
     if (!targetType.isFPType()) {
       INDArray numbers =

@@ -5,7 +5,8 @@ import java.io.PrintStream;
 
 /**
  * ND4J 1.0.0-M2.1 prints a line to standard output for every operation that it differentiates,
- * where a run's JSON, or its progress line, is expected. Only the caller's own words are silenced.
+ * where a run's JSON, or its progress line, is expected. Only the calling thread's output is
+ * suppressed.
  */
 final class OutputSuppressor {
   private static final ThreadLocal<Boolean> SILENT = ThreadLocal.withInitial(() -> false);
@@ -14,7 +15,7 @@ final class OutputSuppressor {
 
   static synchronized void during(Runnable action) {
     PrintStream before = System.out;
-    System.setOut(new Others(before));
+    System.setOut(new FilteringStream(before));
     SILENT.set(true);
     try {
       action.run();
@@ -24,11 +25,11 @@ final class OutputSuppressor {
     }
   }
 
-  /** Passes on what others print. */
-  private static final class Others extends PrintStream {
+  /** Passes on what other threads print. */
+  private static final class FilteringStream extends PrintStream {
     private final PrintStream to;
 
-    Others(PrintStream to) {
+    FilteringStream(PrintStream to) {
       super(new ByteArrayOutputStream(0), false, to.charset());
       this.to = to;
     }

@@ -22,14 +22,14 @@ import org.nd4j.linalg.api.ops.impl.shape.Gather;
  * Any ND4J SameDiff graph as a model. Its parameters are the graph's VARIABLE arrays (float32),
  * sorted by name; its loss is one scalar of the graph, the mean over the batch.
  *
- * <p>The two placeholders are filled from the batch. Of {@link Batch.Rows}: features, and their
- * classes; of {@link Batch.Tokens}: input tokens and their successors. Where the placeholder of the
- * targets is of an integer type it gets class numbers, otherwise one-hot rows as wide as its last
- * dimension. Both take the shape that their placeholder declares, with the batch in the place of
- * the first −1: rows of 784 features can feed a placeholder of shape [−1, 1, 28, 28].
+ * <p>The two placeholders are filled from the batch. {@link Batch.Rows} provide features and
+ * labels, {@link Batch.Tokens} input tokens and their successors. An integer target placeholder
+ * gets class indices, any other gets one-hot rows as wide as its last dimension. Both take the
+ * shape that their placeholder declares, with the batch in the place of the first −1: rows of 784
+ * features can feed a placeholder of shape [−1, 1, 28, 28].
  *
  * <p>The graph is computed by ND4J on the CPU, whatever the device; parameters and gradient are
- * copied. A step allocates: ND4J makes its arrays again. Random operations in the graph (dropout)
+ * copied. A step allocates: ND4J recreates its arrays. Random operations in the graph (dropout)
  * draw from ND4J's own generator, so that runs with them repeat only if the caller seeds it.
  */
 public final class SameDiffModel implements Model {
@@ -43,15 +43,16 @@ public final class SameDiffModel implements Model {
   private final List<String> names;
 
   /**
-   * Takes the graph over: its variables are overwritten at every call. Every worker needs a graph
-   * of its own.
+   * Takes ownership of the graph: its variables are overwritten at every call. Every worker needs a
+   * graph of its own.
    *
    * @param device where the vectors of parameters and gradients are
    * @param inputs name of the placeholder for features or tokens
    * @param targets name of the placeholder for classes or successors
    * @param loss name of the scalar to be minimised
-   * @throws IllegalArgumentException if the graph has no such placeholders or loss, others besides,
-   *     a variable that is not float32, or an operation whose gradient ND4J gets wrong
+   * @throws IllegalArgumentException if the graph has no such placeholders or loss, additional
+   *     placeholders, a variable that is not float32, or an operation whose gradient ND4J gets
+   *     wrong
    */
   public SameDiffModel(Device device, SameDiff graph, String inputs, String targets, String loss) {
     if (!graph.hasVariable(loss)) {
@@ -77,8 +78,8 @@ public final class SameDiffModel implements Model {
   }
 
   /**
-   * The gradient of gather in ND4J 1.0.0-M2.1 counts an index that comes twice only once: a table
-   * of embeddings would be trained wrongly, and nobody would be told.
+   * The gradient of gather in ND4J 1.0.0-M2.1 counts a repeated index only once: a table of
+   * embeddings would silently get wrong gradients.
    */
   private static void refuseGather(SameDiff graph) {
     for (DifferentialFunction op : graph.ops()) {
@@ -144,7 +145,7 @@ public final class SameDiffModel implements Model {
     return value.getDouble(0);
   }
 
-  /** Nothing to give back: the arrays are collected with the graph. */
+  /** Nothing to release: the arrays are collected with the graph. */
   @Override
   public void close() {}
 }

@@ -37,25 +37,25 @@ class LlamaGradientTest {
   }
 
   @Test
-  void shouldFollowTheLossInEveryTensor() {
+  void shouldMatchFiniteDifferencesInEveryTensor() {
     Attention plain = new Attention(4, 2, 8, false, false, false);
     check(config(16, 24, plain, false, true, LlamaConfig.ALL, LlamaConfig.ALL), limits(5, 9));
   }
 
   @Test
-  void shouldFollowTheLossWithBiasesNormsAndWindows() {
+  void shouldMatchFiniteDifferencesWithBiasesNormsAndWindows() {
     Attention all = new Attention(4, 1, 6, true, true, true);
     check(config(16, 20, all, true, false, 3, LlamaConfig.ALL), limits(3, 9));
   }
 
   @Test
-  void shouldFollowTheLossWhereTensorsDoNotLieSideBySide() {
+  void shouldMatchFiniteDifferencesWhenTensorsDoNotLieSideBySide() {
     Attention odd = new Attention(3, 1, 2, true, false, false);
     check(config(5, 7, odd, true, true, LlamaConfig.ALL), limits(3, 6));
   }
 
   @Test
-  void shouldFollowTheLossWhereABatchTakesSeveralPasses() {
+  void shouldMatchFiniteDifferencesWhenABatchTakesSeveralPasses() {
     Attention odd = new Attention(2, 1, 4, true, false, false);
     check(config(9, 7, odd, true, true, LlamaConfig.ALL), limits(4, 160));
   }
@@ -65,7 +65,7 @@ class LlamaGradientTest {
   }
 
   @Test
-  void shouldBeTheSameWhereActivationsAreComputedAgain() {
+  void shouldBeTheSameWhenActivationsAreComputedAgain() {
     Attention all = new Attention(4, 2, 4, true, false, true);
     LlamaConfig config = config(16, 24, all, false, true, 5, LlamaConfig.ALL, 3);
     Batch batch = GradientCheck.tokens(random, 3, 100, 13);

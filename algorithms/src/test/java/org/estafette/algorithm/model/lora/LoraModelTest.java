@@ -56,7 +56,7 @@ class LoraModelTest {
   }
 
   @Test
-  void gradientsShouldFollowTheLoss() {
+  void gradientsShouldMatchFiniteDifferences() {
     Batch batch = GradientCheck.tokens(random, 3, 9, 13);
     for (LanguageModel model : List.of(llama(), gpt())) {
       LoraLayout layout = layout(model, LoraConfig.ALL);

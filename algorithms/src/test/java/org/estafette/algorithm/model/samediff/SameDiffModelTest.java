@@ -205,7 +205,7 @@ class SameDiffModelTest {
   }
 
   @Test
-  void shouldRefuseALossThatIsNoScalar() {
+  void shouldRefuseALossThatIsNotAScalar() {
     SameDiff sd = SameDiff.create();
     SDVariable x = sd.placeHolder("x", DataType.FLOAT, -1, 3);
     sd.placeHolder("y", DataType.INT32, -1);
