@@ -4,11 +4,11 @@ import org.estafette.algorithm.random.CounterRandom;
 
 /**
  * Random changes of training images that leave their class as it is: a horizontal flip with
- * probability ½, and a shift by up to {@code shift} pixels in each direction with black behind
+ * probability ½, and a shift by up to {@code shift} pixels in each direction with black padding
  * (torchvision's RandomCrop with that padding, and RandomHorizontalFlip).
  *
  * @param flip whether images are flipped
- * @param shift most pixels; 0 for none
+ * @param shift maximum shift in pixels; 0 for none
  */
 public record Augmentation(boolean flip, int shift) {
   /** Images as they are. */

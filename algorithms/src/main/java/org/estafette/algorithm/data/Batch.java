@@ -1,6 +1,6 @@
 package org.estafette.algorithm.data;
 
-/** What a model is trained or evaluated on in one step. Batches are made once and filled again. */
+/** What a model is trained or evaluated on in one step. Batches are allocated once and refilled. */
 public sealed interface Batch {
   /** Samples in this batch: sequences of a text, rows of features. */
   int size();
@@ -17,7 +17,7 @@ public sealed interface Batch {
    * @param targets B×T tokens: the successor of each input
    */
   record Tokens(int size, int length, int[] inputs, int[] targets) implements Batch {
-    /** An empty batch of that form. */
+    /** An empty batch of that shape. */
     public static Tokens of(int size, int length) {
       return new Tokens(size, length, new int[size * length], new int[size * length]);
     }
@@ -37,7 +37,7 @@ public sealed interface Batch {
    * @param labels B classes
    */
   record Rows(int size, int width, float[] features, int[] labels) implements Batch {
-    /** An empty batch of that form. */
+    /** An empty batch of that shape. */
     public static Rows of(int size, int width) {
       return new Rows(size, width, new float[size * width], new int[size]);
     }

@@ -35,7 +35,7 @@ public final class Cifar10 {
   /**
    * The images of one or more files, in their order.
    *
-   * @throws IllegalArgumentException if a file is no sequence of records; the message names it
+   * @throws IllegalArgumentException if a file is not a sequence of records; the message names it
    */
   public static ImageTable table(List<Part> parts) {
     int rows = 0;
@@ -44,12 +44,12 @@ public final class Cifar10 {
         throw new IllegalArgumentException(
             String.format(
                     Locale.ROOT,
-                    "%s: %d bytes (expected records of %d bytes: this is no CIFAR-10 file of the"
+                    "%s: %d bytes (expected records of %d bytes: this is not a CIFAR-10 file of the"
                         + " binary",
                     part.name(),
                     part.bytes().length,
                     RECORD)
-                + " version, or not all of it)");
+                + " version, or it is truncated)");
       }
       rows += part.bytes().length / RECORD;
     }
@@ -62,7 +62,7 @@ public final class Cifar10 {
           throw new IllegalArgumentException(
               String.format(
                   Locale.ROOT,
-                  "%s: label %d at byte %d (expected 0 … 9: this is no CIFAR-10 file)",
+                  "%s: label %d at byte %d (expected 0 … 9: this is not a CIFAR-10 file)",
                   part.name(),
                   label,
                   at));

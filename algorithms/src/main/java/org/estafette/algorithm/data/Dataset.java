@@ -4,8 +4,8 @@ import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
- * Training data in shards, with validation data apart. Users bring their own by naming a class that
- * implements {@code DatasetProvider} (see docs/bring-your-own.md).
+ * Training data in shards, and separate validation data. Users bring their own by naming a class
+ * that implements {@code DatasetProvider} (see docs/bring-your-own.md).
  *
  * <p>Immutable and thread-safe: all workers of a node share one.
  */
@@ -13,7 +13,7 @@ public interface Dataset {
   /** Number of training shards. */
   int shards();
 
-  /** Size of a shard, in {@link Batch#tokens() tokens}: what shard choice weighs by. */
+  /** Size of a shard, in {@link Batch#tokens() tokens}: its weight when shards are chosen. */
   long shardTokens(int shard);
 
   /** A new, empty batch of the form that this dataset fills. */
@@ -21,7 +21,7 @@ public interface Dataset {
 
   /**
    * Fills {@code batch} with the training batch of (shard, step): the same call gives the same
-   * content, whoever asks, in whatever order.
+   * content, regardless of caller and order.
    *
    * @param shard 0 … {@link #shards()} − 1
    * @param step steps taken on this shard before
@@ -38,14 +38,14 @@ public interface Dataset {
   /** How many validation batches of that size there are; at least 1. */
   long validationBatches(int batchSize);
 
-  /** What the tokens of its texts mean; their number is what a model needs to have room for. */
+  /** The tokenizer of its texts, which determines a model's vocabulary size. */
   default Tokenizer tokenizer() {
     return new ByteTokenizer();
   }
 
   /**
-   * Bytes of validation text that a token stands for, on average. The loss of a token divided by it
-   * is the loss of a byte, by which runs with different tokenizers compare.
+   * Mean bytes of validation text per token. Dividing the loss by it gives the loss per byte, which
+   * is comparable across tokenizers.
    */
   default double bytesPerToken() {
     return 1;

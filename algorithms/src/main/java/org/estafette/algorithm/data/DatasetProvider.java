@@ -4,23 +4,24 @@ import java.lang.reflect.InvocationTargetException;
 import org.estafette.algorithm.method.MethodProvider;
 
 /**
- * Makes a dataset: those that come along and those of users. {@code estafette.data.kind} gives its
- * name, or names its class, which is public and has a public constructor without parameters. It is
- * asked once on every node, and must give the same dataset on all of them for the same request.
+ * Creates a built-in or user-defined dataset. {@code estafette.data.kind} selects it by name or by
+ * class name; the class must be public and have a public no-argument constructor. It is called once
+ * on every node, and must return the same dataset everywhere for the same request.
  */
 @FunctionalInterface
 public interface DatasetProvider extends MethodProvider {
   /**
    * The dataset.
    *
-   * @throws IllegalArgumentException if an option is missing or makes no sense; say which
+   * @throws IllegalArgumentException if an option is missing or invalid; the message should say
+   *     which
    */
   Dataset open(DatasetRequest request);
 
   /**
    * An instance of the provider of that class name.
    *
-   * @throws IllegalArgumentException if there is no such class, or it is no provider
+   * @throws IllegalArgumentException if there is no such class, or it is not a provider
    */
   static DatasetProvider named(String className) {
     try {

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * @param shards training shards wanted
  * @param sequenceLength tokens of a sequence, for datasets of text
  * @param seed decides everything random
- * @param partition how the data is dealt to the shards: {@code data.partition}
+ * @param partition how the data is assigned to the shards: {@code data.partition}
  * @param values of the options that {@link DatasetProvider#methodInfo} declares
- * @param progress told how far reading is
- * @param notices told what a person should know of the data, a sentence each
- * @param measuring whether nobody trains on the data, so that all of it can be for validation
+ * @param progress receives reading progress
+ * @param notices receives notices for the user, one sentence each
+ * @param measuring whether the data is only for evaluation, so that all of it is validation data
  * @param folder where a dataset may keep files between runs; run folders are in it, too
  */
 public record DatasetRequest(
@@ -38,7 +38,7 @@ public record DatasetRequest(
     options = Map.copyOf(options);
   }
 
-  /** For a dataset that declares no options and deals the data in its own way. */
+  /** For a dataset that declares no options and partitions the data in its own way. */
   public DatasetRequest(Map<String, String> options, int shards, int sequenceLength, long seed) {
     this(
         options,
@@ -72,33 +72,33 @@ public record DatasetRequest(
     return value;
   }
 
-  /** A text option, or what stands for it where it is missing. */
-  public String text(String name, String otherwise) {
-    return options.getOrDefault(name, otherwise);
+  /** A text option, or the default if it is missing. */
+  public String text(String name, String defaultValue) {
+    return options.getOrDefault(name, defaultValue);
   }
 
   /**
-   * A whole number, or what stands for it where it is missing.
+   * A whole number, or the default if it is missing.
    *
-   * @throws IllegalArgumentException if it is no whole number
+   * @throws IllegalArgumentException if it is not a whole number
    */
-  public int integer(String name, int otherwise) {
-    return parsed(name, otherwise, Integer::valueOf, "a whole number");
+  public int integer(String name, int defaultValue) {
+    return parsed(name, defaultValue, Integer::valueOf, "a whole number");
   }
 
   /**
-   * A number, or what stands for it where it is missing.
+   * A number, or the default if it is missing.
    *
-   * @throws IllegalArgumentException if it is no number
+   * @throws IllegalArgumentException if it is not a number
    */
-  public double number(String name, double otherwise) {
-    return parsed(name, otherwise, Double::valueOf, "a number");
+  public double number(String name, double defaultValue) {
+    return parsed(name, defaultValue, Double::valueOf, "a number");
   }
 
-  private <T> T parsed(String name, T otherwise, Function<String, T> parse, String expected) {
+  private <T> T parsed(String name, T defaultValue, Function<String, T> parse, String expected) {
     @Nullable String value = options.get(name);
     if (value == null) {
-      return otherwise;
+      return defaultValue;
     }
     try {
       return parse.apply(value.strip());

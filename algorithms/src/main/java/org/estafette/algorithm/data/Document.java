@@ -5,8 +5,7 @@ import org.estafette.algorithm.random.CounterRandom;
 /**
  * One text of a corpus.
  *
- * @param source where it belongs: a JDK module, a folder. Sources are what the non-iid partitions
- *     go by
+ * @param source where it belongs: a JDK module, a folder. Non-iid partitions group by source
  * @param name its name within the source, such as a path
  * @param bytes the text; not copied, not changed
  * @param key decides on which side of the validation split the document lies, and in which shard.

@@ -5,9 +5,9 @@ import java.util.Locale;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Images with classes, dealt to shards by class and gone through as {@link RowDataset} does.
- * Training images are changed by an {@link Augmentation}, decided by (seed, shard, place), so that
- * an image comes in another form in every epoch; validation images are as they are.
+ * Labelled images, partitioned by class and iterated like a {@link RowDataset}. The {@link
+ * Augmentation} of a training image depends on (seed, shard, position), so it differs in every
+ * epoch. Validation images are not augmented.
  *
  * <p>Filling a batch allocates nothing.
  */
@@ -19,7 +19,7 @@ public final class ImageDataset implements Images {
   private final int classes;
   private final RowShards shards;
   private final Augmentation augmentation;
-  private final float[] numbers;
+  private final float[] normalized;
   private final long key;
 
   private ImageDataset(
@@ -35,19 +35,19 @@ public final class ImageDataset implements Images {
     this.classes = classes;
     this.shards = shards;
     this.augmentation = augmentation;
-    this.numbers = scale.numbers();
+    this.normalized = scale.normalized();
     this.key = CounterRandom.key(AUGMENTATION_KEY, seed);
   }
 
   /**
-   * Deals images to shards by their classes.
+   * Assigns images to shards by their classes.
    *
-   * @param validation images to measure on
+   * @param validation validation images
    * @param classes number of classes
-   * @param dealingSeed decides which shard gets which image
+   * @param partitionSeed decides which shard gets which image
    * @param seed decides the order of the batches and the augmentation
    * @throws IllegalArgumentException if a shard would be empty, the tables differ in form or a
-   *     label is no class
+   *     label is out of range
    */
   public static ImageDataset of(
       ImageTable training,
@@ -57,7 +57,7 @@ public final class ImageDataset implements Images {
       Augmentation augmentation,
       int shards,
       Partition partition,
-      long dealingSeed,
+      long partitionSeed,
       long seed) {
     ImageForm form = training.form();
     if (!validation.form().equals(form) || scale.means().size() != form.channels()) {
@@ -72,14 +72,14 @@ public final class ImageDataset implements Images {
     for (int[] labels : new int[][] {training.labels(), validation.labels()}) {
       if (Arrays.stream(labels).anyMatch(l -> l < 0 || l >= classes)) {
         throw new IllegalArgumentException(
-            "a label is no class (expected 0 … " + (classes - 1) + ")");
+            "a label is out of range (expected 0 … " + (classes - 1) + ")");
       }
     }
     return new ImageDataset(
         training,
         validation,
         classes,
-        RowShards.deal(training.labels(), shards, partition, dealingSeed, seed),
+        RowShards.assign(training.labels(), shards, partition, partitionSeed, seed),
         scale,
         augmentation,
         seed);
@@ -117,42 +117,42 @@ public final class ImageDataset implements Images {
 
   @Override
   public void fill(Batch batch, int shard, long step) {
-    Batch.Rows rows = form(batch);
+    Batch.Rows rows = RowDataset.checkWidth(batch, form().size());
     for (int i = 0; i < rows.size(); i++) {
-      long place = step * rows.size() + i;
-      int row = shards.row(shard, place);
-      long change = CounterRandom.key(key, shard, place);
+      long position = step * rows.size() + i;
+      int row = shards.row(shard, position);
+      long augmentationKey = CounterRandom.key(key, shard, position);
       rows.labels()[i] = training.labels()[row];
       if (augmentation.equals(Augmentation.NONE)) {
         copy(training, row, rows.features(), i);
       } else {
-        copyChanged(row, rows.features(), i, change);
+        copyAugmented(row, rows.features(), i, augmentationKey);
       }
     }
   }
 
-  private void copy(ImageTable table, int row, float[] into, int place) {
+  private void copy(ImageTable table, int row, float[] into, int position) {
     int size = form().size();
     int channels = form().channels();
     int from = row * size;
-    int to = place * size;
+    int to = position * size;
     for (int i = 0; i < size; i += channels) {
       for (int c = 0; c < channels; c++) {
-        into[to + i + c] = numbers[(c << 8) + (table.pixels()[from + i + c] & 0xFF)];
+        into[to + i + c] = normalized[(c << 8) + (table.pixels()[from + i + c] & 0xFF)];
       }
     }
   }
 
-  /** Pixel (y, x) is the image's (y + down, x + right), mirrored where it is flipped. */
-  private void copyChanged(int row, float[] into, int place, long change) {
+  /** Pixel (y, x) is the image's (y + down, x + right), mirrored if flipped. */
+  private void copyAugmented(int row, float[] into, int position, long augmentationKey) {
     int height = form().height();
     int width = form().width();
     int channels = form().channels();
-    boolean flips = augmentation.flips(change);
-    int down = augmentation.down(change);
-    int right = augmentation.right(change);
+    boolean flips = augmentation.flips(augmentationKey);
+    int down = augmentation.down(augmentationKey);
+    int right = augmentation.right(augmentationKey);
     int from = row * form().size();
-    int to = place * form().size();
+    int to = position * form().size();
     for (int y = 0; y < height; y++) {
       int sourceRow = y + down;
       for (int x = 0; x < width; x++, to += channels) {
@@ -161,7 +161,7 @@ public final class ImageDataset implements Images {
         int at = from + (sourceRow * width + column) * channels;
         for (int c = 0; c < channels; c++) {
           int value = inside ? training.pixels()[at + c] & 0xFF : 0;
-          into[to + c] = numbers[(c << 8) + value];
+          into[to + c] = normalized[(c << 8) + value];
         }
       }
     }
@@ -169,7 +169,7 @@ public final class ImageDataset implements Images {
 
   @Override
   public void fillValidation(Batch batch, long step) {
-    Batch.Rows rows = form(batch);
+    Batch.Rows rows = RowDataset.checkWidth(batch, form().size());
     int count = validation.rows();
     for (int i = 0; i < rows.size(); i++) {
       int row = RowShards.validationRow(count, (step * rows.size() + i) % count);
@@ -193,17 +193,5 @@ public final class ImageDataset implements Images {
         classes,
         shards.count(),
         validation.rows());
-  }
-
-  private Batch.Rows form(Batch batch) {
-    if (batch instanceof Batch.Rows rows && rows.width() == form().size()) {
-      return rows;
-    }
-    throw new IllegalArgumentException(
-        String.format(
-            Locale.ROOT,
-            "batch=%s (expected Rows of width %d, as newBatch makes them)",
-            batch.getClass().getSimpleName(),
-            form().size()));
   }
 }

@@ -3,12 +3,12 @@ package org.estafette.algorithm.data;
 import java.util.Locale;
 
 /**
- * Size of an image. Its numbers are stored row by row, pixel by pixel, a pixel's channels side by
- * side: the form that {@link org.estafette.device.ImageOps} works on.
+ * Size of an image. Its values are stored in (row, column, channel) order, the layout that {@link
+ * org.estafette.device.ImageOps} works on.
  *
  * @param height rows
  * @param width columns
- * @param channels numbers of a pixel
+ * @param channels values per pixel
  */
 public record ImageForm(int height, int width, int channels) {
   /**
@@ -27,7 +27,7 @@ public record ImageForm(int height, int width, int channels) {
     Math.multiplyExact(Math.multiplyExact(height, width), channels);
   }
 
-  /** Numbers of an image. */
+  /** Values per image. */
   public int size() {
     return height * width * channels;
   }

@@ -8,7 +8,7 @@ import java.util.Locale;
  *
  * @param form size of each image
  * @param pixels image after image, each as the form says
- * @param labels a class for each image, from 0 on
+ * @param labels a class for each image, from 0
  */
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record ImageTable(ImageForm form, byte[] pixels, int[] labels) {

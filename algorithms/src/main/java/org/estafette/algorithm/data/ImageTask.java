@@ -9,20 +9,20 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Generated images for where no data is at hand: a class is a texture. Each class has a tile of
+ * Synthetic images, which need no download: each class is a texture. Each class has a tile of
  * {@link #TILE}² random pixels whose mean is zero in every channel; an image repeats its class's
  * tile, beginning at a random place, with a random contrast, under noise.
  *
- * <p>As the place is random, the mean image of every class is the same grey: a linear model has
- * nothing to hold on to, while a convolution finds the texture wherever it is.
+ * <p>As the place is random, the mean image of every class is the same grey: a linear model cannot
+ * separate the classes, while a convolution finds the texture wherever it is.
  *
  * @param side rows and columns of an image
- * @param channels numbers of a pixel
+ * @param channels values per pixel
  * @param classes classes
  * @param noise standard deviation of the noise, where the texture's is 1
  * @param rows training images, equally many of each class
- * @param validationRows images to measure on, drawn again
- * @param dataSeed decides textures, images and dealing, apart from the seed of a run
+ * @param validationRows validation images, drawn independently
+ * @param dataSeed decides textures, images and partitioning, independently of the run's seed
  */
 public record ImageTask(
     int side,
@@ -65,7 +65,7 @@ public record ImageTask(
   }
 
   /**
-   * Generates the images and deals them.
+   * Generates the images and partitions them.
    *
    * @param seed decides the order of the batches
    */

@@ -12,15 +12,15 @@ import org.estafette.algorithm.random.CounterRandom;
  *
  * <p>Rows belong to groups, which are the sources of the partition: group g has its own truth w_g =
  * w + heterogeneity·u_g and its own feature mean heterogeneity·v_g, with w about {@code sharpness}
- * long and u_g, v_g about 1 long, all normal. With heterogeneity 0 all groups are one.
+ * long and u_g, v_g about 1 long, all normal. With heterogeneity 0 all groups are identical.
  *
  * @param width features of a row, D
  * @param groups groups of rows
- * @param sharpness length of w, about: how sure the labels are
+ * @param sharpness approximate norm of w; larger means less label noise
  * @param heterogeneity how much groups differ; 0 for not at all
  * @param rows training rows, equally many of each group
  * @param validationRows rows held out, equally many of each group
- * @param dataSeed decides truth, rows and dealing, apart from the seed of a run
+ * @param dataSeed decides truth, rows and partitioning, independently of the run's seed
  */
 public record LogisticTask(
     int width,
@@ -45,7 +45,7 @@ public record LogisticTask(
               + rows
               + ", validationRows="
               + validationRows
-              + " (expected >= 1, and at least one row a group)");
+              + " (expected >= 1, and at least one row per group)");
     }
     if (!(sharpness >= 0) || !(heterogeneity >= 0)) {
       throw new IllegalArgumentException(
@@ -54,7 +54,7 @@ public record LogisticTask(
   }
 
   /**
-   * Generates the rows and deals them.
+   * Generates the rows and partitions them.
    *
    * @param seed decides the order of the batches
    */

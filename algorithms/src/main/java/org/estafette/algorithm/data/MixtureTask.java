@@ -21,9 +21,9 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param radius norm of a cluster's centre
  * @param noise standard deviation of the noise
  * @param rows training rows; rounded down to a multiple of the number of clusters
- * @param validationRows rows to measure on
+ * @param validationRows validation rows
  * @param validation where these come from
- * @param dataSeed decides centres, noise and dealing, apart from the seed of a run
+ * @param dataSeed decides centres, noise and partitioning, independently of the run's seed
  */
 public record MixtureTask(
     int width,
@@ -68,7 +68,7 @@ public record MixtureTask(
     return new MixtureTask(512, 4, 8, 1, 0.5, 128_000, 10_000, Validation.TRAINING_ROWS, dataSeed);
   }
 
-  /** Its small form: 4,096 rows, one cluster a class, loss measured on all of them. */
+  /** Its small form: 4,096 rows, one cluster per class, loss measured on all of them. */
   public static MixtureTask asyncLocalSgdSmall(long dataSeed) {
     return new MixtureTask(512, 4, 1, 1, 0.5, 4_096, 4_096, Validation.TRAINING_ROWS, dataSeed);
   }
@@ -85,33 +85,17 @@ public record MixtureTask(
   }
 
   /**
-   * Generates the rows and deals them. Sources of the partition are the classes.
+   * Generates the rows and partitions them. Sources of the partition are the classes.
    *
    * @param seed decides the order of the batches
    */
   public RowDataset dataset(int shards, Partition partition, long seed) {
     float[] centres = centres();
     RowTable training = table(centres, rows / (classes * clusters) * (classes * clusters), 1);
-    return switch (validation) {
-      case TRAINING_ROWS ->
-          RowDataset.of(
-              training,
-              training,
-              Math.min(validationRows, training.rows()),
-              shards,
-              partition,
-              dataSeed,
-              seed);
-      case HELD_OUT ->
-          RowDataset.of(
-              training,
-              table(centres, validationRows, 2),
-              validationRows,
-              shards,
-              partition,
-              dataSeed,
-              seed);
-    };
+    RowTable measured =
+        validation == Validation.HELD_OUT ? table(centres, validationRows, 2) : training;
+    int used = Math.min(validationRows, measured.rows());
+    return RowDataset.of(training, measured, used, shards, partition, dataSeed, seed);
   }
 
   private float[] centres() {

@@ -1,21 +1,21 @@
 package org.estafette.algorithm.data;
 
-/** How training data is dealt to the shards. A source is a JDK module, a folder, a class. */
+/** How training data is assigned to the shards. A source is a JDK module, a folder, a class. */
 public sealed interface Partition {
-  /** Every shard gets a like mixture of everything: items dealt in random order by size. */
+  /** All shards get the same distribution: items go to the smallest shard in random order. */
   record Iid() implements Partition {}
 
   /**
-   * A shard's data comes from as few sources as can be. With more sources than shards the largest
+   * A shard's data comes from as few sources as possible. With more sources than shards the largest
    * are placed first, each on the lightest shard; with fewer, the largest sources are shared by
    * several shards.
    */
   record BySource() implements Partition {}
 
   /**
-   * Of every source, the shards get parts drawn from the symmetric Dirichlet distribution: near to
-   * iid for α of 100, near to by-source for α of 0.1. A shard left without anything gets one item
-   * of the largest shard.
+   * Each source is split over the shards in proportions drawn from a symmetric Dirichlet
+   * distribution: nearly iid for α = 100, nearly by source for α = 0.1. A shard that would be empty
+   * gets one item from the largest shard.
    *
    * @param alpha concentration, above 0
    */
@@ -29,12 +29,11 @@ public sealed interface Partition {
   }
 
   /**
-   * Shards of one size, each with a mixture of the sources of its own, drawn from the symmetric
-   * Dirichlet distribution (Hsu, Qi and Brown, arXiv 1909.06335): shard after shard draws its
-   * mixture, and items by it until it has its share. A source that is used up leaves the mixtures
-   * of the shards behind. What differs between shards is what they know, and not how much of it.
+   * Equally large shards, each with its own mixture of sources drawn from a symmetric Dirichlet
+   * distribution (Hsu, Qi and Brown, arXiv 1909.06335). Each shard in turn draws a mixture and
+   * samples items from it until it is full. Exhausted sources are dropped from later mixtures.
    *
-   * @param alpha concentration of each source, above 0: near to iid for 100, one or two sources a
+   * @param alpha concentration of each source, above 0: nearly iid for 100, one or two sources per
    *     shard for 0.01
    */
   record BalancedDirichlet(double alpha) implements Partition {

@@ -3,9 +3,7 @@ package org.estafette.algorithm.data;
 import com.google.auto.service.AutoService;
 import org.estafette.algorithm.method.MethodInfo;
 
-/**
- * Data that processes of the user's own read themselves: only the number of its shards is known.
- */
+/** Data that the user's own processes read; only the number of shards is known. */
 final class ProcessData implements Dataset {
   private final int shards;
   private final int sequenceLength;

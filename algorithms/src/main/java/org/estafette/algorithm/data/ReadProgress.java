@@ -1,14 +1,14 @@
 package org.estafette.algorithm.data;
 
-/** Told how far reading is, from the thread that reads. */
+/** Receives progress updates, on the reading thread. */
 @FunctionalInterface
 public interface ReadProgress {
-  /** Nobody wants to know. */
+  /** Ignores them. */
   ReadProgress NONE = (bytes, expected, documents) -> {};
 
   /**
    * @param bytes bytes of text so far
-   * @param expected bytes that it will be at most
+   * @param expected upper bound on the total bytes
    * @param documents documents so far
    */
   void on(long bytes, long expected, int documents);

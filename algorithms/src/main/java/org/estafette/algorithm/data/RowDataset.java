@@ -1,9 +1,9 @@
 package org.estafette.algorithm.data;
 
 /**
- * Rows of features with classes. A shard's rows are gone through once an epoch, every epoch in an
- * order of its own; step s of batches of B is places s·B … s·B + B − 1 of that endless row of
- * epochs. Validation has a fixed random order.
+ * Labelled rows of features. A shard is reshuffled for every epoch; with batch size B, step s takes
+ * positions s·B … s·B + B − 1 of the endless sequence of epochs. Validation has a fixed random
+ * order.
  *
  * <p>Filling a batch allocates nothing.
  */
@@ -21,12 +21,12 @@ public final class RowDataset implements Dataset {
   }
 
   /**
-   * Deals rows to shards.
+   * Assigns rows to shards.
    *
    * @param training rows to train on
-   * @param validation rows to measure on; may be the training rows themselves
+   * @param validation validation rows; may be the training rows themselves
    * @param validationRows how many of them are used
-   * @param dealingSeed decides which shard gets which row
+   * @param partitionSeed decides which shard gets which row
    * @param seed decides the order of the batches
    * @throws IllegalArgumentException if a shard would be empty, or there are fewer validation rows
    *     than wanted
@@ -37,7 +37,7 @@ public final class RowDataset implements Dataset {
       int validationRows,
       int shards,
       Partition partition,
-      long dealingSeed,
+      long partitionSeed,
       long seed) {
     if (validationRows < 1 || validationRows > validation.rows()) {
       throw new IllegalArgumentException(
@@ -51,7 +51,7 @@ public final class RowDataset implements Dataset {
         training,
         validation,
         validationRows,
-        RowShards.deal(training.sources(), shards, partition, dealingSeed, seed));
+        RowShards.assign(training.sources(), shards, partition, partitionSeed, seed));
   }
 
   /** Features of a row, D. */
@@ -81,7 +81,7 @@ public final class RowDataset implements Dataset {
 
   @Override
   public void fill(Batch batch, int shard, long step) {
-    Batch.Rows rows = form(batch);
+    Batch.Rows rows = checkWidth(batch, width());
     for (int i = 0; i < rows.size(); i++) {
       training.copyRow(shards.row(shard, step * rows.size() + i), rows, i);
     }
@@ -89,10 +89,10 @@ public final class RowDataset implements Dataset {
 
   @Override
   public void fillValidation(Batch batch, long step) {
-    Batch.Rows rows = form(batch);
+    Batch.Rows rows = checkWidth(batch, width());
     for (int i = 0; i < rows.size(); i++) {
-      long place = (step * rows.size() + i) % validationRows;
-      validation.copyRow(RowShards.validationRow(validation.rows(), place), rows, i);
+      long position = (step * rows.size() + i) % validationRows;
+      validation.copyRow(RowShards.validationRow(validation.rows(), position), rows, i);
     }
   }
 
@@ -114,8 +114,8 @@ public final class RowDataset implements Dataset {
         + " validation rows]";
   }
 
-  private Batch.Rows form(Batch batch) {
-    if (batch instanceof Batch.Rows rows && rows.width() == width()) {
+  static Batch.Rows checkWidth(Batch batch, int width) {
+    if (batch instanceof Batch.Rows rows && rows.width() == width) {
       return rows;
     }
     throw new IllegalArgumentException(
@@ -123,7 +123,7 @@ public final class RowDataset implements Dataset {
             + batch.getClass().getSimpleName()
             + (batch instanceof Batch.Rows rows ? " of width " + rows.width() : "")
             + " (expected Rows of width "
-            + width()
+            + width
             + ", as newBatch makes them)");
   }
 }

@@ -5,13 +5,10 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
 
-/**
- * Which rows a shard has and in which order they come: a shard's rows are gone through once an
- * epoch, every epoch in an order of its own, without an end.
- */
+/** The rows of each shard and their order, which is reshuffled for every epoch. */
 final class RowShards {
   private static final long VALIDATION_KEY = CounterRandom.key("validation order");
-  private static final long DEALING_KEY = CounterRandom.key("dealing of rows");
+  private static final long PARTITION_KEY = CounterRandom.key("dealing of rows");
 
   private final int[][] own;
   private final long seed;
@@ -22,26 +19,26 @@ final class RowShards {
   }
 
   /**
-   * Deals rows to shards.
+   * Assigns rows to shards.
    *
-   * @param sources the source of each row, from 0 on
-   * @param dealingSeed decides which shard gets which row
+   * @param sources the source of each row, from 0
+   * @param partitionSeed decides which shard gets which row
    * @param seed decides the order of the epochs
    * @throws IllegalArgumentException if a shard would be empty
    */
-  static RowShards deal(
-      int[] sources, int shards, Partition partition, long dealingSeed, long seed) {
+  static RowShards assign(
+      int[] sources, int shards, Partition partition, long partitionSeed, long seed) {
     int rows = sources.length;
     long[] weights = new long[rows];
     long[] hashes = new long[rows];
-    long key = CounterRandom.key(DEALING_KEY, dealingSeed);
+    long key = CounterRandom.key(PARTITION_KEY, partitionSeed);
     for (int row = 0; row < rows; row++) {
       weights[row] = 1;
       hashes[row] = CounterRandom.bits(key, row);
     }
     int count = Arrays.stream(sources).max().orElse(-1) + 1;
     int[] shardOf =
-        ShardAssigner.deal(partition, weights, hashes, sources, count, shards, 1, dealingSeed);
+        ShardAssigner.assign(partition, weights, hashes, sources, count, shards, 1, partitionSeed);
     int[][] own = new int[shards][];
     for (int s = 0; s < shards; s++) {
       int shard = s;
@@ -59,11 +56,11 @@ final class RowShards {
     return own[shard].length;
   }
 
-  /** The row at that place of a shard's endless row of epochs. */
-  int row(int shard, long place) {
+  /** The row at a position in a shard's endless sequence of epochs. */
+  int row(int shard, long position) {
     int[] rows = own[shard];
-    long epochKey = CounterRandom.key(seed, shard, place / rows.length);
-    return rows[(int) Permutations.at(epochKey, rows.length, place % rows.length)];
+    long epochKey = CounterRandom.key(seed, shard, position / rows.length);
+    return rows[(int) Permutations.at(epochKey, rows.length, position % rows.length)];
   }
 
   /** Rows of each class that a shard has. */
@@ -75,8 +72,8 @@ final class RowShards {
     return counts;
   }
 
-  /** The row at that place of the fixed order of {@code rows} validation rows. */
-  static int validationRow(int rows, long place) {
-    return (int) Permutations.at(VALIDATION_KEY, rows, place);
+  /** The row at a position in the fixed order of {@code rows} validation rows. */
+  static int validationRow(int rows, long position) {
+    return (int) Permutations.at(VALIDATION_KEY, rows, position);
   }
 }

@@ -1,13 +1,12 @@
 package org.estafette.algorithm.data;
 
 /**
- * Rows of features, each with a class and a source that the non-iid partitions go by. Not copied,
- * not changed.
+ * Rows of features, each with a class and a source for non-iid partitions. Not copied, not changed.
  *
  * @param width features of a row, D
  * @param features rows×D numbers, row-major
- * @param labels a class for each row, from 0 on
- * @param sources a source for each row, from 0 on: for most tasks the class
+ * @param labels a class for each row, from 0
+ * @param sources a source for each row, from 0: for most tasks the class
  */
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record RowTable(int width, float[] features, int[] labels, int[] sources) {
@@ -57,8 +56,8 @@ public record RowTable(int width, float[] features, int[] labels, int[] sources)
     return new RowTable(width, new float[(int) size], labels, labels);
   }
 
-  void copyRow(int row, Batch.Rows into, int place) {
-    System.arraycopy(features, row * width, into.features(), place * width, width);
-    into.labels()[place] = labels[row];
+  void copyRow(int row, Batch.Rows into, int position) {
+    System.arraycopy(features, row * width, into.features(), position * width, width);
+    into.labels()[position] = labels[row];
   }
 }

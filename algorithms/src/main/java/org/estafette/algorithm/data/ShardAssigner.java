@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
 
-/** Deals weighed items of several sources to shards: what a {@link Partition} says, done. */
+/** Assigns weighted items from several sources to shards according to a {@link Partition}. */
 final class ShardAssigner {
   private static final long MIXTURES_KEY = CounterRandom.key("mixtures of shards");
 
@@ -34,13 +34,13 @@ final class ShardAssigner {
 
   /**
    * @param weights weight of each item
-   * @param hashes a random number of each item: the order of dealing
+   * @param hashes a random number of each item: the order of assignment
    * @param sources source of each item, 0 … sourceCount − 1
-   * @param minimum what every shard must have
+   * @param minimum minimum total weight of a shard
    * @return the shard of each item
    * @throws IllegalArgumentException if there is too little for the minimum
    */
-  static int[] deal(
+  static int[] assign(
       Partition partition,
       long[] weights,
       long[] hashes,
@@ -63,7 +63,7 @@ final class ShardAssigner {
     return assigner.shardOf;
   }
 
-  /** Deals the items of one source, or of all for −1, to the lightest of the given shards. */
+  /** Assigns the items of one source, or of all for −1, to the lightest of the given shards. */
   private void toLightest(int[] among, int source) {
     Loads loads = new Loads(among);
     for (int item : order) {
@@ -129,44 +129,44 @@ final class ShardAssigner {
       }
       int shard = 0;
       double end = parts[0] * total;
-      double dealt = 0;
+      double assigned = 0;
       for (int item : order) {
         if (sources[item] == source) {
-          double middle = dealt + weights[item] / 2.0;
+          double middle = assigned + weights[item] / 2.0;
           while (middle > end && shard < shards - 1) {
             end += parts[++shard] * total;
           }
           shardOf[item] = shard;
-          dealt += weights[item];
+          assigned += weights[item];
         }
       }
     }
   }
 
-  /** Shard after shard draws a mixture of the sources, and items by it until it has its share. */
+  /** Each shard in turn draws a mixture of sources and samples from it until it is full. */
   private void mixtures(double alpha, long seed) {
-    Piles piles = new Piles(order, sources, sourceCount);
+    SourceQueues queues = new SourceQueues(order, sources, sourceCount);
     double total = Arrays.stream(weights).sum();
     double[] mixture = new double[sourceCount];
-    long dealt = 0;
+    long assigned = 0;
     for (int shard = 0; shard < shards; shard++) {
       RandomStream random = CounterRandom.stream(CounterRandom.key(MIXTURES_KEY, seed, shard));
       random.nextDirichlet(alpha, mixture);
       long end = Math.round(total * (shard + 1) / shards);
-      while (dealt < end) {
-        int item = piles.take(mixture, random.nextDouble());
+      while (assigned < end) {
+        int item = queues.take(mixture, random.nextDouble());
         shardOf[item] = shard;
-        dealt += weights[item];
+        assigned += weights[item];
       }
     }
   }
 
-  /** The items of each source, in the order of dealing. */
-  private static final class Piles {
+  /** The items of each source, in the order of assignment. */
+  private static final class SourceQueues {
     private final int[][] items;
     private final int[] taken;
 
-    Piles(int[] order, int[] sources, int sourceCount) {
+    SourceQueues(int[] order, int[] sources, int sourceCount) {
       items = new int[sourceCount][];
       taken = new int[sourceCount];
       for (int s = 0; s < sourceCount; s++) {
@@ -183,14 +183,14 @@ final class ShardAssigner {
         sum += left(s) > 0 ? mixture[s] : 0;
         fullest = left(s) > left(fullest) ? s : fullest;
       }
-      // Where all that is left has weight 0, as with a tiny alpha, the fullest pile goes first.
+      // If all remaining sources have weight 0, as with a tiny alpha, take from the fullest.
       int source = fullest;
-      double place = uniform * sum;
+      double position = uniform * sum;
       for (int s = 0; s < items.length && sum > 0; s++) {
         if (left(s) > 0 && mixture[s] > 0) {
           source = s;
-          place -= mixture[s];
-          if (place < 0) {
+          position -= mixture[s];
+          if (position < 0) {
             break;
           }
         }
@@ -235,7 +235,7 @@ final class ShardAssigner {
     }
   }
 
-  /** The last dealt item of a shard that weighs at most {@code limit}; −1 where there is none. */
+  /** The last assigned item of a shard that weighs at most {@code limit}; −1 if there is none. */
   private int spare(int shard, long limit) {
     for (int i = order.length - 1; i >= 0; i--) {
       int item = order[i];
@@ -246,7 +246,7 @@ final class ShardAssigner {
     return -1;
   }
 
-  /** Shards by load; of equal ones the first. */
+  /** Shards by load; ties go to the lower index. */
   private static final class Loads {
     private record Load(long weight, int shard) {}
 

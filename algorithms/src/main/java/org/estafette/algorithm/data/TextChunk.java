@@ -3,14 +3,14 @@ package org.estafette.algorithm.data;
 import java.util.List;
 
 /**
- * A part of a document: what is dealt to shards as one.
+ * A part of a document: the unit that is assigned to a shard.
  *
  * @param from first byte
  * @param to one past the last byte
  * @param last whether the document ends here
  */
 record TextChunk(Document document, int from, int to, boolean last) {
-  /** How far behind a wanted cut the end of a line is looked for. */
+  /** How many bytes past a desired cut to search for a line end. */
   private static final int LINE_SEARCH = 4096;
 
   int size() {
@@ -30,7 +30,7 @@ record TextChunk(Document document, int from, int to, boolean last) {
     }
   }
 
-  /** The first beginning of a line at {@code wanted} or behind; {@code wanted} if none is near. */
+  /** The first line start at or after {@code wanted}; {@code wanted} if none is near. */
   static int lineStart(byte[] bytes, int wanted, int to) {
     for (int i = wanted; i <= to && i - wanted <= LINE_SEARCH; i++) {
       if (i > 0 && bytes[i - 1] == '\n') {
@@ -41,8 +41,7 @@ record TextChunk(Document document, int from, int to, boolean last) {
   }
 
   /**
-   * The pieces one behind the other. Behind the end of a document stands a separator; pieces that
-   * were cut from one document and follow one another read on.
+   * Concatenates the pieces, with a separator after each that ends its document.
    *
    * @throws IllegalArgumentException if they are too long for one array
    */

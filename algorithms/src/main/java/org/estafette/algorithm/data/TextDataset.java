@@ -9,13 +9,13 @@ import java.util.Map;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Text as byte tokens. A shard is one byte array: documents one behind the other, each followed by
- * {@link #SEPARATOR}.
+ * Text as byte tokens. A shard is one byte array: documents concatenated, each followed by {@link
+ * #SEPARATOR}.
  *
  * <p>Filling a batch allocates nothing.
  */
 public final class TextDataset extends WindowDataset {
-  /** Tokens that a byte can be. */
+  /** Vocabulary size. */
   public static final int VOCABULARY = 256;
 
   /**
@@ -43,7 +43,7 @@ public final class TextDataset extends WindowDataset {
   }
 
   /**
-   * Splits and deals a corpus. Its bytes are copied into the shards and not kept.
+   * Splits and partitions a corpus. Its bytes are copied into the shards and not kept.
    *
    * @throws IllegalArgumentException if there is too little text, or too much for one array
    */
@@ -61,7 +61,7 @@ public final class TextDataset extends WindowDataset {
     byte[] validation = TextChunk.join(kept, SEPARATOR);
     requireText("validation", validation.length, minimum, corpus);
     requireText("training", training.stream().mapToLong(TextChunk::size).sum(), minimum, corpus);
-    int[] shardOf = deal(training, options, minimum);
+    int[] shardOf = assign(training, options, minimum);
     byte[][] shards = new byte[options.shards()][];
     List<Map<String, Long>> sources = new ArrayList<>();
     for (int shard = 0; shard < shards.length; shard++) {
@@ -78,7 +78,7 @@ public final class TextDataset extends WindowDataset {
   }
 
   /**
-   * A corpus that is for validation as a whole, because nobody trains on it.
+   * Uses a whole corpus for validation only.
    *
    * @throws IllegalArgumentException if there is too little text, or too much for one array
    */
@@ -168,7 +168,7 @@ public final class TextDataset extends WindowDataset {
     return (int) Math.clamp(wanted, 4L * (options.sequenceLength() + 1), 1 << 30);
   }
 
-  private static int[] deal(List<TextChunk> pieces, TextOptions options, int minimum) {
+  private static int[] assign(List<TextChunk> pieces, TextOptions options, int minimum) {
     Map<String, Integer> sourceIds = new LinkedHashMap<>();
     long[] weights = new long[pieces.size()];
     long[] hashes = new long[pieces.size()];
@@ -180,7 +180,7 @@ public final class TextDataset extends WindowDataset {
       String source = piece.document().source();
       sources[i] = sourceIds.computeIfAbsent(source, s -> sourceIds.size());
     }
-    return ShardAssigner.deal(
+    return ShardAssigner.assign(
         options.partition(),
         weights,
         hashes,

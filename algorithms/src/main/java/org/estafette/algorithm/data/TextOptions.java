@@ -5,10 +5,10 @@ package org.estafette.algorithm.data;
  *
  * @param sequenceLength tokens of a sequence, T
  * @param shards training shards
- * @param partition how training text is dealt to the shards
+ * @param partition how training text is assigned to the shards
  * @param split which text is kept for validation
  * @param validationFraction part kept for validation, strictly between 0 and 1
- * @param seed decides the batches and the dealing; not the split
+ * @param seed decides the batches and partitioning; not the split
  */
 public record TextOptions(
     int sequenceLength,
@@ -17,7 +17,7 @@ public record TextOptions(
     TextSplit split,
     double validationFraction,
     long seed) {
-  /** What is kept for validation unless said otherwise. */
+  /** The default fraction held out for validation. */
   public static final double DEFAULT_VALIDATION_FRACTION = 0.1;
 
   /**

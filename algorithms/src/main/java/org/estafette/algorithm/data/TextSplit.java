@@ -21,7 +21,7 @@ public enum TextSplit {
    */
   TAIL;
 
-  /** Number of documents from which on whole ones can be spared. */
+  /** Minimum number of documents for holding out whole ones. */
   public static final int MANY_DOCUMENTS = 50;
 
   private static final long KEY = CounterRandom.key("validation split");
@@ -43,8 +43,8 @@ public enum TextSplit {
   }
 
   /**
-   * Where the validation text of a document begins: with the first line behind the share for
-   * training, or right there if none is near.
+   * Where a document's validation text begins: at the first line start after the training share, or
+   * directly after that share if none is near.
    *
    * @param text the document, or a part of it that ends with a line
    * @param share the end of the share for training, within this part

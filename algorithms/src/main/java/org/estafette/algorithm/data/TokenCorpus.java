@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * Tokenized text, split into training and validation.
  *
- * @param training in blocks, which are dealt to the shards
+ * @param training in blocks, which are assigned to the shards
  * @param blocks where each block of the training text begins, in ascending order; the first at 0
- * @param keys a hash of each block's content, by which it is dealt
+ * @param keys a hash of each block's content, by which it is assigned
  * @param sourceOf source of each block, an index of {@code sources}
  * @param sources names of the sources
  * @param validation text that is kept for validation

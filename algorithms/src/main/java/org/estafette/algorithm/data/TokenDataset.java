@@ -27,7 +27,7 @@ public final class TokenDataset extends WindowDataset {
   }
 
   /**
-   * Pieces of the training text, one behind the other.
+   * Pieces of the training text, concatenated.
    *
    * @param from where each begins in the training text
    * @param at where each begins in the shard, and the shard's end
@@ -40,9 +40,9 @@ public final class TokenDataset extends WindowDataset {
   }
 
   /**
-   * Deals the training text.
+   * Partitions the training text.
    *
-   * @param options its split is that of the corpus already
+   * @param options its split is ignored, as the corpus is already split
    * @throws IllegalArgumentException if there is too little text
    */
   public static TokenDataset of(TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
@@ -60,7 +60,7 @@ public final class TokenDataset extends WindowDataset {
       sources[i] = corpus.sourceOf()[pieces[i]];
     }
     int[] shardOf =
-        ShardAssigner.deal(
+        ShardAssigner.assign(
             options.partition(),
             weights,
             hashes,
@@ -77,7 +77,7 @@ public final class TokenDataset extends WindowDataset {
   }
 
   /**
-   * Text that nobody trains on.
+   * A dataset for validation only.
    *
    * @throws IllegalArgumentException if there is too little of it
    */
@@ -88,7 +88,10 @@ public final class TokenDataset extends WindowDataset {
     return new TokenDataset(corpus, tokenizer, sequenceLength, 0, new Shard[] {none});
   }
 
-  /** The first block of each piece: neighbours of one source, together about as long as wanted. */
+  /**
+   * The first block of each piece: consecutive blocks of one source, together about as long as
+   * wanted.
+   */
   private static int[] pieces(TokenCorpus corpus, long wanted) {
     int[] first = new int[corpus.blocks().length];
     int count = 0;
@@ -191,7 +194,7 @@ public final class TokenDataset extends WindowDataset {
     }
   }
 
-  /** Tokens may come from files of users, made with another tokenizer. */
+  /** Tokens may come from users' files made with a different tokenizer. */
   private void check(Batch.Tokens batch, int from) {
     int largest = 0;
     for (int i = from; i < from + batch.length(); i++) {

@@ -6,7 +6,7 @@ import java.text.Normalizer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Reads text in the forms in which editors and systems save it. */
+/** Decodes text in the encodings that editors and operating systems use. */
 public final class UnicodeText {
   /** What Windows in Western Europe and America writes; contains Latin-1. */
   public static final Charset WESTERN = Charset.forName("windows-1252");
@@ -24,10 +24,10 @@ public final class UnicodeText {
   }
 
   /**
-   * The text with each accent in one character with its letter (NFC). macOS and some editors write
-   * it behind the letter, which looks the same.
+   * Normalizes to NFC. macOS and some editors store accents as combining characters, which look the
+   * same.
    *
-   * @param utf8 is returned itself where nothing is to be changed
+   * @param utf8 returned as is if nothing changes
    */
   public static byte[] composed(byte[] utf8) {
     if (isAscii(utf8)) {
@@ -39,7 +39,7 @@ public final class UnicodeText {
         : Normalizer.normalize(text, Normalizer.Form.NFC).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** The form of Unicode that the bytes are in; null if they are in none. */
+  /** Detects the Unicode encoding; null if there is none. */
   public static @Nullable Charset encoding(byte[] content) {
     if (begins(content, 0xEF, 0xBB, 0xBF)) {
       return StandardCharsets.UTF_8;
@@ -109,7 +109,7 @@ public final class UnicodeText {
     return characters >= others;
   }
 
-  /** Strings do in a few instructions what a loop does byte by byte; most texts are ASCII. */
+  /** Uses String's intrinsics, which are much faster than a loop; most texts are ASCII. */
   private static boolean isAscii(byte[] content) {
     for (int at = 0; at < content.length; at += PIECE) {
       int length = Math.min(PIECE, content.length - at);
@@ -136,7 +136,7 @@ public final class UnicodeText {
    * The text as UTF-8, without a byte-order mark, and with line feeds for all line ends, as Python
    * reads text.
    *
-   * @param content is returned itself where nothing is to be changed
+   * @param content returned as is if nothing changes
    */
   public static byte[] utf8(byte[] content, Charset encoding) {
     return lineFeeds(

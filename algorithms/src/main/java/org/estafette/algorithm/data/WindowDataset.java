@@ -6,10 +6,10 @@ import org.estafette.algorithm.random.Permutations;
 /**
  * Text whose batches are windows of T + 1 tokens. Those of a training batch begin at places drawn
  * by (seed, shard, step, row); validation goes through windows that do not overlap, in an order
- * that is shuffled once and for all, so that the first few batches are a sample of the whole.
+ * that is shuffled once, so that the first few batches are a sample of the whole.
  */
 abstract class WindowDataset implements Dataset {
-  /** Text is cut for dealing into pieces of about this part of an average shard. */
+  /** For partitioning, text is cut into about this many pieces per shard. */
   static final int PIECES_PER_SHARD = 32;
 
   private static final long VALIDATION_KEY = CounterRandom.key("validation order");
@@ -46,17 +46,17 @@ abstract class WindowDataset implements Dataset {
 
   @Override
   public final void fill(Batch batch, int shard, long step) {
-    Batch.Tokens tokens = form(batch);
-    long places = shardTokens(shard) - length;
+    Batch.Tokens tokens = check(batch);
+    long positions = shardTokens(shard) - length;
     long key = CounterRandom.key(seed, shard, step);
     for (int row = 0; row < tokens.size(); row++) {
-      copyTraining(shard, CounterRandom.below(key, row, places), tokens, row);
+      copyTraining(shard, CounterRandom.below(key, row, positions), tokens, row);
     }
   }
 
   @Override
   public final void fillValidation(Batch batch, long step) {
-    Batch.Tokens tokens = form(batch);
+    Batch.Tokens tokens = check(batch);
     long windows = validationWindows();
     for (int row = 0; row < tokens.size(); row++) {
       long index = (step * tokens.size() + row) % windows;
@@ -73,7 +73,7 @@ abstract class WindowDataset implements Dataset {
     return (validationTokens() - 1) / length;
   }
 
-  private Batch.Tokens form(Batch batch) {
+  private Batch.Tokens check(Batch batch) {
     if (batch instanceof Batch.Tokens tokens && tokens.length() == length) {
       return tokens;
     }

@@ -10,7 +10,7 @@ public final class ByteTokenizer implements Tokenizer {
   /** Number of tokens. */
   public static final int VOCABULARY = 256;
 
-  /** The token behind a document. */
+  /** The token that ends a document. */
   public static final int END = 0;
 
   @Override

@@ -7,21 +7,21 @@ import java.util.Arrays;
  * tokens make up appears with its last one.
  */
 public final class TokenStream {
-  /** So many tokens before the first decide how it is written, such as whether a space precedes. */
+  /** Preceding tokens that can affect how a token is decoded, such as its leading space. */
   private static final int CONTEXT = 8;
 
   private static final char UNFINISHED = '\uFFFD';
 
   private final Tokenizer tokenizer;
 
-  /** Those whose text is out, as context, and behind them those whose text is not. */
+  /** Tokens already emitted, kept as context, followed by the pending ones. */
   private int[] tokens;
 
   private int count;
   private int known;
 
-  /** Characters of the tokens' text that are out. */
-  private int out;
+  /** Characters of the tokens' text that were already emitted. */
+  private int emitted;
 
   /**
    * @param before tokens that the text continues, such as those of a prompt
@@ -32,7 +32,7 @@ public final class TokenStream {
     this.tokens = Arrays.copyOfRange(before, from, from + 2 * CONTEXT);
     this.count = before.length - from;
     this.known = count;
-    this.out = text().length();
+    this.emitted = text().length();
   }
 
   /** The text that is complete with this token; may be empty. */
@@ -46,16 +46,16 @@ public final class TokenStream {
     while (complete > 0 && text.charAt(complete - 1) == UNFINISHED) {
       complete--;
     }
-    if (complete <= out) {
+    if (complete <= emitted) {
       return "";
     }
-    String added = text.substring(out, complete);
-    out = complete;
+    String added = text.substring(emitted, complete);
+    emitted = complete;
     if (complete == text.length()) {
       System.arraycopy(tokens, known, tokens, 0, count - known);
       count -= known;
       known = count;
-      out = text().length();
+      emitted = text().length();
     }
     return added;
   }
@@ -63,8 +63,8 @@ public final class TokenStream {
   /** The rest, if the last tokens do not end with a whole character. */
   public String end() {
     String text = text();
-    String rest = text.substring(Math.min(out, text.length()));
-    out = text.length();
+    String rest = text.substring(Math.min(emitted, text.length()));
+    emitted = text.length();
     return rest;
   }
 

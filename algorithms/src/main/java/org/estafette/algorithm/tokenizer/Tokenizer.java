@@ -16,14 +16,14 @@ public interface Tokenizer {
   int vocabulary();
 
   /**
-   * The tokens of a text, with nothing around them. Where the text contains special tokens in
-   * writing, such as {@code <|endoftext|>}, they become what they stand for.
+   * Encodes a text without adding special tokens. Special tokens spelled out in the text, such as
+   * {@code <|endoftext|>}, are recognized.
    */
   int[] encode(String text);
 
   /**
-   * The tokens of a text that goes on within a document, behind the end of a line. Some tokenizers
-   * mark where a text begins, and this one does not.
+   * Encodes text that continues a document after a line end, without the start-of-text marker that
+   * some tokenizers add.
    */
   default int[] continued(String text) {
     return encode(text);
@@ -35,15 +35,15 @@ public interface Tokenizer {
   /** What the model expects before the first token of a document; empty for many models. */
   int[] beginning();
 
-  /** What stands behind the last token of a document; empty if the tokenizer has no such token. */
+  /** The token that ends a document; empty if the tokenizer has no such token. */
   OptionalInt end();
 
   /** Tokens at which a model has finished its answer. */
   Set<Integer> stops();
 
   /**
-   * A conversation as the text that the model continues with its answer. It says itself where the
-   * text begins, so nothing is to be put before its tokens.
+   * Renders a conversation as the prompt for the model's answer. The result includes any start
+   * token, so nothing must be prepended.
    *
    * @return empty if the model's files have no chat template
    * @throws IllegalArgumentException if the template does not allow such a conversation
@@ -53,8 +53,8 @@ public interface Tokenizer {
   }
 
   /**
-   * The files that belong beside a model's weights, by name: {@link Tokenizers#of} makes the same
-   * tokenizer of them. {@code generation_config.json} is among them if there was one.
+   * The files to store with a model's weights, by name: {@link Tokenizers#of} recreates the
+   * tokenizer from them. {@code generation_config.json} is among them if there was one.
    */
   Map<String, byte[]> files();
 }

@@ -13,7 +13,7 @@ public interface TokenizerProvider extends MethodProvider {
    * The tokenizer.
    *
    * @param files contents by name, as {@link Tokenizer#files} gives them
-   * @throws IllegalArgumentException if they hold none; say why, and what to do
+   * @throws IllegalArgumentException if they hold none; the message should say why, and what to do
    */
   Tokenizer open(Map<String, byte[]> files);
 }

@@ -9,9 +9,9 @@ public final class Tokenizers {
   private Tokenizers() {}
 
   /**
-   * The tokenizer of these files; that of bytes if there are none.
+   * The tokenizer of these files; the byte tokenizer if there are none.
    *
-   * @param files contents by name, as they lie beside a model's weights
+   * @param files contents by name, as stored with a model's weights
    * @throws IllegalArgumentException if nothing reads them, or they are damaged
    */
   public static Tokenizer of(Map<String, byte[]> files) {

@@ -46,7 +46,7 @@ class Cifar10Test {
   }
 
   @Test
-  void shouldRefuseALabelThatIsNoClassAndSayWhereItStands() {
+  void shouldRefuseALabelThatIsNotAClassAndSayWhereItStands() {
     assertThatThrownBy(() -> Cifar10.table(List.of(new Cifar10.Part("x.bin", records(1, 10)))))
         .hasMessageContaining("x.bin: label 10 at byte 3073 (expected 0 … 9");
   }

@@ -40,7 +40,7 @@ class DatasetProviderTest {
   }
 
   @Test
-  void shouldSayWhyAClassIsNoProvider() {
+  void shouldSayWhyAClassIsNotAProvider() {
     refused("org.example.Missing", "there is no such class on the class path");
     refused("java.lang.String", "it does not implement " + DatasetProvider.class.getName());
     refused(Hidden.class.getName(), "it does not implement");

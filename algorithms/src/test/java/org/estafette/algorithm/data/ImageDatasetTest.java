@@ -72,7 +72,7 @@ class ImageDatasetTest {
   }
 
   @Test
-  void aShiftedImageShouldHaveBlackBehindIt() {
+  void aShiftedImageShouldBePaddedWithBlack() {
     ImageDataset data = of(table(1, 1), 1, new Augmentation(false, 1));
     Batch.Rows batch = (Batch.Rows) data.newBatch(200);
     data.fill(batch, 0, 0);
@@ -124,7 +124,7 @@ class ImageDatasetTest {
   }
 
   @Test
-  void shouldRefuseALabelThatIsNoClass() {
+  void shouldRefuseALabelThatIsNotAClass() {
     assertThatThrownBy(() ->
             ImageDataset.of(
                 table(8, 4),

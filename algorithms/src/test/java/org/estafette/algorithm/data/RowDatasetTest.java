@@ -107,7 +107,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldMeasureOnTrainingRowsOnlyWhereAskedTo() {
+  void shouldMeasureOnTrainingRowsOnlyWhenAskedTo() {
     RowDataset held = MixtureTask.localMethods(1, 3).dataset(1, IID, 1);
     RowDataset same = MixtureTask.asyncLocalSgdSmall(3).dataset(1, IID, 1);
     assertThat(overlap(held, 20_000, 4_000)).isLessThan(10);
@@ -136,7 +136,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldDealClassesToShardsBySource() {
+  void shouldAssignClassesToShardsBySource() {
     MixtureTask task = MixtureTask.localMethods(1, 3);
     RowDataset five = task.dataset(5, new Partition.BySource(), 1);
     for (int shard = 0; shard < 5; shard++) {
@@ -189,7 +189,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldGiveGroupsTruthsOfTheirOwnWhereHeterogeneous() {
+  void shouldGiveGroupsTruthsOfTheirOwnWhenHeterogeneous() {
     double same = disagreement(new LogisticTask(20, 2, 5, 0, 20_000, 10, 9));
     double apart = disagreement(new LogisticTask(20, 2, 5, 5, 20_000, 10, 9));
     assertThat(same).isLessThan(0.15);

@@ -152,7 +152,7 @@ class TextDatasetTest {
   }
 
   @Test
-  void shouldDealEveryTrainingByteToExactlyOneShard() {
+  void shouldAssignEveryTrainingByteToExactlyOneShard() {
     for (Partition partition : partitions()) {
       for (int shards : new int[] {1, 2, 5, 9}) {
         Corpus corpus = modules(200, 4);
@@ -199,7 +199,7 @@ class TextDatasetTest {
   }
 
   @Test
-  void shouldShareALargeSourceWhereThereAreMoreShardsThanSources() {
+  void shouldShareALargeSourceWhenThereAreMoreShardsThanSources() {
     TextDataset dataset = TextDataset.of(modules(400, 2), options(new Partition.BySource(), 5, 3));
     for (int shard = 0; shard < 5; shard++) {
       assertThat(dataset.sources(shard)).as("shard %d", shard).hasSize(1);
@@ -270,7 +270,7 @@ class TextDatasetTest {
   }
 
   @Test
-  void shouldSayWhatIsMissingWhereTextIsTooShort() {
+  void shouldSayWhatIsMissingWhenTextIsTooShort() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TextDataset.of(Corpus.of("t", new byte[20]), TextOptions.iid(T, 1, 1)))
         .withMessageContaining("validation text=3 bytes of Corpus[1 documents, 20 bytes]")

@@ -46,7 +46,7 @@ class ByteTokenizerTest {
   }
 
   @Test
-  void whatNobodyReadsIsRefusedByName() {
+  void filesOfAnUnknownFormatAreRefusedByName() {
     assertThatThrownBy(() -> Tokenizers.of(Map.of("other.bin", new byte[0])))
         .hasMessageContaining("other.bin")
         .hasMessageContaining("bytes");
