@@ -233,8 +233,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
                     + held.getOrDefault(who, 0)
                     + " messages (expected "
                     + queued.size()
-                    + ", such as "
-                    + queued.getFirst()
+                    + (queued.isEmpty() ? "" : ", such as " + queued.getFirst())
                     + ")"));
   }
 }

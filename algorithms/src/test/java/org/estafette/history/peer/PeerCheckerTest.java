@@ -156,6 +156,16 @@ class PeerCheckerTest {
   }
 
   @Test
+  void aMessageThatIsStillHeldAfterItsAverageShouldBeDetected() {
+    begin();
+    MessageId messageId = sent(1, 1, 1, true);
+    received(messageId);
+    averaged(messageId);
+    assertThat(broken(new Invariant.None(), Map.of(ZERO, 1)))
+        .containsExactly(Guarantee.ACCOUNTED_FOR);
+  }
+
+  @Test
   void aDuplicateShouldHaveItsOwnOutcome() {
     begin();
     MessageId messageId = sent(1, 1, 1, true);
