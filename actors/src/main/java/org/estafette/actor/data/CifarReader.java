@@ -1,7 +1,6 @@
 package org.estafette.actor.data;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,9 +20,6 @@ public final class CifarReader {
   private final ReadProgress progress;
   private long read;
 
-  /**
-   * @param progress receives the progress of reading
-   */
   public CifarReader(ReadProgress progress) {
     this.progress = progress;
   }
@@ -61,10 +57,8 @@ public final class CifarReader {
           Cifar10.table(parts(training, expected)), Cifar10.table(parts(List.of(test), expected)));
     } catch (IllegalArgumentException e) {
       throw new UnreadableDataException(folder.toString(), 0, String.valueOf(e.getMessage()), e);
-    } catch (UnreadableDataException e) {
-      throw e;
     } catch (IOException e) {
-      throw new UnreadableDataException(folder.toString(), 0, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(folder.toString(), 0, e);
     }
   }
 
@@ -75,23 +69,19 @@ public final class CifarReader {
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw new UnreadableDataException(folder.toString(), 0, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(folder.toString(), 0, e);
     }
   }
 
   private List<Cifar10.Part> parts(List<Path> files, long expected) throws IOException {
     List<Cifar10.Part> parts = new ArrayList<>();
     for (Path file : files) {
-      int size = (int) Math.min(StreamReader.MOST, Files.size(file));
-      byte[] bytes = StreamReader.read(file.toString(), size, () -> open(file));
+      int size = (int) Math.min(StreamReader.MAX_BYTES, Files.size(file));
+      byte[] bytes = StreamReader.read(file.toString(), size, () -> Files.newInputStream(file));
       read += bytes.length;
       parts.add(new Cifar10.Part(file.getFileName().toString(), bytes));
       progress.on(read, expected, parts.size());
     }
     return parts;
-  }
-
-  private static InputStream open(Path file) throws IOException {
-    return Files.newInputStream(file);
   }
 }

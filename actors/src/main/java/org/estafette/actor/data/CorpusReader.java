@@ -23,24 +23,25 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each file in a folder becomes a document, except hidden and binary files. Its source is the
  *       first folder on its path. Links are followed.
  *   <li>A zip is treated like a folder. In the Java sources of a JDK the sources are its modules.
- *   <li>Texts become UTF-8 with line feeds, and are split by their contents.
+ *   <li>Text is converted to UTF-8 with LF line endings. A document's content decides whether it is
+ *       used for training or validation.
  * </ul>
  */
 public final class CorpusReader {
   private final long maxBytes;
   private final ReadProgress progress;
   private final @Nullable TextDecoder decoder;
-  private final Set<Path> except;
+  private final Set<Path> excluded;
 
   private CorpusReader(
-      long maxBytes, ReadProgress progress, @Nullable TextDecoder decoder, Set<Path> except) {
+      long maxBytes, ReadProgress progress, @Nullable TextDecoder decoder, Set<Path> excluded) {
     if (maxBytes < 1) {
       throw new IllegalArgumentException("maxBytes=" + maxBytes + " (expected >= 1)");
     }
     this.maxBytes = maxBytes;
     this.progress = progress;
     this.decoder = decoder;
-    this.except = except;
+    this.excluded = excluded;
   }
 
   /**
@@ -53,17 +54,18 @@ public final class CorpusReader {
   }
 
   /**
-   * The same, without some folders.
+   * A reader that skips some folders.
    *
-   * @param except their absolute paths
+   * @param excluded absolute paths of the folders to skip
    */
-  CorpusReader(long maxBytes, String encoding, ReadProgress progress, Set<Path> except) {
-    this(maxBytes, progress, new TextDecoder(encoding), except);
+  CorpusReader(long maxBytes, String encoding, ReadProgress progress, Set<Path> excluded) {
+    this(maxBytes, progress, new TextDecoder(encoding), excluded);
   }
 
   /**
-   * A reader for runs that release 0.1.0 has begun, which keep their data: it takes bytes as they
-   * are, ignores links, reads the hidden files of a zip, and has documents split by their names.
+   * A reader for runs started by release 0.1.0, which must see the same data when resumed: it
+   * leaves bytes unconverted, ignores links, reads the hidden files of a zip, and splits documents
+   * by name.
    */
   public static CorpusReader ofFirstRelease(long maxBytes, ReadProgress progress) {
     return new CorpusReader(maxBytes, progress, null, Set.of());
@@ -97,7 +99,7 @@ public final class CorpusReader {
    */
   public LoadedCorpus read(Path path) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
-      FolderScanner folder = FolderScanner.of(path, decoder != null, except);
+      FolderScanner folder = FolderScanner.of(path, decoder != null, excluded);
       return read(path, folder.candidates(), folder.notices());
     }
     if (Files.isRegularFile(path) && isZip(path)) {
@@ -148,11 +150,11 @@ public final class CorpusReader {
   private LoadedCorpus readFile(Path path) throws UnreadableDataException {
     String file = path.toString();
     long size = Math.max(size(path), DataFile.unpackedSize(path));
-    long most = Math.min(maxBytes, StreamReader.MOST);
+    long limit = Math.min(maxBytes, StreamReader.MAX_BYTES);
     byte[] content =
         StreamReader.read(
             file,
-            (int) Math.min(size, most),
+            (int) Math.min(size, limit),
             () -> DataFile.unpacked(() -> Files.newInputStream(path)));
     int binaryAt = binaryAt(content);
     if (binaryAt >= 0) {
@@ -164,7 +166,7 @@ public final class CorpusReader {
     List<String> notices = new ArrayList<>();
     Document document =
         decoded(List.of(new Document(fileName(path), fileName(path), content)), notices).getFirst();
-    if (size > most) {
+    if (size > limit) {
       document =
           new Document(
               document.source(), document.name(), wholeLines(document.bytes()), document.key());
@@ -174,7 +176,7 @@ public final class CorpusReader {
               "took the first %,d of %,d bytes: the limit is %,d bytes",
               document.size(),
               size,
-              most));
+              limit));
     }
     progress.on(document.size(), document.size(), 1);
     return new LoadedCorpus(new Corpus(List.of(document)), file, notices);
@@ -199,10 +201,8 @@ public final class CorpusReader {
         throw new UnreadableDataException(path.toString(), "it is neither a file nor a folder");
       }
       return Files.size(path);
-    } catch (UnreadableDataException e) {
-      throw e;
     } catch (IOException e) {
-      throw new UnreadableDataException(path.toString(), 0, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(path.toString(), 0, e);
     }
   }
 

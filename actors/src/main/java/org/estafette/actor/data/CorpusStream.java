@@ -19,29 +19,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the documents of a file, a folder or a zip one after another, so that they need not fit in
- * memory: whole texts, and the records of JSON lines and Parquet files. Gzip is unpacked on the
- * way.
+ * memory: whole texts, and the records of JSON lines and Parquet files. Gzip is decompressed on the
+ * fly.
  */
 final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once, longer ones twice: first for their size and checksum. */
-  private static final int WHOLE = 1 << 26;
+  private static final int SINGLE_PASS_BYTES = 1 << 26;
 
   private final Path path;
   private final boolean single;
   private final String field;
-  private final TextEncodings encodings;
   private final @Nullable ZipScanner zip;
   private final List<DocumentCandidate> files;
   private final SourceNames sources;
   private final List<String> notices;
-  private final Map<String, StreamedDocument> surveyed = new HashMap<>();
-  private long most = Long.MAX_VALUE;
+  private final Map<String, StreamedDocument> largeDocuments = new HashMap<>();
+
+  /** Encoding of non-Unicode texts. Unless it is configured, the first such text decides. */
+  private @Nullable Charset fallback;
+
+  private long maxBytes = Long.MAX_VALUE;
   private long read;
-  private long without;
-  private int binary;
+  private long recordsWithoutText;
+  private int binaryFiles;
 
   /** Files of records that were read as plain text. */
-  private int plain;
+  private int readAsText;
 
   private CorpusStream(
       Path path,
@@ -54,7 +57,7 @@ final class CorpusStream implements AutoCloseable {
     this.path = path;
     this.single = single;
     this.field = field;
-    this.encodings = new TextEncodings(encoding);
+    this.fallback = TextDecoder.charset(encoding);
     this.zip = zip;
     this.files = new ArrayList<>(files);
     this.files.sort(Comparator.comparing(file -> file.composed().name()));
@@ -65,16 +68,16 @@ final class CorpusStream implements AutoCloseable {
   }
 
   /**
-   * Lists what there is to read.
+   * Lists the files to read.
    *
-   * @param field of records that holds the text
+   * @param field the record field that holds the text
    * @param encoding of texts that are not Unicode, as for {@link TextDecoder}
-   * @param except absolute paths of folders that are left out
+   * @param excluded absolute paths of folders that are left out
    */
-  static CorpusStream open(Path path, String field, String encoding, Set<Path> except)
+  static CorpusStream open(Path path, String field, String encoding, Set<Path> excluded)
       throws UnreadableDataException {
     if (Files.isDirectory(path)) {
-      FolderScanner folder = FolderScanner.of(path, true, except);
+      FolderScanner folder = FolderScanner.of(path, true, excluded);
       return new CorpusStream(
           path, false, field, encoding, null, folder.candidates(), folder.notices());
     }
@@ -94,45 +97,44 @@ final class CorpusStream implements AutoCloseable {
     return new CorpusStream(path, true, field, encoding, null, List.of(file), List.of());
   }
 
-  /** What is read. */
   Path path() {
     return path;
   }
 
-  /** Reads no more than so much text, chosen by a hash of the files' names. */
+  /** Limits the bytes of text to read; files are chosen by a hash of their names. */
   void limit(long bytes) {
     if (size() > bytes) {
       files.sort(Comparator.comparing(DocumentCandidate::composed, DocumentSelector.ORDER));
-      most = bytes;
+      maxBytes = bytes;
     }
   }
 
-  /** Whether all files are texts as {@link CorpusReader} reads them. */
+  /** Whether all files are plain text that {@link CorpusReader} can read. */
   boolean isPlain() {
     return single
         ? DataFile.of(path) == DataFile.TEXT
         : files.stream().allMatch(f -> DataFile.isPlain(f.name()));
   }
 
-  /** Bytes of text, as far as can be told without reading it. */
+  /** Estimated bytes of text, without reading it. */
   long textSize() {
     return single ? Math.max(size(), DataFile.unpackedSize(path)) : size();
   }
 
-  /** Bytes of all files, as they are. */
+  /** Total size of the files, without decompressing gzip. */
   long size() {
     return files.stream().mapToLong(DocumentCandidate::size).sum();
   }
 
-  /** Bytes of these files that have been read. */
+  /** How many of the {@link #size} bytes have been read. */
   long read() {
     return Math.min(read, size());
   }
 
-  /** Names, sizes and times of all files: text that changes with the data. */
+  /** A fingerprint of the data: names, sizes and modification times of all files. */
   String identity() {
     StringBuilder all = new StringBuilder(path.toAbsolutePath().normalize().toString());
-    all.append('\n').append(most);
+    all.append('\n').append(maxBytes);
     for (DocumentCandidate file : files) {
       all.append('\n').append(file.name()).append('\t').append(file.size());
       all.append('\t').append(file.changed());
@@ -140,8 +142,8 @@ final class CorpusStream implements AutoCloseable {
     return all.toString();
   }
 
-  /** Whether there are enough documents to keep whole ones for validation. */
-  boolean hasMany() throws UnreadableDataException {
+  /** Whether there are enough documents to hold out whole ones for validation. */
+  boolean hasManyDocuments() throws UnreadableDataException {
     if (single && DataFile.of(path) == DataFile.TEXT) {
       return false;
     }
@@ -153,10 +155,10 @@ final class CorpusStream implements AutoCloseable {
   /** Reads all documents, from the beginning. */
   void read(StreamedDocument.Sink sink) throws UnreadableDataException {
     read = 0;
-    binary = 0;
-    plain = 0;
-    without = 0;
-    long[] left = {most};
+    binaryFiles = 0;
+    readAsText = 0;
+    recordsWithoutText = 0;
+    long[] left = {maxBytes};
     StreamedDocument.Sink limited =
         document -> {
           StreamedDocument part = document.size() > left[0] ? document.first(left[0]) : document;
@@ -172,27 +174,29 @@ final class CorpusStream implements AutoCloseable {
     }
   }
 
-  /** What a person should know of the last reading, a sentence each. */
+  /** Notices for the user about the last read, one sentence each. */
   List<String> notices() {
     List<String> all = new ArrayList<>(notices);
-    if (binary > 0) {
-      all.add(String.format(Locale.ROOT, "left out %,d files that are not text", binary));
+    if (binaryFiles > 0) {
+      all.add(String.format(Locale.ROOT, "left out %,d files that are not text", binaryFiles));
     }
-    if (plain > 0) {
+    if (readAsText > 0) {
       all.add(
           String.format(
               Locale.ROOT,
               "read %,d files of records as plain text, because they have no \"%s\" (data.field)",
-              plain,
+              readAsText,
               field));
     }
-    if (most < Long.MAX_VALUE) {
+    if (maxBytes < Long.MAX_VALUE) {
       all.add(
           String.format(
-              Locale.ROOT, "took %,d of %,d bytes, as data.max-bytes says", most, size()));
+              Locale.ROOT, "took %,d of %,d bytes, limited by data.max-bytes", maxBytes, size()));
     }
-    if (without > 0) {
-      all.add(String.format(Locale.ROOT, "left out %,d records without \"%s\"", without, field));
+    if (recordsWithoutText > 0) {
+      all.add(
+          String.format(
+              Locale.ROOT, "left out %,d records without \"%s\"", recordsWithoutText, field));
     }
     return all;
   }
@@ -200,8 +204,8 @@ final class CorpusStream implements AutoCloseable {
   private boolean read(DocumentCandidate file, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     String source = sources.of(file.composed().name());
-    boolean ofRecords = format(file) != DataFile.TEXT;
-    if (ofRecords) {
+    boolean hasRecords = format(file) != DataFile.TEXT;
+    if (hasRecords) {
       boolean[] found = {false};
       try {
         return records(
@@ -215,11 +219,11 @@ final class CorpusStream implements AutoCloseable {
         if (found[0] || isMostlyRecords()) {
           throw e;
         }
-        // It is among other texts, as test data are among sources, and is read like these.
+        // A stray file among texts, such as test data in a source tree: read it as text.
       }
     }
     StreamedDocument text = text(file, source);
-    plain += ofRecords && text != null ? 1 : 0;
+    readAsText += hasRecords && text != null ? 1 : 0;
     return text == null || sink.accept(text);
   }
 
@@ -227,7 +231,7 @@ final class CorpusStream implements AutoCloseable {
     return single ? DataFile.of(path) : DataFile.within(file.name());
   }
 
-  /** Whether a file of records that has no texts is a mistake. */
+  /** Whether records are at least half the data, so that a file without text is an error. */
   private boolean isMostlyRecords() {
     return 2
             * files.stream()
@@ -245,12 +249,10 @@ final class CorpusStream implements AutoCloseable {
     JsonRecords records = new JsonRecords(label(file), field);
     try (InputStream in = stream(file)) {
       boolean more = records.read(in, source, sink);
-      without += records.without();
+      recordsWithoutText += records.recordsWithoutText();
       return more;
-    } catch (UnreadableDataException e) {
-      throw e;
     } catch (IOException e) {
-      throw new UnreadableDataException(label(file), read, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(label(file), read, e);
     }
   }
 
@@ -272,36 +274,45 @@ final class CorpusStream implements AutoCloseable {
   /** The text of a file; null if it has none. */
   private @Nullable StreamedDocument text(DocumentCandidate file, String source)
       throws UnreadableDataException {
-    StreamedDocument known = surveyed.get(file.name());
+    StreamedDocument known = largeDocuments.get(file.name());
     if (known != null) {
       return known;
     }
     try (InputStream in = stream(file)) {
-      byte[] content = in.readNBytes(WHOLE);
+      byte[] content = in.readNBytes(SINGLE_PASS_BYTES);
       int binaryAt = TextDecoder.binaryAt(content);
       if (binaryAt >= 0) {
         if (single) {
           throw CorpusReader.notText(path, binaryAt);
         }
-        binary++;
+        binaryFiles++;
         return null;
       }
-      Charset charset = encodings.of(content);
-      if (content.length < WHOLE) {
+      Charset charset = encoding(content);
+      if (content.length < SINGLE_PASS_BYTES) {
         byte[] text = UnicodeText.composed(UnicodeText.utf8(content, charset));
         return text.length == 0 ? null : StreamedDocument.of(source, text);
       }
-      StreamedDocument text = survey(file, source, charset);
-      surveyed.put(file.name(), text);
+      StreamedDocument text = scanLarge(file, source, charset);
+      largeDocuments.put(file.name(), text);
       return text;
-    } catch (UnreadableDataException e) {
-      throw e;
     } catch (IOException e) {
-      throw new UnreadableDataException(label(file), read, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(label(file), read, e);
     }
   }
 
-  private StreamedDocument survey(DocumentCandidate file, String source, Charset charset)
+  private Charset encoding(byte[] text) {
+    Charset unicode = UnicodeText.encoding(text);
+    if (unicode != null) {
+      return unicode;
+    }
+    if (fallback == null) {
+      fallback = TextDecoder.detect(List.of(text));
+    }
+    return fallback;
+  }
+
+  private StreamedDocument scanLarge(DocumentCandidate file, String source, Charset charset)
       throws UnreadableDataException {
     TextKey key = new TextKey();
     long[] size = {0};
@@ -323,15 +334,13 @@ final class CorpusStream implements AutoCloseable {
       throws UnreadableDataException {
     try (InputStream in = stream(file)) {
       new PieceReader(in, charset, StreamedDocument.PIECE).forEach(reader);
-    } catch (UnreadableDataException e) {
-      throw e;
     } catch (IOException e) {
-      throw new UnreadableDataException(label(file), read, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(label(file), read, e);
     }
   }
 
   private InputStream stream(DocumentCandidate file) throws IOException {
-    return DataFile.unpacked(() -> new Counted(file.stream().open()));
+    return DataFile.unpacked(() -> new CountingStream(file.stream().open()));
   }
 
   private String label(DocumentCandidate file) {
@@ -345,8 +354,8 @@ final class CorpusStream implements AutoCloseable {
     }
   }
 
-  private final class Counted extends FilterInputStream {
-    Counted(InputStream in) {
+  private final class CountingStream extends FilterInputStream {
+    CountingStream(InputStream in) {
       super(in);
     }
 

@@ -10,14 +10,14 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /** Tokenizes a corpus on all processors, and splits it into training and validation text. */
 final class CorpusTokenizer {
-  /** Bytes of text that are worked on at a time. */
-  private static final int WAVE = 1 << 23;
+  /** Bytes of text per parallel batch. */
+  private static final int BATCH = 1 << 23;
 
   private final CorpusStream corpus;
   private final DocumentEncoder encoder;
   private final ReadProgress progress;
   private final TokenFolder into;
-  private final List<TextPart> wave = new ArrayList<>();
+  private final List<TextPart> batch = new ArrayList<>();
   private long bytes;
 
   private CorpusTokenizer(
@@ -43,13 +43,13 @@ final class CorpusTokenizer {
     CorpusTokenizer run =
         new CorpusTokenizer(corpus, new DocumentEncoder(tokenizer), progress, into);
     progress.on(0, corpus.size() + 1, 0);
-    boolean whole = validation == 1 || corpus.hasMany();
+    boolean whole = validation == 1 || corpus.hasManyDocuments();
     try {
       corpus.read(document -> {
-        into.begin();
+        into.countDocument();
         if (whole) {
-          boolean kept = TextSplit.isValidation(document.key(), validation);
-          run.split(document, kept ? 0 : document.size());
+          boolean heldOut = TextSplit.isValidation(document.key(), validation);
+          run.split(document, heldOut ? 0 : document.size());
         } else {
           run.split(document, (long) (document.size() * (1 - validation)));
         }
@@ -62,17 +62,18 @@ final class CorpusTokenizer {
     progress.on(corpus.size(), corpus.size(), (int) into.documents());
   }
 
-  /** Takes a document apart; what is behind the first {@code training} bytes is for validation. */
+  /** Splits a document: the first {@code training} bytes for training, the rest for validation. */
   private void split(StreamedDocument document, long training) throws UnreadableDataException {
-    long[] place = {0};
+    long[] offset = {0};
     document
         .pieces()
         .read(piece -> {
-          long before = place[0];
-          place[0] += piece.length;
+          long before = offset[0];
+          offset[0] += piece.length;
           TextPart all =
-              new TextPart(piece, before < training, document, before, place[0] == document.size());
-          if (before < training && training < place[0]) {
+              new TextPart(
+                  piece, before < training, document, before, offset[0] == document.size());
+          if (before < training && training < offset[0]) {
             int cut = TextSplit.tail(piece, (int) (training - before));
             add(all.until(cut));
             add(all.from(cut));
@@ -85,29 +86,30 @@ final class CorpusTokenizer {
 
   private void add(TextPart part) {
     if (part.text().length > 0) {
-      wave.add(part);
+      batch.add(part);
       bytes += part.text().length;
     }
-    if (bytes >= WAVE) {
+    if (bytes >= BATCH) {
       encode();
     }
   }
 
   private void encode() {
-    List<int[]> tokens = wave.parallelStream().map(encoder::encode).toList();
+    List<int[]> tokens = batch.parallelStream().map(encoder::encode).toList();
     try {
       for (int i = 0; i < tokens.size(); i++) {
-        TextPart part = wave.get(i);
+        TextPart part = batch.get(i);
         if (part.training()) {
-          into.train(tokens.get(i), part.document().source(), part.document().key(), part.place());
+          into.addTraining(
+              tokens.get(i), part.document().source(), part.document().key(), part.offset());
         } else {
-          into.validate(tokens.get(i), part.text().length);
+          into.addValidation(tokens.get(i), part.text().length);
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    wave.clear();
+    batch.clear();
     bytes = 0;
     progress.on(corpus.read(), corpus.size() + 1, (int) into.documents());
   }

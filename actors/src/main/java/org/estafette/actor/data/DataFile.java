@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 
-/** Tells formats of data files from each other, by their first bytes and their names. */
+/** Formats of data files, detected by name and first bytes. */
 enum DataFile {
   /** Anything that is to be read as text. */
   TEXT,
@@ -20,7 +20,7 @@ enum DataFile {
   /** A table with a column of texts. */
   PARQUET;
 
-  /** Whether a file in a folder is text, if anything, and not compressed. */
+  /** Whether a file in a folder is neither a record format nor compressed. */
   static boolean isPlain(String name) {
     return within(name) == TEXT && !name.toLowerCase(Locale.ROOT).endsWith(".gz");
   }
@@ -33,13 +33,13 @@ enum DataFile {
         : plain.matches(".*\\.(jsonl|ndjson|jsonlines)") ? JSON_RECORDS : TEXT;
   }
 
-  /** The format of a file that is named as data. */
+  /** The format of a file that is itself the data path. */
   static DataFile of(Path file) {
     String name = file.toString();
     return plain(name).endsWith(".json") ? JSON_RECORDS : within(name);
   }
 
-  /** A name without the ending of a compressed file. */
+  /** The name in lower case, without a .gz suffix. */
   private static String plain(String name) {
     return name.toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
   }
@@ -53,7 +53,7 @@ enum DataFile {
     return isGzip(head) ? new GZIPInputStream(in, 1 << 16) : in;
   }
 
-  /** Size of what is in a gzip file, as it says at its end, modulo 4 GiB; 0 for other files. */
+  /** Uncompressed size from the gzip trailer, modulo 4 GiB; 0 for other files. */
   static long unpackedSize(Path file) {
     try (FileChannel channel = FileChannel.open(file)) {
       ByteBuffer ends = ByteBuffer.allocate(6).order(ByteOrder.LITTLE_ENDIAN);

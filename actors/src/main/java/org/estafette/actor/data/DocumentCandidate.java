@@ -7,9 +7,9 @@ import java.text.Normalizer;
  *
  * @param name path below the root, with slashes
  * @param size in bytes, according to the folder or zip
- * @param changed when it was last changed, in milliseconds; for an entry of a zip, when the zip was
+ * @param changed modification time in milliseconds; for a zip entry, that of the zip
  * @param content reads the file
- * @param stream opens the file, to be read part by part
+ * @param stream opens the file for streaming
  */
 record DocumentCandidate(
     String name, long size, long changed, Content content, StreamReader.Opener stream) {
@@ -19,8 +19,8 @@ record DocumentCandidate(
   }
 
   /**
-   * The same with its name in one form: names decide which files are read where not all may be, and
-   * macOS writes accents differently.
+   * A copy with its name in NFC: names decide which files are read under a size limit, and macOS
+   * encodes accents differently.
    */
   DocumentCandidate composed() {
     return new DocumentCandidate(

@@ -10,10 +10,9 @@ import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
- * Turns parts of documents into tokens, with the tokens before and behind each document that the
- * tokenizer asks for. A line with {@value #SEPARATOR} alone ends a document within a text, as many
- * collections of short texts have it, whatever the tokenizer calls its own end; only bytes stay as
- * they are.
+ * Tokenizes parts of documents, adding the tokenizer's BOS and EOS tokens around each document. A
+ * line holding only {@value #SEPARATOR} ends a document, as is common in collections of short
+ * texts, whatever the tokenizer's own EOS token is. The byte tokenizer leaves such lines unchanged.
  */
 final class DocumentEncoder {
   private static final String SEPARATOR = "<|endoftext|>";
@@ -34,16 +33,16 @@ final class DocumentEncoder {
     String text = new String(part.text(), StandardCharsets.UTF_8);
     int separator = tokenizer instanceof ByteTokenizer ? -1 : separator(text, 0);
     if (separator < 0) {
-      int[] tokens = part.place() == 0 ? begun(text) : tokenizer.continued(text);
-      return part.last() ? joined(tokens, end) : tokens;
+      int[] tokens = part.offset() == 0 ? encodeStart(text) : tokenizer.continued(text);
+      return part.last() ? concat(tokens, end) : tokens;
     }
     List<int[]> all = new ArrayList<>();
-    boolean begins = part.place() == 0;
+    boolean begins = part.offset() == 0;
     int from = 0;
     for (; separator >= 0; separator = separator(text, from)) {
       String before = text.substring(from, separator).stripTrailing();
       if (!before.isBlank() || !begins) {
-        all.add(begins ? begun(before.strip()) : tokenizer.continued(before));
+        all.add(begins ? encodeStart(before.strip()) : tokenizer.continued(before));
         all.add(end);
       }
       begins = true;
@@ -51,21 +50,21 @@ final class DocumentEncoder {
     }
     String rest = text.substring(from).stripLeading();
     if (!rest.isEmpty()) {
-      all.add(begun(rest));
+      all.add(encodeStart(rest));
       if (part.last()) {
         all.add(end);
       }
     } else if (!part.last()) {
       all.add(beginning);
     }
-    return joined(all.toArray(int[][]::new));
+    return concat(all.toArray(int[][]::new));
   }
 
-  private int[] begun(String text) {
-    return joined(beginning, tokenizer.encode(text));
+  private int[] encodeStart(String text) {
+    return concat(beginning, tokenizer.encode(text));
   }
 
-  private static int[] joined(int[]... parts) {
+  private static int[] concat(int[]... parts) {
     IntBuffer all = IntBuffer.allocate(Arrays.stream(parts).mapToInt(part -> part.length).sum());
     for (int[] part : parts) {
       all.put(part);
@@ -77,12 +76,12 @@ final class DocumentEncoder {
   private static int separator(String text, int from) {
     int at = text.indexOf(SEPARATOR, from);
     while (at >= 0) {
-      int behind = at + SEPARATOR.length();
+      int after = at + SEPARATOR.length();
       if ((at == 0 || text.charAt(at - 1) == '\n')
-          && (behind == text.length() || text.charAt(behind) == '\n')) {
+          && (after == text.length() || text.charAt(after) == '\n')) {
         return at;
       }
-      at = text.indexOf(SEPARATOR, behind);
+      at = text.indexOf(SEPARATOR, after);
     }
     return -1;
   }

@@ -23,7 +23,7 @@ final class DocumentSelector {
           .thenComparing(DocumentCandidate::name);
 
   /** Number of files that are read in parallel at a time. */
-  private static final int WAVE = 512;
+  private static final int BATCH = 512;
 
   /**
    * Once this share of the limit is used, the selection stops looking for smaller documents that
@@ -47,7 +47,7 @@ final class DocumentSelector {
   /**
    * Selects and reads the documents.
    *
-   * @param binaryAt where a content shows that it is not text; negative for text
+   * @param binaryAt returns the position at which content proves to be binary; negative for text
    */
   static DocumentSelector of(
       List<DocumentCandidate> candidates,
@@ -62,10 +62,10 @@ final class DocumentSelector {
     if (total > maxBytes) {
       order.sort(ORDER);
     }
-    List<DocumentCandidate> wave = new ArrayList<>(WAVE);
+    List<DocumentCandidate> batch = new ArrayList<>(BATCH);
     long planned = 0;
     for (DocumentCandidate candidate : order) {
-      if (candidate.size() > StreamReader.MOST) {
+      if (candidate.size() > StreamReader.MAX_BYTES) {
         selection.tooLarge++;
       } else if (candidate.size() == 0) {
         selection.empty++;
@@ -74,17 +74,17 @@ final class DocumentSelector {
         selection.leftOut++;
         selection.leftOutBytes += candidate.size();
       } else {
-        wave.add(candidate);
+        batch.add(candidate);
         planned += candidate.size();
-        if (wave.size() == WAVE) {
-          selection.read(wave, sources);
-          wave.clear();
+        if (batch.size() == BATCH) {
+          selection.read(batch, sources);
+          batch.clear();
           planned = 0;
           progress.on(selection.bytes, Math.min(total, maxBytes), selection.documents.size());
         }
       }
     }
-    selection.read(wave, sources);
+    selection.read(batch, sources);
     progress.on(selection.bytes, selection.bytes, selection.documents.size());
     selection.documents.sort(Comparator.comparing(Document::source).thenComparing(Document::name));
     return selection;
@@ -129,15 +129,15 @@ final class DocumentSelector {
         leftOut);
   }
 
-  private void read(List<DocumentCandidate> wave, SourceNames sources)
+  private void read(List<DocumentCandidate> batch, SourceNames sources)
       throws UnreadableDataException {
-    List<Result> results = wave.parallelStream().map(DocumentSelector::read).toList();
+    List<Result> results = batch.parallelStream().map(DocumentSelector::read).toList();
     for (int i = 0; i < results.size(); i++) {
       switch (results.get(i)) {
         case Failed failed -> throw failed.failure();
         case Content content when binaryAt.applyAsInt(content.bytes()) >= 0 -> binary++;
         case Content content -> {
-          String name = wave.get(i).name();
+          String name = batch.get(i).name();
           documents.add(new Document(sources.of(name), name, content.bytes()));
           bytes += content.bytes().length;
         }

@@ -20,35 +20,33 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
 
   private final Path root;
   private final boolean links;
-  private final Set<Path> except;
+  private final Set<Path> excluded;
   private final List<DocumentCandidate> found = new ArrayList<>();
   private final List<String> notices = new ArrayList<>();
 
-  private FolderScanner(Path root, boolean links, Set<Path> except) {
+  private FolderScanner(Path root, boolean links, Set<Path> excluded) {
     this.root = root;
     this.links = links;
-    this.except = except;
+    this.excluded = excluded;
   }
 
   /**
    * Lists the files.
    *
    * @param links whether symbolic links are followed
-   * @param except absolute paths of folders below the root that are left out
+   * @param excluded absolute paths of folders below the root that are left out
    */
-  static FolderScanner of(Path root, boolean links, Set<Path> except)
+  static FolderScanner of(Path root, boolean links, Set<Path> excluded)
       throws UnreadableDataException {
-    FolderScanner visitor = new FolderScanner(root, links, except);
+    FolderScanner visitor = new FolderScanner(root, links, excluded);
     try {
       Files.walkFileTree(
           root,
           links ? Set.of(FileVisitOption.FOLLOW_LINKS) : Set.of(),
           Integer.MAX_VALUE,
           visitor);
-    } catch (UnreadableDataException e) {
-      throw e;
     } catch (IOException e) {
-      throw new UnreadableDataException(root.toString(), 0, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(root.toString(), 0, e);
     }
     return visitor;
   }
@@ -57,7 +55,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
     return found;
   }
 
-  /** One sentence for each link that leads nowhere. */
+  /** One notice for each broken link. */
   List<String> notices() {
     return notices;
   }
@@ -79,7 +77,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
         !folder.equals(root)
             && (isHidden(name(folder))
                 || SKIPPED.contains(name(folder))
-                || except.contains(folder.toAbsolutePath().normalize()));
+                || excluded.contains(folder.toAbsolutePath().normalize()));
     return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
   }
 
@@ -89,7 +87,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
       notices.add("left out the link " + root.relativize(file) + ": it leads nowhere");
     } else if (attributes.isRegularFile() && !isHidden(name(file))) {
       String name = root.relativize(file).toString().replace(File.separatorChar, '/');
-      int size = (int) Math.min(attributes.size(), StreamReader.MOST);
+      int size = (int) Math.min(attributes.size(), StreamReader.MAX_BYTES);
       StreamReader.Opener stream = () -> Files.newInputStream(file);
       found.add(
           new DocumentCandidate(
@@ -105,9 +103,9 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
     if (failure instanceof FileSystemLoopException) {
-      return FileVisitResult.CONTINUE; // A link to a folder above it, which is being read.
+      return FileVisitResult.CONTINUE; // A link to an ancestor folder.
     }
-    throw new UnreadableDataException(file.toString(), 0, StreamReader.reason(failure), failure);
+    throw UnreadableDataException.wrap(file.toString(), 0, failure);
   }
 
   private static boolean isHidden(String name) {

@@ -11,44 +11,40 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads texts from JSON objects, one a line or in an array. A single text of each object counts,
- * the others are skipped.
- */
+/** Reads one text field from each JSON object, in JSON Lines or an array. */
 final class JsonRecords {
-  /** A text may have any length; a name or a depth of more than these is no data. */
+  /** Strings may have any length; Jackson's limits on names and nesting still apply. */
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
           .build();
 
-  /** Records without a text that show that there will be none. */
-  private static final int ENOUGH = 1000;
+  /** Reading fails early if this many records at the start all lack the text field. */
+  private static final int MAX_WITHOUT_TEXT = 1000;
 
-  /** Names that a message lists, at most: some objects have thousands. */
-  private static final int NAMES = 20;
+  /** Most field names to list in a message: some objects have thousands. */
+  private static final int MAX_NAMES = 20;
 
   private final String file;
   private final String field;
   private long records;
-  private long without;
+  private long recordsWithoutText;
 
-  /** What to say if no record has a text. */
+  /** Thrown if no record has the text field. */
   private @Nullable UnreadableDataException missing;
 
   /**
    * @param file for messages
-   * @param field name of the texts
+   * @param field name of the text field
    */
   JsonRecords(String file, String field) {
     this.file = file;
     this.field = field;
   }
 
-  /** Records that had no such text. */
-  long without() {
-    return without;
+  long recordsWithoutText() {
+    return recordsWithoutText;
   }
 
   /**
@@ -56,7 +52,7 @@ final class JsonRecords {
    *
    * @param source of the documents
    * @return whether more documents are wanted
-   * @throws UnreadableDataException with the line, if it is no JSON or no record has a text
+   * @throws UnreadableDataException with the line, if it is not valid JSON or no record has a text
    */
   boolean read(InputStream in, String source, StreamedDocument.Sink sink)
       throws UnreadableDataException {
@@ -68,7 +64,7 @@ final class JsonRecords {
             return false;
           }
         } else if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
-          throw unreadable(json, "there is " + token + " where a record has to begin", null);
+          throw unreadable(json, "found " + token + " (expected the start of a record)");
         }
       }
       checkTexts();
@@ -77,12 +73,10 @@ final class JsonRecords {
       throw new UnreadableDataException(
           file,
           0,
-          "line " + e.getLocation().getLineNr() + " is no JSON: " + e.getOriginalMessage(),
+          "line " + e.getLocation().getLineNr() + " is not valid JSON: " + e.getOriginalMessage(),
           e);
-    } catch (UnreadableDataException e) {
-      throw e;
     } catch (IOException e) {
-      throw new UnreadableDataException(file, 0, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(file, 0, e);
     }
   }
 
@@ -95,13 +89,13 @@ final class JsonRecords {
       if (name.equals(field) && value == JsonToken.VALUE_STRING) {
         text = json.getText();
       } else {
-        if (others.size() < NAMES) {
+        if (others.size() < MAX_NAMES) {
           others.add(name);
         }
         json.skipChildren();
       }
     }
-    if (text == null && without == 0) {
+    if (text == null && recordsWithoutText == 0) {
       missing =
           unreadable(
               json,
@@ -109,12 +103,11 @@ final class JsonRecords {
                   + field
                   + "\" (expected one of "
                   + others
-                  + " in data.field)",
-              null);
+                  + " in data.field)");
     }
     records++;
-    without += text == null ? 1 : 0;
-    if (without == ENOUGH) {
+    recordsWithoutText += text == null ? 1 : 0;
+    if (recordsWithoutText == MAX_WITHOUT_TEXT) {
       checkTexts();
     }
     return text;
@@ -122,14 +115,13 @@ final class JsonRecords {
 
   /** A record or two may lack their text, but not all. */
   private void checkTexts() throws UnreadableDataException {
-    if (missing != null && without == records) {
+    if (missing != null && recordsWithoutText == records) {
       throw missing;
     }
   }
 
-  private UnreadableDataException unreadable(
-      JsonParser json, String reason, @Nullable Throwable cause) {
+  private UnreadableDataException unreadable(JsonParser json, String reason) {
     return new UnreadableDataException(
-        file, 0, "line " + json.currentLocation().getLineNr() + ": " + reason, cause);
+        file, "line " + json.currentLocation().getLineNr() + ": " + reason);
   }
 }

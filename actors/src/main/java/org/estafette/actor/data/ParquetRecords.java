@@ -15,7 +15,7 @@ import java.util.logging.Logger;
 
 /** Reads the texts of a column of a Parquet file. */
 final class ParquetRecords {
-  /** The library tells everybody which processor it has found. */
+  /** Silenced because the library logs which CPU it detected. */
   private static final Logger LIBRARY = Logger.getLogger("dev.hardwood");
 
   static {
@@ -29,7 +29,7 @@ final class ParquetRecords {
    *
    * @param column name of the column with the texts
    * @param source of the documents
-   * @param progress told which share of the rows has been read
+   * @param progress receives the fraction of rows read
    * @return whether more documents are wanted
    * @throws UnreadableDataException if there is no such column, or the file is damaged
    */

@@ -7,20 +7,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.estafette.algorithm.data.UnicodeText;
 
-/** Reads a text of any length in pieces that end with a line. */
+/** Reads a text of any length in pieces that end at line boundaries. */
 final class PieceReader {
   private final InputStream in;
   private final Charset charset;
 
-  /** Bytes of the smallest unit of the encoding, and which of them has the value of a line feed. */
+  /** Bytes per code unit of the encoding. */
   private final int unit;
 
+  /** Index of the low byte within a code unit. */
   private final int low;
+
   private final byte[] buffer;
   private int filled;
 
   /**
-   * @param size bytes of a piece, at most
+   * @param size maximum bytes per piece
    */
   PieceReader(InputStream in, Charset charset, int size) {
     this.in = in;
@@ -31,7 +33,7 @@ final class PieceReader {
     this.buffer = new byte[size / 4 * 4];
   }
 
-  /** Hands over all pieces, or as many as are wanted. */
+  /** Passes the pieces to the reader until it returns false. */
   void forEach(StreamedDocument.Reader reader) throws IOException {
     byte[] piece = next();
     while (piece.length > 0 && reader.accept(piece)) {
@@ -51,8 +53,8 @@ final class PieceReader {
   }
 
   /**
-   * Behind the last line of the buffer, if possible one between two lines with text: whatever
-   * splits text into tokens does so there. Without lines before the last space between two words.
+   * Where to cut the buffer: after its last line, preferably between two non-blank lines, where
+   * every tokenizer splits anyway. Without line breaks, before the last space between two words.
    */
   private int end() {
     int any = 0;
@@ -87,11 +89,11 @@ final class PieceReader {
   }
 
   /**
-   * For text without lines: the beginning of a character near the end, with the accents that are
-   * written behind it.
+   * For text without lines: a character boundary near the end that keeps combining accents with
+   * their base character.
    */
   private int character() {
-    // The last character may lack some bytes, so that it cannot be told whether it is an accent.
+    // The last character may be incomplete, so we cannot tell whether it is an accent.
     int last = character(buffer.length);
     int at = character(last);
     while (at > 0 && isAccent(at)) {
@@ -105,7 +107,7 @@ final class PieceReader {
     return !text.isEmpty() && Character.getType(text.codePointAt(0)) == Character.NON_SPACING_MARK;
   }
 
-  /** The beginning of the character before a place. */
+  /** Start of the character that precedes {@code end}. */
   private int character(int end) {
     int at = end - unit;
     if (charset.equals(StandardCharsets.UTF_8)) {

@@ -2,14 +2,12 @@ package org.estafette.actor.data;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 
 /** Reads whole streams. An error message says how many bytes were read. */
 final class StreamReader {
   /** The maximum length of an array. */
-  static final int MOST = Integer.MAX_VALUE - 8;
+  static final int MAX_BYTES = Integer.MAX_VALUE - 8;
 
   private StreamReader() {}
 
@@ -32,15 +30,7 @@ final class StreamReader {
       }
       return bytes;
     } catch (IOException e) {
-      throw new UnreadableDataException(file, read, reason(e), e);
+      throw UnreadableDataException.wrap(file, read, e);
     }
-  }
-
-  static String reason(IOException e) {
-    return switch (e) {
-      case AccessDeniedException denied -> "access is denied to this user";
-      case NoSuchFileException missing -> "there is no such file or folder";
-      default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-    };
   }
 }

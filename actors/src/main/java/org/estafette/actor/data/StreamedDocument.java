@@ -11,12 +11,12 @@ import org.estafette.algorithm.data.UnicodeText;
  * A document that need not fit in memory: it is read piece by piece, in UTF-8 with line feeds.
  *
  * @param source where it belongs, such as a folder
- * @param key decides on which side of the validation split it lies; made of its content
+ * @param key hash of its content; decides between training and validation
  * @param size in bytes
  * @param pieces reads it from the beginning
  */
 record StreamedDocument(String source, long key, long size, Pieces pieces) {
-  /** Bytes of a piece, at most. */
+  /** Maximum bytes per piece. */
   static final int PIECE = 1 << 20;
 
   @FunctionalInterface
@@ -24,7 +24,7 @@ record StreamedDocument(String source, long key, long size, Pieces pieces) {
     void read(Reader reader) throws UnreadableDataException;
   }
 
-  /** Receives pieces, all but the last of which end with a line if lines are not endless. */
+  /** Receives pieces. All but the last end at a line boundary, unless a line is too long. */
   @FunctionalInterface
   interface Reader {
     /**
@@ -51,7 +51,7 @@ record StreamedDocument(String source, long key, long size, Pieces pieces) {
   /**
    * A document that is in memory.
    *
-   * @param text as it is trained on
+   * @param text already normalized
    */
   static StreamedDocument of(String source, byte[] text) {
     TextKey key = new TextKey();
@@ -79,7 +79,7 @@ record StreamedDocument(String source, long key, long size, Pieces pieces) {
         });
   }
 
-  /** Long texts come in pieces, too, because these can be worked on in parallel. */
+  /** Splits long texts too, so that the pieces can be processed in parallel. */
   private static void pieces(byte[] text, Reader reader) throws UnreadableDataException {
     if (text.length <= PIECE) {
       reader.accept(text);

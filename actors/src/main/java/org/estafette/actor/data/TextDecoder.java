@@ -21,13 +21,13 @@ import org.mozilla.universalchardet.UniversalDetector;
  * files are called.
  */
 final class TextDecoder {
-  /** What stands for an encoding that the reader is to find out. */
+  /** Selects automatic detection of the encoding. */
   static final String AUTO = "auto";
 
   /** Bytes that suffice to recognise an encoding. */
   private static final int SAMPLE = 1 << 20;
 
-  private final @Nullable Charset given;
+  private final @Nullable Charset configured;
   private final List<String> notices = new ArrayList<>();
 
   /**
@@ -35,7 +35,7 @@ final class TextDecoder {
    * @throws IllegalArgumentException if there is no such charset
    */
   TextDecoder(String encoding) {
-    this.given = charset(encoding);
+    this.configured = charset(encoding);
   }
 
   /** The charset of that name; null for {@link #AUTO}. */
@@ -62,17 +62,18 @@ final class TextDecoder {
     return TextDetector.binaryAt(UnicodeText.utf8(beginning, unicode)) < 0 ? -1 : at;
   }
 
-  /** The documents with converted texts, in an order that depends on the texts. */
+  /** Converts the documents and orders them by content hash. */
   List<Document> decode(List<Document> documents) {
     List<@Nullable Charset> unicode =
         documents.parallelStream().map(d -> UnicodeText.encoding(d.bytes())).toList();
-    Charset other = unicode.contains(null) ? other(documents, unicode) : StandardCharsets.UTF_8;
+    Charset fallback =
+        unicode.contains(null) ? fallback(documents, unicode) : StandardCharsets.UTF_8;
     Map<String, Integer> converted = new TreeMap<>();
     List<Charset> charsets = new ArrayList<>();
     for (Charset charset : unicode) {
-      charsets.add(charset == null ? other : charset);
+      charsets.add(charset == null ? fallback : charset);
       if (!StandardCharsets.UTF_8.equals(charset)) {
-        converted.merge((charset == null ? other : charset).name(), 1, Integer::sum);
+        converted.merge((charset == null ? fallback : charset).name(), 1, Integer::sum);
       }
     }
     converted.forEach((charset, files) -> notices.add(notice(charset, files, documents)));
@@ -107,9 +108,9 @@ final class TextDecoder {
   }
 
   /** The encoding of all texts that are not Unicode: each alone may be too short to tell. */
-  private Charset other(List<Document> documents, List<@Nullable Charset> unicode) {
-    if (given != null) {
-      return given;
+  private Charset fallback(List<Document> documents, List<@Nullable Charset> unicode) {
+    if (configured != null) {
+      return configured;
     }
     List<byte[]> texts = new ArrayList<>();
     for (int i = 0; i < documents.size(); i++) {
@@ -120,7 +121,7 @@ final class TextDecoder {
     return detect(texts);
   }
 
-  /** The likeliest encoding of texts that have the same one, which is not Unicode. */
+  /** The most likely encoding of non-Unicode texts that share one. */
   static Charset detect(List<byte[]> texts) {
     UniversalDetector detector = new UniversalDetector();
     int seen = 0;

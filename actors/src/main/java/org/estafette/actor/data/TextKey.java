@@ -3,7 +3,7 @@ package org.estafette.actor.data;
 import java.util.zip.CRC32C;
 import org.estafette.algorithm.random.CounterRandom;
 
-/** The key of a document: the same for the same text. */
+/** A document's key: a hash of its text. */
 final class TextKey {
   private final CRC32C sum = new CRC32C();
   private long size;

@@ -29,18 +29,18 @@ import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
- * {@code data.kind = "text"}: text in files. A little text of bytes stays in memory; everything
- * else goes through {@link TokenCache}.
+ * {@code data.kind = "text"}: text in files. A small corpus with byte tokens stays in memory;
+ * everything else goes through {@link TokenCache}.
  */
 @AutoService(DatasetProvider.class)
 public final class TextProvider implements DatasetProvider {
-  /** Text of bytes up to this size stays in memory. */
+  /** A corpus with byte tokens stays in memory up to this size. */
   private static final long IN_MEMORY = 1 << 26;
 
-  /** Of the JDK's sources, so much is read unless more is asked for. */
-  private static final long OF_JDK = 1 << 25;
+  /** Bytes of the JDK's sources that are read by default. */
+  private static final long JDK_DEFAULT_BYTES = 1 << 25;
 
-  /** Changes when the same data give other tokens. */
+  /** Cache format version: increase it when the same data yields different tokens. */
   private static final String FORMAT = "2";
 
   private static final Option<Double> VALIDATION =
@@ -49,15 +49,15 @@ public final class TextProvider implements DatasetProvider {
       Option.bytes(
               "max-bytes",
               "64MiB",
-              "Most that is read, chosen by hash; without data.path 32MiB. [bytes]")
+              "Limit on text read, chosen by hash; without data.path 32MiB. [bytes]")
           .or("all");
   private static final Option<String> ENCODING =
       Option.text(
           "encoding",
           TextDecoder.AUTO,
-          "Of files that are not Unicode, such as windows-1252; \"auto\" recognises it.");
+          "Encoding of non-Unicode files, such as windows-1252; \"auto\" detects it.");
   private static final Option<String> FIELD =
-      Option.text("field", "text", "Of JSON lines and Parquet files: the field with the text.");
+      Option.text("field", "text", "The text field of JSON lines and Parquet files.");
   private static final Option<String> TOKENIZER =
       Option.text(
           "tokenizer",
@@ -71,7 +71,7 @@ public final class TextProvider implements DatasetProvider {
           "rules",
           2,
           Range.within(1, 2),
-          "How files are read and split: 1 as by release 0.1.0, which its runs keep.");
+          "How files are read and split: 1 for runs started by release 0.1.0.");
 
   @Override
   public MethodInfo methodInfo() {
@@ -109,13 +109,13 @@ public final class TextProvider implements DatasetProvider {
                 "left out " + tokens + ": data.tokenizer has to name the tokenizer that made them");
       }
       try (CorpusStream corpus = corpus(request, path)) {
-        long most = most(request);
+        long byteLimit = byteLimit(request);
         if (folder.isEmpty()
             && corpus.isPlain()
-            && Math.min(most, corpus.textSize()) <= IN_MEMORY) {
-          return inMemory(request, path, Math.min(most, IN_MEMORY));
+            && Math.min(byteLimit, corpus.textSize()) <= IN_MEMORY) {
+          return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
         }
-        corpus.limit(most);
+        corpus.limit(byteLimit);
         return dataset(request, tokenizer, tokenized(request, corpus, tokenizer));
       }
     } catch (IOException e) {
@@ -133,11 +133,12 @@ public final class TextProvider implements DatasetProvider {
 
   private static CorpusStream corpus(DatasetRequest request, Path path)
       throws UnreadableDataException {
-    return CorpusStream.open(path, request.get(FIELD), request.get(ENCODING), written(request));
+    return CorpusStream.open(
+        path, request.get(FIELD), request.get(ENCODING), outputFolders(request));
   }
 
-  /** What runs write may lie below the data, as with {@code --data .}, but is no part of them. */
-  private static Set<Path> written(DatasetRequest request) {
+  /** Run output may be inside the data folder, as with {@code --data .}, but is not data. */
+  private static Set<Path> outputFolders(DatasetRequest request) {
     return Stream.of(Path.of(request.folder()), cache(request))
         .map(folder -> folder.toAbsolutePath().normalize())
         .collect(Collectors.toSet());
@@ -149,9 +150,11 @@ public final class TextProvider implements DatasetProvider {
         : Path.of(request.get(CACHE));
   }
 
-  /** Whoever names no data wants to see it train at once, not to read all sources of a JDK. */
-  private static long most(DatasetRequest request) {
-    return request.get(MAX_BYTES).orElse(isDemonstration(request) ? OF_JDK : Long.MAX_VALUE);
+  /** Without a data path, reads only part of the JDK's sources so that training starts at once. */
+  private static long byteLimit(DatasetRequest request) {
+    return request
+        .get(MAX_BYTES)
+        .orElse(isDemonstration(request) ? JDK_DEFAULT_BYTES : Long.MAX_VALUE);
   }
 
   private static boolean isDemonstration(DatasetRequest request) {
@@ -186,16 +189,16 @@ public final class TextProvider implements DatasetProvider {
                 CorpusTokenizer.run(
                     corpus, tokenizer, validation(request), request.progress(), tokens);
                 corpus.notices().forEach(request.notices());
-                check(request, corpus);
+                checkUnchanged(request, corpus);
                 tokens.finish();
               }
             });
   }
 
-  /** Others would take the tokens for those of the new data. */
-  private static void check(DatasetRequest request, CorpusStream read) throws IOException {
+  /** Fails if the data changed while it was read: the cache entry would not match its key. */
+  private static void checkUnchanged(DatasetRequest request, CorpusStream read) throws IOException {
     try (CorpusStream now = corpus(request, read.path())) {
-      now.limit(most(request));
+      now.limit(byteLimit(request));
       if (!now.identity().equals(read.identity())) {
         throw new UnreadableDataException(
             read.path().toString(), "it changed while it was read; try again when it is complete");
@@ -215,7 +218,7 @@ public final class TextProvider implements DatasetProvider {
         request.get(RULES) == 1
             ? CorpusReader.ofFirstRelease(maxBytes, request.progress())
             : new CorpusReader(
-                maxBytes, request.get(ENCODING), request.progress(), written(request));
+                maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
     LoadedCorpus corpus = reader.read(path);
     if (!isDemonstration(request)) {
       corpus.notices().forEach(request.notices());

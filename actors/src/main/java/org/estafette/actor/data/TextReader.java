@@ -9,24 +9,24 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.algorithm.data.ReadProgress;
 
-/** Reads all texts at a path, for whoever does not train a model on them. */
+/** Reads all texts at a path for uses other than training a model, such as making a tokenizer. */
 public final class TextReader {
-  private static final int WAVE = 1 << 23;
+  private static final int BATCH = 1 << 23;
 
   private TextReader() {}
 
   /**
-   * Reads files, folders and zips in all formats that training takes, but those with tokens.
+   * Reads files, folders and zips in all formats that training accepts, except token files.
    *
-   * @param field of records that holds the text
+   * @param field the record field that holds the text
    * @param reader receives pieces of texts; called by several threads
-   * @return what a person should know of the data, a sentence each
+   * @return notices for the user about the data, one sentence each
    * @throws IOException if the data cannot be read
    */
   public static List<String> read(
       Path path, String field, ReadProgress progress, Consumer<String> reader) throws IOException {
     try (CorpusStream corpus = CorpusStream.open(path, field, TextDecoder.AUTO, Set.of())) {
-      List<byte[]> wave = new ArrayList<>();
+      List<byte[]> batch = new ArrayList<>();
       long[] bytes = {0};
       int[] documents = {0};
       corpus.read(document -> {
@@ -34,10 +34,10 @@ public final class TextReader {
         document
             .pieces()
             .read(piece -> {
-              wave.add(piece);
+              batch.add(piece);
               bytes[0] += piece.length;
-              if (bytes[0] > WAVE) {
-                hand(wave, reader);
+              if (bytes[0] > BATCH) {
+                flush(batch, reader);
                 bytes[0] = 0;
                 progress.on(corpus.read(), corpus.size() + 1, documents[0]);
               }
@@ -45,15 +45,15 @@ public final class TextReader {
             });
         return true;
       });
-      hand(wave, reader);
+      flush(batch, reader);
       progress.on(corpus.size(), corpus.size(), documents[0]);
       return corpus.notices();
     }
   }
 
-  private static void hand(List<byte[]> wave, Consumer<String> reader) {
-    wave.parallelStream()
+  private static void flush(List<byte[]> batch, Consumer<String> reader) {
+    batch.parallelStream()
         .forEach(piece -> reader.accept(new String(piece, StandardCharsets.UTF_8)));
-    wave.clear();
+    batch.clear();
   }
 }

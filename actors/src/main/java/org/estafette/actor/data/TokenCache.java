@@ -24,18 +24,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Folders of tokenized text, one for each combination of data, tokenizer and settings. A folder is
- * written under another name and renamed when it is complete, so a crash leaves nothing that
- * counts. Of several processes that need the same one, one makes it while the others wait.
+ * written under another name and renamed when it is complete, so a crash never leaves a partial
+ * entry. If several processes need the same entry, one creates it while the others wait.
  */
 final class TokenCache {
-  private static final ConcurrentHashMap<Path, ReentrantLock> THREADS = new ConcurrentHashMap<>();
+  private static final ConcurrentHashMap<Path, ReentrantLock> THREAD_LOCKS =
+      new ConcurrentHashMap<>();
 
   private final Path folder;
   private final Consumer<String> notices;
 
   /**
    * @param folder created if it does not exist
-   * @param notices told that another process is being waited for
+   * @param notices notified when waiting for another process
    */
   TokenCache(Path folder, Consumer<String> notices) {
     this.folder = folder;
@@ -48,7 +49,7 @@ final class TokenCache {
     void make(Path folder) throws IOException;
   }
 
-  /** A name for a combination of contents. */
+  /** The cache key for these contents. */
   static String key(List<byte[]> parts) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -63,7 +64,7 @@ final class TokenCache {
   }
 
   /**
-   * The text of that name, made if it is not there.
+   * Returns the entry with this key, creating it if necessary.
    *
    * @throws IOException if it cannot be made
    */
@@ -77,15 +78,15 @@ final class TokenCache {
             "tokenized text cannot be kept in "
                 + folder
                 + ": "
-                + StreamReader.reason(e)
+                + UnreadableDataException.reason(e)
                 + "; data.cache names another folder",
             e);
       }
       ReentrantLock threads =
-          THREADS.computeIfAbsent(ready.toAbsolutePath(), path -> new ReentrantLock());
+          THREAD_LOCKS.computeIfAbsent(ready.toAbsolutePath(), path -> new ReentrantLock());
       threads.lock();
       try {
-        makeAlone(ready, maker);
+        makeLocked(ready, maker);
       } finally {
         threads.unlock();
       }
@@ -93,7 +94,7 @@ final class TokenCache {
     return TokenFolder.read(ready);
   }
 
-  private void makeAlone(Path ready, Maker maker) throws IOException {
+  private void makeLocked(Path ready, Maker maker) throws IOException {
     Path file = ready.resolveSibling(ready.getFileName() + ".lock");
     try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -104,12 +105,12 @@ final class TokenCache {
         }
         make(ready, maker);
       }
-      // Whoever still waits for it finds the folder.
+      // Processes still waiting for the lock will find the finished folder.
       Files.deleteIfExists(file);
     }
   }
 
-  /** Null on file systems without locks: there, several may do the same work. */
+  /** Returns null on file systems without locks, where processes may duplicate the work. */
   private @Nullable FileLock lock(FileChannel channel) {
     try {
       FileLock lock = channel.tryLock();
@@ -127,7 +128,7 @@ final class TokenCache {
     Path part = Files.createTempDirectory(ready.getParent(), ready.getFileName() + ".part-");
     try {
       maker.make(part);
-      remove(ready); // Somebody may have deleted a part of it.
+      remove(ready); // It may have been partly deleted.
       Files.move(part, ready, StandardCopyOption.ATOMIC_MOVE);
     } catch (DirectoryNotEmptyException | FileAlreadyExistsException e) {
       remove(part);
@@ -137,7 +138,7 @@ final class TokenCache {
     }
   }
 
-  /** What processes left that died while they were writing. */
+  /** Removes partial entries left by processes that died while writing. */
   private static void removeParts(Path ready) throws IOException {
     String begin = ready.getFileName() + ".part-";
     try (Stream<Path> all = Files.list(ready.getParent())) {

@@ -17,9 +17,9 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
- * Text that was tokenized by others: files of nanoGPT (two bytes a token, no header) and of llm.c
- * (a header of 1024 bytes that says how many bytes a token has). Files with "val" in their names
- * are for validation; without one it is the end of the others.
+ * Pre-tokenized text: files from nanoGPT (two bytes per token, no header) and llm.c (a 1024-byte
+ * header that gives the token width). Files with "val" in their names are for validation; if there
+ * are none, the end of the training files is used.
  */
 final class TokenFiles {
   private static final int HEADER = 1024;
@@ -27,13 +27,12 @@ final class TokenFiles {
   private static final int LLAMA3 = 20240801;
   private static final long BLOCK = 4096;
 
-  /** A corpus has at most so many blocks, however large it is. */
-  private static final long BLOCKS = 1 << 20;
+  private static final long MAX_BLOCKS = 1 << 20;
 
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
-  /** Validation tokens that tell how long the text of a token is. */
+  /** Validation tokens sampled to estimate the bytes of text per token. */
   private static final int SAMPLE = 1 << 16;
 
   private record Tokens(Path file, MemorySegment memory, int width) {}
@@ -58,19 +57,19 @@ final class TokenFiles {
   /**
    * Maps token files.
    *
-   * @param validation share for validation if no file is for it; 1 for all
+   * @param validation share for validation if there is no validation file; 1 for all
    * @throws UnreadableDataException if one is damaged, or they differ in their widths
    */
   static TokenCorpus read(List<Path> files, Tokenizer tokenizer, double validation)
       throws IOException {
     List<Tokens> training = new ArrayList<>();
-    List<Tokens> kept = new ArrayList<>();
+    List<Tokens> heldOut = new ArrayList<>();
     for (Path file : files) {
       boolean validates = file.getFileName().toString().contains("val");
-      (validates ? kept : training).add(open(file));
+      (validates ? heldOut : training).add(open(file));
     }
-    int width = (training.isEmpty() ? kept : training).getFirst().width();
-    for (Tokens tokens : Stream.concat(training.stream(), kept.stream()).toList()) {
+    int width = (training.isEmpty() ? heldOut : training).getFirst().width();
+    for (Tokens tokens : Stream.concat(training.stream(), heldOut.stream()).toList()) {
       if (tokens.width() != width) {
         throw new UnreadableDataException(
             tokens.file().toString(),
@@ -78,7 +77,7 @@ final class TokenFiles {
       }
     }
     List<MemorySegment> train = memory(training);
-    List<MemorySegment> validate = memory(kept);
+    List<MemorySegment> validate = memory(heldOut);
     if (validation == 1) {
       validate.addAll(0, train);
       train.clear();
@@ -102,7 +101,7 @@ final class TokenFiles {
     try {
       all = TokenFolder.map(file);
     } catch (IOException e) {
-      throw new UnreadableDataException(file.toString(), 0, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(file.toString(), 0, e);
     }
     int magic = all.byteSize() < HEADER ? 0 : all.get(INT, 0);
     if (magic != GPT2 && magic != LLAMA3) {
@@ -111,7 +110,8 @@ final class TokenFiles {
             file.toString(),
             "it has "
                 + all.byteSize()
-                + " bytes (expected token files of nanoGPT, with two bytes a token, or of llm.c)");
+                + " bytes (expected token files of nanoGPT, with two bytes per token, or of"
+                + " llm.c)");
       }
       return new Tokens(file, all, 2);
     }
@@ -129,7 +129,7 @@ final class TokenFiles {
 
   private static TokenCorpus corpus(
       TokenArray training, TokenArray validation, Tokenizer tokenizer) {
-    long block = Math.max(BLOCK, training.length() / BLOCKS);
+    long block = Math.max(BLOCK, training.length() / MAX_BLOCKS);
     int count = (int) ((training.length() + block - 1) / block);
     long[] starts = new long[count];
     long[] keys = new long[count];

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.estafette.algorithm.random.CounterRandom;
  * {@code blocks.bin} with three numbers for each block of the training text, and {@code info.json}.
  */
 final class TokenFolder implements AutoCloseable {
-  /** Tokens of a block, at least: the smallest unit that is dealt to shards. */
+  /** Minimum tokens per block, the smallest unit that is assigned to a shard. */
   private static final int BLOCK = 4096;
 
   private static final String TRAINING = "training.bin";
@@ -71,8 +72,7 @@ final class TokenFolder implements AutoCloseable {
     this.blocks = new TokenWriter(folder.resolve(BLOCKS), Long.BYTES);
   }
 
-  /** Counts a document. */
-  void begin() {
+  void countDocument() {
     documents++;
   }
 
@@ -84,27 +84,26 @@ final class TokenFolder implements AutoCloseable {
    * Adds to the training text.
    *
    * @param document key of the document that the tokens belong to
-   * @param place of the tokens in this document
+   * @param offset of the tokens in this document
    */
-  void train(int[] tokens, String source, long document, long place) throws IOException {
+  void addTraining(int[] tokens, String source, long document, long offset) throws IOException {
     int from = sources.computeIfAbsent(source, s -> sources.size());
     for (int i = 0; i < tokens.length; i++) {
-      boolean whole = training.count() - blockStart >= BLOCK;
-      // A block ends where a text does, unless that is far away.
+      boolean full = training.count() - blockStart >= BLOCK;
+      // End blocks at text boundaries, unless the block gets too long.
       boolean ends = i == 0 || training.count() - blockStart >= 2 * BLOCK;
-      if (blockSource != from || (whole && ends)) {
+      if (blockSource != from || (full && ends)) {
         blockSource = from;
         blockStart = training.count();
         blocks.write(blockStart);
-        blocks.write(CounterRandom.key(document, place, i));
+        blocks.write(CounterRandom.key(document, offset, i));
         blocks.write(from);
       }
       training.write(tokens[i]);
     }
   }
 
-  /** Adds to the validation text. */
-  void validate(int[] tokens, int bytes) throws IOException {
+  void addValidation(int[] tokens, int bytes) throws IOException {
     validation.write(tokens);
     validationBytes += bytes;
   }
@@ -125,7 +124,7 @@ final class TokenFolder implements AutoCloseable {
     try (FileChannel file =
         FileChannel.open(
             folder.resolve(INFO), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      file.write(java.nio.ByteBuffer.wrap(JSON.writeValueAsBytes(info)));
+      file.write(ByteBuffer.wrap(JSON.writeValueAsBytes(info)));
       file.force(true);
     }
   }
@@ -137,7 +136,7 @@ final class TokenFolder implements AutoCloseable {
     blocks.close();
   }
 
-  /** Whether a folder holds all that was written into it. */
+  /** Whether all files of a folder exist and have the recorded sizes. */
   static boolean isComplete(Path folder) throws IOException {
     if (!Files.isRegularFile(folder.resolve(INFO))) {
       return false;
@@ -175,7 +174,7 @@ final class TokenFolder implements AutoCloseable {
         info.validationBytes());
   }
 
-  /** A file as memory. It stays mapped as long as somebody uses it. */
+  /** Maps a file for as long as the segment is reachable. */
   static MemorySegment map(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       return channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), Arena.ofAuto());

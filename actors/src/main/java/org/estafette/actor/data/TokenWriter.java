@@ -16,7 +16,7 @@ final class TokenWriter implements AutoCloseable {
   private long count;
 
   /**
-   * @param width bytes of a token: 1, 2, 4, or 8 for other numbers than tokens
+   * @param width bytes of a token: 1, 2, 4, or 8 for numbers other than tokens
    */
   TokenWriter(Path path, int width) throws IOException {
     this.file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -55,7 +55,7 @@ final class TokenWriter implements AutoCloseable {
     buffer.clear();
   }
 
-  /** Makes sure that the file outlives a crash of the machine. */
+  /** Flushes the file and syncs it to disk. */
   void finish() throws IOException {
     flush();
     file.force(true);

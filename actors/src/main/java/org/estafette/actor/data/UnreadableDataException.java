@@ -1,6 +1,8 @@
 package org.estafette.actor.data;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if data cannot be read; the message names the file, the position and the reason. */
@@ -20,6 +22,21 @@ public final class UnreadableDataException extends IOException {
 
   UnreadableDataException(String file, String reason) {
     this(file, 0, reason, null);
+  }
+
+  /** Adds the file and position to a failure, unless it already has them. */
+  static UnreadableDataException wrap(String file, long offset, IOException cause) {
+    return cause instanceof UnreadableDataException unreadable
+        ? unreadable
+        : new UnreadableDataException(file, offset, reason(cause), cause);
+  }
+
+  static String reason(IOException e) {
+    return switch (e) {
+      case AccessDeniedException denied -> "access is denied to this user";
+      case NoSuchFileException missing -> "there is no such file or folder";
+      default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+    };
   }
 
   /** The file, or {@code zip!entry} for an entry of a zip. */

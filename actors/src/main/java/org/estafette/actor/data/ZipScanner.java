@@ -26,11 +26,11 @@ final class ZipScanner implements AutoCloseable {
       return new ZipScanner(path, open(path.toFile()));
     } catch (IOException e) {
       throw new UnreadableDataException(
-          path.toString(), 0, "it begins like a zip, but: " + StreamReader.reason(e), e);
+          path.toString(), 0, "it begins like a zip, but: " + UnreadableDataException.reason(e), e);
     }
   }
 
-  /** Windows writes names in the encoding of DOS, which the format prescribes without a mark. */
+  /** Falls back to IBM437, the format's default encoding for names, which Windows uses. */
   private static ZipFile open(File file) throws IOException {
     try {
       return new ZipFile(file);
@@ -46,7 +46,7 @@ final class ZipScanner implements AutoCloseable {
   /**
    * Lists the entries.
    *
-   * @param hidden whether to list also what a folder's listing leaves out
+   * @param hidden whether to include the entries that {@link FolderScanner} would skip
    */
   List<DocumentCandidate> candidates(boolean hidden) {
     List<DocumentCandidate> found = new ArrayList<>();
@@ -72,12 +72,12 @@ final class ZipScanner implements AutoCloseable {
     try {
       zip.close();
     } catch (IOException e) {
-      throw new UnreadableDataException(path.toString(), 0, StreamReader.reason(e), e);
+      throw UnreadableDataException.wrap(path.toString(), 0, e);
     }
   }
 
   private byte[] read(ZipEntry entry) throws UnreadableDataException {
-    int size = (int) Math.min(entry.getSize(), StreamReader.MOST);
+    int size = (int) Math.min(entry.getSize(), StreamReader.MAX_BYTES);
     String name = path + "!" + entry.getName();
     byte[] content = StreamReader.read(name, size, () -> zip.getInputStream(entry));
     if (content.length != size) {

@@ -1,5 +1,5 @@
 /**
- * Reads data: files, folders and zips become a corpus in memory.
+ * Reads data: files, folders and zips become a corpus in memory or in cached token files.
  *
  * <p>May enter: files, and the datasets of {@code algorithms}. May not enter: Akka, splitting or
  * distributing data, configuration.

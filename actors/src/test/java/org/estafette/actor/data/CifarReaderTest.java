@@ -64,7 +64,7 @@ class CifarReaderTest {
   }
 
   @Test
-  void shouldNameTheFileThatIsNoCifarFile() throws IOException {
+  void shouldNameTheFileThatIsNotACifarFile() throws IOException {
     file("data_batch_1.bin", 3);
     Files.writeString(folder.resolve("test_batch.bin"), "<html>not found</html>");
     assertThatThrownBy(() -> new CifarReader(ReadProgress.NONE).read(folder))
@@ -72,7 +72,7 @@ class CifarReaderTest {
         .hasMessageContaining("test_batch.bin: 22 bytes (expected records of 3073 bytes");
   }
 
-  /** The real files, where they are: -Destafette.cifar10=FOLDER, or ../shared/data. */
+  /** The real files, if available: -Destafette.cifar10=FOLDER, or ../shared/data. */
   @Test
   void theRealImagesShouldBeTenEqualClassesOfAboutMeanZeroAndDeviationOne() throws IOException {
     Path root = Path.of(System.getProperty("estafette.root", ".."));

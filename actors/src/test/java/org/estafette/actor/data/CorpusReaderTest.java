@@ -75,7 +75,7 @@ class CorpusReaderTest {
 
   /** Hugging Face keeps a data set as links to files elsewhere. */
   @Test
-  void shouldFollowLinksAndNameThoseThatLeadNowhere() throws IOException {
+  void shouldFollowLinksAndNameBrokenOnes() throws IOException {
     write("outside/deep/b.txt", "b");
     write("data/a.txt", "a");
     Path data = folder.resolve("data");
@@ -117,7 +117,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldRecogniseOneEncodingForAFolderAndTakeAnother() throws IOException {
+  void shouldRecogniseOneEncodingForAFolderAndAcceptAnOverride() throws IOException {
     write("plain.txt", "Grüße");
     Files.write(folder.resolve("a.txt"), "Съешь же ещё этих".getBytes("windows-1251"));
     String more = "mягких французских булок, да выпей чаю. Широкая электрификация губерний";
@@ -154,7 +154,7 @@ class CorpusReaderTest {
         .isEqualTo(validation(read(folder.resolve("buecher"), ALL)));
   }
 
-  /** macOS and some editors write an accent behind its letter. */
+  /** macOS and some editors write an accent after its letter. */
   @Test
   void accentsWrittenApartShouldChangeNothing() throws IOException {
     for (int i = 0; i < 200; i++) {
@@ -238,7 +238,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldTakeTheSameDocumentsEveryTimeWhereTheLimitLeavesSomeOut() throws IOException {
+  void shouldTakeTheSameDocumentsEveryTimeIfTheLimitLeavesSomeOut() throws IOException {
     for (int i = 0; i < 200; i++) {
       write("s" + i % 5 + "/f" + i + ".txt", "x".repeat(100));
     }
@@ -256,7 +256,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldTellHowFarItIs() throws IOException {
+  void shouldReportProgress() throws IOException {
     for (int i = 0; i < 1_100; i++) {
       write("f" + i, "0123456789");
     }
@@ -270,7 +270,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldNameTheFileAndTheReasonWhereItCannotBeRead() throws IOException {
+  void shouldNameTheFileAndTheReasonIfItCannotBeRead() throws IOException {
     refused(folder.resolve("missing.txt"), "missing.txt: there is no such file or folder");
     refused(write("empty.txt", ""), "empty.txt: it is empty");
     Files.delete(folder.resolve("empty.txt"));
@@ -291,7 +291,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldNameTheEntryWhereAZipIsDamaged() throws IOException {
+  void shouldNameTheEntryIfAZipIsDamaged() throws IOException {
     Path zip = zip(Map.of("a/one.txt", "one ".repeat(5_000), "b/two.txt", "two ".repeat(5_000)));
     byte[] bytes = Files.readAllBytes(zip);
     for (int i = 45; i < 55; i++) {
@@ -316,7 +316,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldSayHowToNameAFileWhereTheJdkHasNoSources() {
+  void shouldSayHowToNameAFileIfTheJdkHasNoSources() {
     assertThatThrownBy(() -> CorpusReader.jdkSources(folder))
         .isInstanceOf(UnreadableDataException.class)
         .hasMessageContaining(folder.resolve("lib/src.zip").toString())
@@ -335,7 +335,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldRefuseALimitOfNothing() {
+  void shouldRefuseAZeroLimit() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new CorpusReader(0, "auto", ReadProgress.NONE))
         .withMessage("maxBytes=0 (expected >= 1)");

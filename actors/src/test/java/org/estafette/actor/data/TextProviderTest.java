@@ -79,7 +79,7 @@ class TextProviderTest {
     }
   }
 
-  /** macOS and some editors write an accent behind its letter, which makes the text longer. */
+  /** macOS and some editors write an accent after its letter, which makes the text longer. */
   @Test
   void shouldTrainOnTheSameTokensHoweverAccentsAreWritten() throws IOException {
     StringBuilder lines = new StringBuilder();
@@ -99,16 +99,16 @@ class TextProviderTest {
     }
   }
 
-  /** Whoever names no data wants to see something at once. */
+  /** Without a data path, training should start at once. */
   @Test
-  void shouldReadAPartOfTheJdkWhereNothingIsNamed() {
+  void shouldReadAPartOfTheJdkIfNothingIsNamed() {
     Dataset dataset = open(Path.of(""));
     assertThat(dataset.shardTokens(0)).isBetween(25L << 20, 32L << 20);
     assertThat(notices).isEmpty();
   }
 
   @Test
-  void shouldNameTheFieldsThatThereAre() throws IOException {
+  void shouldListTheAvailableFields() throws IOException {
     Path jsonl = write("a.jsonl", "\n{\"content\": \"a\", \"id\": 1}".getBytes(UTF_8));
     assertThatThrownBy(() -> open(jsonl))
         .hasMessageContaining("a.jsonl: line 2: there is no text in \"text\"")
@@ -116,11 +116,11 @@ class TextProviderTest {
     assertThatThrownBy(() -> open(RESOURCES.resolve("data/zstd.parquet"), "field", "id"))
         .hasMessageContaining("no column \"id\" of texts (expected one of [text]");
     Path damaged = write("b.jsonl", "{\"text\": \"a\"}\n{\"text\" \"b\"}".getBytes(UTF_8));
-    assertThatThrownBy(() -> open(damaged)).hasMessageContaining("line 2 is no JSON");
+    assertThatThrownBy(() -> open(damaged)).hasMessageContaining("line 2 is not valid JSON");
   }
 
   @Test
-  void shouldDoWithoutTheTextOfARecord() throws IOException {
+  void shouldSkipRecordsWithoutText() throws IOException {
     StringBuilder lines = new StringBuilder("{\"id\": 1}\n{\"text\": null}\n");
     for (int i = 0; i < 100; i++) {
       lines.append("{\"text\": \"This is line ").append(i).append(".\"}\n");
@@ -147,7 +147,7 @@ class TextProviderTest {
     write("much.jsonl", "{\"text\": \"a\"}\n".repeat(1000).getBytes(UTF_8));
     assertThatThrownBy(() -> open(folder))
         .as("where most is records, one without texts is a mistake")
-        .hasMessageContaining("broken.jsonl: line 1 is no JSON");
+        .hasMessageContaining("broken.jsonl: line 1 is not valid JSON");
   }
 
   /** The text is tokenized in pieces, some of them at the same time. */
@@ -210,7 +210,7 @@ class TextProviderTest {
     // Where training ends, a line break or two may stay.
     assertThat(tokens.length).isBetween(300 * (one.length + 1), 300 * (one.length + 1) + 3);
     assertThat(tokens).startsWith(IntStream.concat(IntStream.of(1), IntStream.of(one)).toArray());
-    // This model's documents have a token that begins them, and none that ends them.
+    // This model's documents have a BOS token but no EOS token.
     assertThat(IntStream.of(tokens).filter(t -> t == 1).count()).isEqualTo(300);
   }
 
@@ -231,10 +231,10 @@ class TextProviderTest {
   }
 
   @Test
-  void shouldTakeAsMuchAsItMay() throws IOException {
+  void shouldRespectTheByteLimit() throws IOException {
     Path file = write("a.txt", "A line of text.\n".repeat(1000).getBytes(UTF_8));
     TokenDataset some = (TokenDataset) open(file, "tokenizer", GPT2, "max-bytes", "3200");
-    assertThat(notices).containsExactly("took 3,200 of 16,000 bytes, as data.max-bytes says");
+    assertThat(notices).containsExactly("took 3,200 of 16,000 bytes, limited by data.max-bytes");
     int line = TokenizerFolder.open(Path.of(GPT2)).encode("A line of text.\n").length;
     assertThat(some.shardTokens(0)).isEqualTo(180 * line);
   }

@@ -27,7 +27,7 @@ class TokenCacheTest {
   private final AtomicInteger made = new AtomicInteger();
 
   @Test
-  void shouldBeMadeOnceForAllThatBeginTogether() throws Exception {
+  void shouldBeCreatedOnceForConcurrentCallers() throws Exception {
     try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
       Callable<TokenCorpus> get = () -> cache().get("a", this::make);
       for (Future<TokenCorpus> one : threads.invokeAll(List.of(get, get, get, get))) {
@@ -57,7 +57,7 @@ class TokenCacheTest {
   }
 
   @Test
-  void shouldMakeAgainWhatIsIncomplete() throws IOException {
+  void shouldRebuildAnIncompleteEntry() throws IOException {
     cache().get("a", this::make);
     cache().get("a", this::make);
     assertThat(made).hasValue(1);
@@ -89,9 +89,9 @@ class TokenCacheTest {
   private void make(Path into) throws IOException {
     made.incrementAndGet();
     try (TokenFolder tokens = new TokenFolder(into, 70_000)) {
-      tokens.train(IntStream.range(0, 6000).toArray(), "one", 1, 0);
-      tokens.train(IntStream.range(6000, 10_000).toArray(), "two", 2, 0);
-      tokens.validate(new int[] {1, 2, 69_999}, 7);
+      tokens.addTraining(IntStream.range(0, 6000).toArray(), "one", 1, 0);
+      tokens.addTraining(IntStream.range(6000, 10_000).toArray(), "two", 2, 0);
+      tokens.addValidation(new int[] {1, 2, 69_999}, 7);
       tokens.finish();
     }
   }
