@@ -19,23 +19,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a vocabulary by byte pair encoding (Sennrich, Haddow, Birch 2016) over bytes, as GPT-2
- * does: it begins with the 256 bytes, and the most frequent pair of neighbours within words becomes
- * a new token, again and again.
+ * Trains a byte-level BPE vocabulary (Sennrich, Haddow, Birch 2016), as GPT-2 does: starting from
+ * the 256 bytes, it repeatedly merges the most frequent adjacent pair within words into a new
+ * token.
  */
 public final class BpeTrainer {
   private static final int BYTES = 256;
 
-  /** Pairs that occur less often are no pattern. */
-  private static final long LEAST = 2;
+  /** Rarer pairs are not merged. */
+  private static final long MIN_COUNT = 2;
 
   /**
-   * Two tokens that follow one another.
+   * Two adjacent tokens.
    *
-   * @param count how often they do
+   * @param count how often the pair occurs
    */
   private record Pair(int left, int right, long count) {
-    /** The most frequent first; of equal ones that of the older tokens. */
+    /** Most frequent first; ties go to the older tokens. */
     static final Comparator<Pair> ORDER =
         Comparator.comparingLong(Pair::count)
             .reversed()
@@ -55,8 +55,8 @@ public final class BpeTrainer {
   private final List<Long> frequencies = new ArrayList<>();
   private final Map<Long, Long> counts = new HashMap<>();
 
-  /** Words in which a pair occurs, or did. */
-  private final Map<Long, List<Integer>> places = new HashMap<>();
+  /** The words that contain each pair; may include stale entries. */
+  private final Map<Long, List<Integer>> wordsByPair = new HashMap<>();
 
   private final PriorityQueue<Pair> queue = new PriorityQueue<>(Pair.ORDER);
   private final List<String> tokens = new ArrayList<>();
@@ -70,12 +70,12 @@ public final class BpeTrainer {
     // Sorted, so that the same text gives the same tokenizer.
     for (Map.Entry<String, Long> word : new TreeMap<>(counted).entrySet()) {
       byte[] bytes = word.getKey().getBytes(StandardCharsets.UTF_8);
-      int[] own = new int[bytes.length];
-      Arrays.setAll(own, i -> Byte.toUnsignedInt(bytes[i]));
-      words.add(own);
+      int[] ids = new int[bytes.length];
+      Arrays.setAll(ids, i -> Byte.toUnsignedInt(bytes[i]));
+      words.add(ids);
       frequencies.add(word.getValue());
       count(words.size() - 1, 1);
-      place(words.size() - 1, -1, new HashSet<>());
+      indexPairs(words.size() - 1, -1, new HashSet<>());
     }
     counts.forEach((pair, count) -> queue.add(pair(pair, count)));
   }
@@ -83,9 +83,9 @@ public final class BpeTrainer {
   /**
    * Makes the files of a tokenizer.
    *
-   * @param size tokens wanted, with the 256 bytes and the end of a document; there will be fewer if
-   *     the text is too small
-   * @throws IllegalArgumentException if that is too few
+   * @param size vocabulary size, including the 256 bytes and the EOS token; not reached if the text
+   *     is too small
+   * @throws IllegalArgumentException if the size is too small
    */
   public static Map<String, byte[]> train(WordCounts text, int size) {
     if (size <= BYTES + 1) {
@@ -101,26 +101,26 @@ public final class BpeTrainer {
     return new Pair((int) (key >>> 32), (int) key, count);
   }
 
-  /** Counts the pairs of a word, or takes them away. */
+  /** Adds a word's pairs to the counts (sign 1) or subtracts them (sign −1). */
   private void count(int word, int sign) {
-    int[] own = words.get(word);
-    for (int i = 0; i + 1 < own.length; i++) {
-      counts.merge(Pair.key(own[i], own[i + 1]), sign * frequencies.get(word), Long::sum);
+    int[] ids = words.get(word);
+    for (int i = 0; i + 1 < ids.length; i++) {
+      counts.merge(Pair.key(ids[i], ids[i + 1]), sign * frequencies.get(word), Long::sum);
     }
   }
 
   /**
-   * Remembers where pairs are.
+   * Records which pairs a word contains.
    *
-   * @param with the token that pairs must have to be new; −1 for all
+   * @param newToken only pairs with this token are recorded; −1 for all
    * @param found receives these pairs
    */
-  private void place(int word, int with, Set<Long> found) {
-    int[] own = words.get(word);
-    for (int i = 0; i + 1 < own.length; i++) {
-      if (with < 0 || own[i] == with || own[i + 1] == with) {
-        long pair = Pair.key(own[i], own[i + 1]);
-        places.computeIfAbsent(pair, k -> new ArrayList<>()).add(word);
+  private void indexPairs(int word, int newToken, Set<Long> found) {
+    int[] ids = words.get(word);
+    for (int i = 0; i + 1 < ids.length; i++) {
+      if (newToken < 0 || ids[i] == newToken || ids[i + 1] == newToken) {
+        long pair = Pair.key(ids[i], ids[i + 1]);
+        wordsByPair.computeIfAbsent(pair, k -> new ArrayList<>()).add(word);
         found.add(pair);
       }
     }
@@ -129,20 +129,20 @@ public final class BpeTrainer {
   /** Makes a token of the most frequent pair; false if there is none. */
   private boolean merge() {
     Pair best = mostFrequent();
-    if (best == null || best.count() < LEAST) {
+    if (best == null || best.count() < MIN_COUNT) {
       return false;
     }
     int token = tokens.size();
     merges.add(tokens.get(best.left()) + " " + tokens.get(best.right()));
     tokens.add(tokens.get(best.left()) + tokens.get(best.right()));
     Set<Long> fresh = new HashSet<>();
-    for (int word : Objects.requireNonNull(places.remove(best.key()))) {
+    for (int word : Objects.requireNonNull(wordsByPair.remove(best.key()))) {
       int[] joined = joined(words.get(word), best, token);
       if (joined.length < words.get(word).length) {
         count(word, -1);
         words.set(word, joined);
         count(word, 1);
-        place(word, token, fresh);
+        indexPairs(word, token, fresh);
       }
     }
     counts.remove(best.key());
@@ -197,7 +197,7 @@ public final class BpeTrainer {
           "tokenizer_config.json",
           json.writerWithDefaultPrettyPrinter().writeValueAsBytes(config));
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("texts and numbers can be written", e);
+      throw new IllegalStateException("cannot serialize the tokenizer", e);
     }
   }
 }

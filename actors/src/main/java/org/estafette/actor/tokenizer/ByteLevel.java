@@ -26,7 +26,7 @@ final class ByteLevel {
     return LETTERS[unsigned];
   }
 
-  /** What a token written in this alphabet stands for; bytes that are no UTF-8 become U+FFFD. */
+  /** Decodes a token in this alphabet; invalid UTF-8 becomes U+FFFD. */
   static String text(String token) {
     byte[] bytes = new byte[token.length()];
     for (int i = 0; i < bytes.length; i++) {

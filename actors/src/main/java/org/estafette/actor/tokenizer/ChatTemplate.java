@@ -13,7 +13,7 @@ import org.estafette.algorithm.tokenizer.ChatMessage;
 
 /** Writes conversations in the form that a model was trained with. */
 final class ChatTemplate {
-  /** What Python's strftime calls the parts of a date. */
+  /** Python's strftime directives as Java patterns. */
   private static final Map<Character, String> DATE_PARTS =
       Map.of(
           'd', "dd", 'b', "MMM", 'B', "MMMM", 'm', "MM", 'Y', "yyyy", 'H', "HH", 'M', "mm", 'S',
@@ -25,7 +25,7 @@ final class ChatTemplate {
   /**
    * @param source the template
    * @param special special tokens by their names, such as "bos_token"
-   * @param clock for templates that name the day
+   * @param clock for templates that include the date
    * @throws IllegalArgumentException if the template cannot be read
    */
   ChatTemplate(String source, Map<String, String> special, Clock clock) {

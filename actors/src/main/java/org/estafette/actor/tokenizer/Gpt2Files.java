@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Makes a {@code tokenizer.json} of GPT-2's older files. */
+/** Converts GPT-2's legacy files to a {@code tokenizer.json}. */
 final class Gpt2Files {
   static final String END = "<|endoftext|>";
 
@@ -19,14 +19,14 @@ final class Gpt2Files {
 
   /**
    * @param files with {@code vocab.json} and {@code merges.txt}
-   * @throws IllegalArgumentException if they are damaged, or of another family, which splits text
-   *     in a way that the files do not say
+   * @throws IllegalArgumentException if they are damaged, or belong to another model family, whose
+   *     pre-tokenization the files do not describe
    */
   static byte[] json(Map<String, byte[]> files) {
     String type = new TokenizerSettings(files).text("tokenizer_class");
     if (!type.matches("|GPT2Tokenizer(Fast)?")) {
       throw new IllegalArgumentException(
-          "vocab.json and merges.txt suffice for GPT-2 only, and these are of a "
+          "vocab.json and merges.txt suffice for GPT-2 only, and these belong to a "
               + type
               + "; "
               + HuggingFaceProvider.CONVERSION);
@@ -56,9 +56,9 @@ final class Gpt2Files {
   /**
    * A byte-level tokenizer that splits text as GPT-2 does.
    *
-   * @param vocabulary numbers of all tokens
+   * @param vocabulary IDs of all tokens
    * @param merges pairs with a space between them, in order
-   * @param special numbers of the special tokens
+   * @param special IDs of the special tokens
    */
   static byte[] json(JsonNode vocabulary, ArrayNode merges, JsonNode special)
       throws JsonProcessingException {

@@ -11,9 +11,9 @@ import org.estafette.algorithm.tokenizer.TokenizerProvider;
 /** Tokenizers as Hugging Face's libraries save them. */
 @AutoService(TokenizerProvider.class)
 public final class HuggingFaceProvider implements TokenizerProvider {
-  /** How to make a {@code tokenizer.json} of files that lack it. */
+  /** How to generate a missing {@code tokenizer.json}. */
   static final String CONVERSION =
-      "Python's transformers makes the tokenizer.json that is missing: python3 -c \"from"
+      "Python's transformers can generate the missing tokenizer.json: python3 -c \"from"
           + " transformers import AutoTokenizer as T;"
           + " T.from_pretrained('DIR').save_pretrained('DIR')\"";
 

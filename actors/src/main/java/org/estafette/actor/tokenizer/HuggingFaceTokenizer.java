@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,15 +19,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A tokenizer of Hugging Face's {@code tokenizers}, with the settings of its model's folder. */
 final class HuggingFaceTokenizer implements Tokenizer {
-  /** Ends of documents by their usual names, for folders that name none. */
-  private static final List<String> USUAL_ENDS =
+  /** Tried if the folder does not name an EOS token. */
+  private static final List<String> COMMON_EOS_TOKENS =
       List.of("<|endoftext|>", "</s>", "<|end_of_text|>", "<eos>");
 
-  /** What has to come out alike word by word; see {@link Words}. */
+  /** {@link WordCache} is used only if it encodes this text exactly as the library does. */
   private static final String PROBE =
       " It's 1,234.5  words\n\n  of  “text”, we'll say:\n\tint x = 3; // naïve 日本 語 😀 !\r\n A .";
 
-  /** A line before a text that goes on, so that it is none that begins a document. */
+  /** Prepended to continued text, so that it is not encoded as the start of a document. */
   private static final String LINE = "a\n";
 
   private final NativeTokenizer tokenizer;
@@ -37,7 +38,7 @@ final class HuggingFaceTokenizer implements Tokenizer {
   private final int[] beginning;
   private final OptionalInt end;
   private final Set<Integer> stops;
-  private final @Nullable Words words;
+  private final @Nullable WordCache words;
   private final TokenizerSettings settings;
 
   /**
@@ -56,48 +57,48 @@ final class HuggingFaceTokenizer implements Tokenizer {
     OptionalInt last = end(settings);
     this.stops = new TreeSet<>(settings.stops());
     last.ifPresent(stops::add);
-    // Such a model has learnt that the next text's beginning ends a document, and nothing else.
-    boolean unseen = Boolean.FALSE.equals(settings.flag("add_eos_token")) && beginning.length > 0;
-    this.end = unseen ? OptionalInt.empty() : last;
-    this.words = json.wordwise() ? open() : null;
+    // Such a model was trained with only the next BOS token between documents.
+    boolean omitsEos = Boolean.FALSE.equals(settings.flag("add_eos_token")) && beginning.length > 0;
+    this.end = omitsEos ? OptionalInt.empty() : last;
+    this.words = json.splitsAtSpaces() ? verifiedWordCache() : null;
   }
 
   /** Null if the library has to see whole texts. */
-  @Nullable Words words() {
+  @Nullable WordCache words() {
     return words;
   }
 
-  private @Nullable Words open() {
-    Words made = new Words(tokenizer, json.special().keySet(), json.marksApart());
-    return Arrays.equals(made.encode(PROBE), tokenizer.encode(PROBE, false)) ? made : null;
+  private @Nullable WordCache verifiedWordCache() {
+    WordCache cache = new WordCache(tokenizer, json.special().keySet(), json.splitsAtPunctuation());
+    return Arrays.equals(cache.encode(PROBE), tokenizer.encode(PROBE, false)) ? cache : null;
   }
 
-  /** What the file puts before a text, unless the folder's settings say otherwise. */
+  /** The tokens that tokenizer.json prepends, unless the folder's settings override them. */
   private int[] beginning(TokenizerSettings settings) {
     Boolean wanted = settings.flag("add_bos_token");
-    OptionalInt first = number(settings.token("bos_token"));
+    OptionalInt first = id(settings.token("bos_token"));
     if (wanted != null && (!wanted || first.isPresent())) {
       return wanted ? new int[] {first.getAsInt()} : new int[0];
     }
     int[] text = tokenizer.encode("a", false);
-    int[] around = tokenizer.encode("a", true);
-    for (int from = 0; from + text.length <= around.length; from++) {
-      if (Arrays.equals(Arrays.copyOfRange(around, from, from + text.length), text)) {
-        return Arrays.copyOf(around, from);
+    int[] withSpecial = tokenizer.encode("a", true);
+    for (int from = 0; from + text.length <= withSpecial.length; from++) {
+      if (Arrays.equals(Arrays.copyOfRange(withSpecial, from, from + text.length), text)) {
+        return Arrays.copyOf(withSpecial, from);
       }
     }
     return new int[0];
   }
 
   private OptionalInt end(TokenizerSettings settings) {
-    return Stream.concat(Stream.ofNullable(settings.token("eos_token")), USUAL_ENDS.stream())
-        .map(this::number)
+    return Stream.concat(Stream.ofNullable(settings.token("eos_token")), COMMON_EOS_TOKENS.stream())
+        .map(this::id)
         .filter(OptionalInt::isPresent)
         .findFirst()
         .orElseGet(() -> settings.stops().stream().mapToInt(n -> n).findFirst());
   }
 
-  private OptionalInt number(@Nullable String token) {
+  private OptionalInt id(@Nullable String token) {
     Integer known = token == null ? null : json.special().get(token);
     if (known != null) {
       return OptionalInt.of(known);
@@ -183,6 +184,6 @@ final class HuggingFaceTokenizer implements Tokenizer {
 
   @Override
   public String toString() {
-    return String.format(java.util.Locale.ROOT, "%,d tokens", vocabulary());
+    return String.format(Locale.ROOT, "%,d tokens", vocabulary());
   }
 }

@@ -2,16 +2,17 @@ package org.estafette.actor.tokenizer;
 
 import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
 import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
 import java.util.Locale;
 import org.estafette.kernel.BundledLibraries;
 
 /**
- * Hugging Face's own {@code tokenizers}, behind the native methods of DJL's binding. DJL's Java
- * side is left out: it asks the network for a variant for GPUs, and converts what nobody needs
- * here.
+ * Calls Hugging Face's {@code tokenizers} through the native methods of DJL's binding. DJL's Java
+ * layer is bypassed: it looks for a GPU variant on the network and converts results that are not
+ * needed here.
  */
 final class NativeTokenizer {
-  /** With the version of the Maven artifact, so that another one is extracted anew. */
+  /** Includes the Maven artifact's version, so that an upgrade is extracted again. */
   private static final String FOLDER = "tokenizers-0.40.0";
 
   private static final Cleaner CLEANER = Cleaner.create();
@@ -38,7 +39,7 @@ final class NativeTokenizer {
     }
     NativeTokenizer tokenizer = new NativeTokenizer(handle);
     CLEANER.register(tokenizer, () -> TokenizersLibrary.LIB.deleteTokenizer(handle));
-    // Some files say how their model's inputs were cut or filled up once.
+    // Some files still carry the truncation and padding settings used in training.
     TokenizersLibrary.LIB.disableTruncation(handle);
     TokenizersLibrary.LIB.disablePadding(handle);
     return tokenizer;
@@ -47,10 +48,10 @@ final class NativeTokenizer {
   /**
    * The tokens of a text.
    *
-   * @param around whether to add what the file says belongs around a text
+   * @param addSpecialTokens whether to add the special tokens that the file puts around a text
    */
-  int[] encode(String text, boolean around) {
-    long encoding = TokenizersLibrary.LIB.encode(handle, wellFormed(text), around);
+  int[] encode(String text, boolean addSpecialTokens) {
+    long encoding = TokenizersLibrary.LIB.encode(handle, wellFormed(text), addSpecialTokens);
     try {
       long[] wide = TokenizersLibrary.LIB.getTokenIds(encoding);
       int[] tokens = new int[wide.length];
@@ -60,7 +61,7 @@ final class NativeTokenizer {
       return tokens;
     } finally {
       TokenizersLibrary.LIB.deleteEncoding(encoding);
-      java.lang.ref.Reference.reachabilityFence(this);
+      Reference.reachabilityFence(this);
     }
   }
 
@@ -71,7 +72,7 @@ final class NativeTokenizer {
       wide[i] = tokens[i];
     }
     String text = TokenizersLibrary.LIB.decode(handle, wide, true);
-    java.lang.ref.Reference.reachabilityFence(this);
+    Reference.reachabilityFence(this);
     return text;
   }
 

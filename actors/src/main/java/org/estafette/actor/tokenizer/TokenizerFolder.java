@@ -12,7 +12,7 @@ import org.estafette.algorithm.tokenizer.Tokenizers;
 
 /** Reads the tokenizer of a model's folder. */
 public final class TokenizerFolder {
-  /** What belongs to a tokenizer, of all formats. */
+  /** The files of all supported tokenizer formats. */
   private static final List<String> FILES =
       List.of(
           "tokenizer.json",
@@ -26,16 +26,16 @@ public final class TokenizerFolder {
           "generation_config.json");
 
   /** The largest tokenizers have 40 MB. */
-  private static final long MOST = 1L << 28;
+  private static final long MAX_FILE_BYTES = 1L << 28;
 
   private TokenizerFolder() {}
 
   /**
-   * The tokenizer of a folder, that of bytes if it has no such files.
+   * Opens a folder's tokenizer, or the byte tokenizer if it has no tokenizer files.
    *
    * @param path a folder, or a {@code tokenizer.json} of any name
    * @throws IOException if a file cannot be read
-   * @throws IllegalArgumentException if the files hold no tokenizer that we know
+   * @throws IllegalArgumentException if the files hold no supported tokenizer
    */
   public static Tokenizer open(Path path) throws IOException {
     if (!Files.exists(path)) {
@@ -66,9 +66,14 @@ public final class TokenizerFolder {
 
   private static byte[] content(Path file) throws IOException {
     long size = Files.size(file);
-    if (size > MOST) {
+    if (size > MAX_FILE_BYTES) {
       throw new IOException(
-          file + " has " + size + " bytes (expected at most " + MOST + " in a tokenizer's file)");
+          file
+              + " has "
+              + size
+              + " bytes (expected at most "
+              + MAX_FILE_BYTES
+              + " in a tokenizer's file)");
     }
     return Files.readAllBytes(file);
   }

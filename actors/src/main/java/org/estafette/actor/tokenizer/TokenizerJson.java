@@ -11,70 +11,75 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What we need to know of a {@code tokenizer.json} besides what the library does with it.
+ * Properties of a {@code tokenizer.json} that the native library does not expose.
  *
  * @param vocabulary one more than the largest token
- * @param special numbers of the tokens that are recognised in a text before all others
- * @param wordwise whether no token goes on over a space behind a word, so that words can be encoded
- *     apart
- * @param marksApart whether no token goes on over a mark behind a letter
+ * @param special IDs of the added tokens, which are matched before all others
+ * @param splitsAtSpaces whether no token spans a word and the following space, so that words can be
+ *     encoded separately
+ * @param splitsAtPunctuation whether no token spans a letter and the following punctuation
  */
 record TokenizerJson(
-    int vocabulary, Map<String, Integer> special, boolean wordwise, boolean marksApart) {
+    int vocabulary,
+    Map<String, Integer> special,
+    boolean splitsAtSpaces,
+    boolean splitsAtPunctuation) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** What is seen of the vocabulary on the way through it. */
+  /** Statistics gathered while streaming the vocabulary. */
   private static final class Vocabulary {
     private int size;
 
-    /** Tokens that begin with a space, as byte-level tokenizers write it and as others do. */
-    private int letters;
+    /** Tokens with a leading space in byte-level notation; below, in SentencePiece's. */
+    private int byteLevelSpaces;
 
-    private int lines;
+    private int metaspaces;
 
-    /** Tokens of several words, by how they are written: as letters for bytes, or as text. */
+    /** Tokens that span a word boundary, if read as plain text or in byte-level notation. */
     private final Set<String> spaced = new HashSet<>();
 
-    private final Set<String> spacedLetters = new HashSet<>();
-    private final Set<String> marked = new HashSet<>();
-    private final Set<String> markedLetters = new HashSet<>();
+    private final Set<String> spacedByteLevel = new HashSet<>();
+    private final Set<String> punctuated = new HashSet<>();
+    private final Set<String> punctuatedByteLevel = new HashSet<>();
 
-    void add(String token, int number) {
-      size = Math.max(size, number + 1);
-      letters += token.startsWith("\u0120") ? 1 : 0;
-      lines += token.startsWith("\u2581") ? 1 : 0;
-      if (token.length() != 6 || !token.startsWith("<0x")) { // The name of a byte.
-        add(token, token.replace('\u2581', ' '), spaced, marked);
-        add(token, ByteLevel.text(token), spacedLetters, markedLetters);
+    void add(String token, int id) {
+      size = Math.max(size, id + 1);
+      byteLevelSpaces += token.startsWith("\u0120") ? 1 : 0;
+      metaspaces += token.startsWith("\u2581") ? 1 : 0;
+      if (token.length() != 6 || !token.startsWith("<0x")) { // Skips byte fallback tokens.
+        add(token, token.replace('\u2581', ' '), spaced, punctuated);
+        add(token, ByteLevel.text(token), spacedByteLevel, punctuatedByteLevel);
       }
     }
 
-    private static void add(String token, String text, Set<String> spaced, Set<String> marked) {
-      if (Words.cross(text, false)) {
+    private static void add(String token, String text, Set<String> spaced, Set<String> punctuated) {
+      if (WordCache.containsBoundary(text, false)) {
         spaced.add(token);
       }
-      if (Words.cross(text, true)) {
-        marked.add(token);
+      if (WordCache.containsBoundary(text, true)) {
+        punctuated.add(token);
       }
     }
 
     /** Whether all tokens but the special ones are within words. */
-    boolean isApart(boolean marks, Set<String> special) {
-      boolean byteLevel = letters > lines;
+    boolean staysWithinWords(boolean punctuation, Set<String> special) {
+      boolean byteLevel = byteLevelSpaces > metaspaces;
       return special.containsAll(
-          marks ? (byteLevel ? markedLetters : marked) : byteLevel ? spacedLetters : spaced);
+          punctuation
+              ? (byteLevel ? punctuatedByteLevel : punctuated)
+              : byteLevel ? spacedByteLevel : spaced);
     }
   }
 
   /**
    * Reads the file token by token: the largest have hundreds of thousands.
    *
-   * @throws IllegalArgumentException if it is damaged, or no such file
+   * @throws IllegalArgumentException if it is damaged, or not a tokenizer file
    */
   static TokenizerJson of(byte[] content) {
     Vocabulary vocabulary = new Vocabulary();
     Map<String, Integer> special = new HashMap<>();
-    boolean wordwise = true;
+    boolean splitsAtSpaces = true;
     try (JsonParser json = JSON.createParser(content)) {
       json.nextToken();
       while (json.nextToken() == JsonToken.FIELD_NAME) {
@@ -86,8 +91,8 @@ record TokenizerJson(
           for (JsonNode added : JSON.<JsonNode>readTree(json)) {
             String text = added.path("content").asText();
             special.put(text, added.path("id").asInt());
-            wordwise =
-                wordwise
+            splitsAtSpaces =
+                splitsAtSpaces
                     && text.indexOf(' ') < 0
                     && !added.path("lstrip").asBoolean()
                     && !added.path("rstrip").asBoolean()
@@ -109,8 +114,8 @@ record TokenizerJson(
     return new TokenizerJson(
         size,
         Map.copyOf(special),
-        wordwise && vocabulary.isApart(false, special.keySet()),
-        vocabulary.isApart(true, special.keySet()));
+        splitsAtSpaces && vocabulary.staysWithinWords(false, special.keySet()),
+        vocabulary.staysWithinWords(true, special.keySet()));
   }
 
   private static void model(JsonParser json, Vocabulary vocabulary) throws IOException {
@@ -124,9 +129,9 @@ record TokenizerJson(
           vocabulary.add(token, json.getIntValue());
         }
       } else if (wanted && value == JsonToken.START_ARRAY) {
-        // Of a unigram model: pairs of a token and its score.
-        for (int number = 0; json.nextToken() == JsonToken.START_ARRAY; number++) {
-          vocabulary.add(json.nextTextValue(), number);
+        // A unigram model has pairs of token and score.
+        for (int id = 0; json.nextToken() == JsonToken.START_ARRAY; id++) {
+          vocabulary.add(json.nextTextValue(), id);
           while (json.nextToken() != JsonToken.END_ARRAY) {}
         }
       } else {

@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a model's folder says about its tokenizer besides {@code tokenizer.json}. Where files
- * disagree, {@code tokenizer_config.json} is right, as in Python's transformers.
+ * The tokenizer settings in a model's folder other than {@code tokenizer.json}. If files disagree,
+ * {@code tokenizer_config.json} wins, as in Python's transformers.
  */
 final class TokenizerSettings {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -44,18 +44,18 @@ final class TokenizerSettings {
     return null;
   }
 
-  /** A switch; null if the folder says nothing about it. */
+  /** A boolean setting; null if absent. */
   @Nullable Boolean flag(String name) {
     JsonNode value = config.path(name);
     return value.isBoolean() ? value.asBoolean() : null;
   }
 
-  /** A text; empty if the folder has none. */
+  /** A string setting; empty if absent. */
   String text(String name) {
     return config.path(name).asText("");
   }
 
-  /** Tokens at which the model has finished, by {@code generation_config.json}. */
+  /** The stop tokens from {@code generation_config.json}. */
   Set<Integer> stops() {
     JsonNode ends = json("generation_config.json").path("eos_token_id");
     Set<Integer> stops = new TreeSet<>();
@@ -66,7 +66,7 @@ final class TokenizerSettings {
     return stops;
   }
 
-  /** The template of conversations; null if the folder has none. */
+  /** The chat template; null if absent. */
   @Nullable String chatTemplate() {
     byte[] file = files.get("chat_template.jinja");
     if (file != null) {

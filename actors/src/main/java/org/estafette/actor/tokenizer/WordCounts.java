@@ -15,28 +15,29 @@ public final class WordCounts {
           "'(?:[sdmt]|ll|ve|re)| ?\\p{L}+| ?\\p{N}+| ?[^\\s\\p{L}\\p{N}]+|\\s+(?!\\S)|\\s+",
           Pattern.UNICODE_CHARACTER_CLASS);
 
-  /** Longer ones, such as lines of dashes, say nothing about a language. */
-  private static final int LONGEST = 64;
+  /** Longer words, such as lines of dashes, say nothing about a language. */
+  private static final int MAX_LENGTH = 64;
 
-  /** Beyond it, words that occurred once are forgotten. */
-  private static final int MOST = 5_000_000;
+  /** Above this many, words that occurred only once are dropped. */
+  private static final int MAX_WORDS = 5_000_000;
 
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
   private final LongAdder bytes = new LongAdder();
 
   /** Counts the words of a text. */
   public void add(String text) {
-    Map<String, long[]> own = new HashMap<>();
+    Map<String, long[]> local = new HashMap<>();
     Matcher words = WORD.matcher(text);
     while (words.find()) {
-      if (words.end() - words.start() <= LONGEST) {
-        own.computeIfAbsent(words.group(), word -> new long[1])[0]++;
+      if (words.end() - words.start() <= MAX_LENGTH) {
+        local.computeIfAbsent(words.group(), word -> new long[1])[0]++;
       }
     }
-    if (counts.size() > MOST) {
+    if (counts.size() > MAX_WORDS) {
       counts.values().removeIf(count -> count.sum() <= 1);
     }
-    own.forEach((word, count) -> counts.computeIfAbsent(word, w -> new LongAdder()).add(count[0]));
+    local.forEach(
+        (word, count) -> counts.computeIfAbsent(word, w -> new LongAdder()).add(count[0]));
     bytes.add(text.getBytes(StandardCharsets.UTF_8).length);
   }
 

@@ -1,5 +1,5 @@
 /**
- * Tokenizers that people have: reads their files and runs them.
+ * Loads, runs and trains tokenizers.
  *
  * <p>May enter: files, and the interfaces of {@code algorithms}. May not enter: Akka, datasets,
  * models, configuration.

@@ -41,7 +41,7 @@ class BpeTrainerTest {
   }
 
   @Test
-  void shouldMakeTheSameOfTheSameText() {
+  void shouldBeDeterministic() {
     Map<String, byte[]> one = trained("b a", "c b a");
     Map<String, byte[]> other = trained("c b a", "b a");
     assertThat(new String(one.get("tokenizer.json"), UTF_8))

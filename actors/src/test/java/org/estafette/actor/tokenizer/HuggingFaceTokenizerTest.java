@@ -43,7 +43,7 @@ class HuggingFaceTokenizerTest {
   }
 
   @Test
-  void shouldTidyUpSpacesWhereTheFolderAsksForIt() throws IOException {
+  void shouldTidyUpSpacesIfTheFolderAsksForIt() throws IOException {
     Map<String, byte[]> files = new TreeMap<>(open("gpt2").files());
     files.put(
         "tokenizer_config.json", bytes("{\"clean_up_tokenization_spaces\": true, \"x\": null}"));
@@ -111,7 +111,7 @@ class HuggingFaceTokenizerTest {
   }
 
   @Test
-  void shouldBearHalfACharacter() throws IOException {
+  void shouldTolerateALoneSurrogate() throws IOException {
     Tokenizer tokenizer = open("gpt2");
     assertThat(tokenizer.decode(tokenizer.encode("How \ud83d are 😀"))).isEqualTo("How � are 😀");
   }

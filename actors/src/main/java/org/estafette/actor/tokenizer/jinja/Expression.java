@@ -2,8 +2,8 @@ package org.estafette.actor.tokenizer.jinja;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something with a value: a text, number, truth value, list, map or function; null for none. */
+/** Evaluates to a string, number, boolean, list, map or function; null is Python's None. */
 @FunctionalInterface
 interface Expression {
-  @Nullable Object in(Scope scope);
+  @Nullable Object evaluate(Scope scope);
 }

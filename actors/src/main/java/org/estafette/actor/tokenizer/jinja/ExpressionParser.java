@@ -11,7 +11,7 @@ import org.estafette.actor.tokenizer.jinja.Lexer.Kind;
 import org.estafette.actor.tokenizer.jinja.Lexer.Token;
 import org.jspecify.annotations.Nullable;
 
-/** Parses expressions; each method knows one level of precedence, from the weakest up. */
+/** A recursive-descent parser with one method per precedence level, lowest first. */
 final class ExpressionParser {
   private final TokenReader tokens;
 
@@ -20,38 +20,39 @@ final class ExpressionParser {
   }
 
   /** Arguments of a call. */
-  private record Arguments(List<Expression> plain, Map<String, Expression> named) {
-    List<@Nullable Object> plainIn(Scope scope) {
+  private record Arguments(List<Expression> positional, Map<String, Expression> named) {
+    List<@Nullable Object> evaluatePositional(Scope scope) {
       List<@Nullable Object> values = new ArrayList<>();
-      plain.forEach(argument -> values.add(argument.in(scope)));
+      positional.forEach(argument -> values.add(argument.evaluate(scope)));
       return values;
     }
 
-    Map<String, @Nullable Object> namedIn(Scope scope) {
+    Map<String, @Nullable Object> evaluateNamed(Scope scope) {
       Map<String, @Nullable Object> values = new LinkedHashMap<>();
-      named.forEach((name, argument) -> values.put(name, argument.in(scope)));
+      named.forEach((name, argument) -> values.put(name, argument.evaluate(scope)));
       return values;
     }
   }
 
-  /** Any expression, with {@code a if b else c}. */
-  Expression any() {
+  /** Any expression, including {@code a if b else c}. */
+  Expression expression() {
     Expression value = or();
     if (!tokens.take("if")) {
       return value;
     }
     Expression condition = or();
-    Expression other = tokens.take("else") ? any() : scope -> new Undefined("else");
-    return scope -> Values.isTrue(condition.in(scope)) ? value.in(scope) : other.in(scope);
+    Expression other = tokens.take("else") ? expression() : scope -> new Undefined("else");
+    return scope ->
+        Values.isTrue(condition.evaluate(scope)) ? value.evaluate(scope) : other.evaluate(scope);
   }
 
-  /** One without a condition behind it, for loops that have one of their own. */
+  /** An expression without a trailing {@code if}, which in a for loop is the loop's filter. */
   Expression or() {
     Expression left = and();
     while (tokens.take("or")) {
       Expression a = left;
       Expression b = and();
-      left = scope -> Values.isTrue(a.in(scope)) ? a.in(scope) : b.in(scope);
+      left = scope -> Values.isTrue(a.evaluate(scope)) ? a.evaluate(scope) : b.evaluate(scope);
     }
     return left;
   }
@@ -61,7 +62,7 @@ final class ExpressionParser {
     while (tokens.take("and")) {
       Expression a = left;
       Expression b = not();
-      left = scope -> Values.isTrue(a.in(scope)) ? b.in(scope) : a.in(scope);
+      left = scope -> Values.isTrue(a.evaluate(scope)) ? b.evaluate(scope) : a.evaluate(scope);
     }
     return left;
   }
@@ -69,7 +70,7 @@ final class ExpressionParser {
   private Expression not() {
     if (tokens.take("not")) {
       Expression value = not();
-      return scope -> !Values.isTrue(value.in(scope));
+      return scope -> !Values.isTrue(value.evaluate(scope));
     }
     return comparison();
   }
@@ -82,15 +83,15 @@ final class ExpressionParser {
         tokens.next();
         tokens.next();
         Expression b = sum();
-        left = scope -> !Values.contains(b.in(scope), a.in(scope));
+        left = scope -> !Values.contains(b.evaluate(scope), a.evaluate(scope));
       } else if (tokens.take("in")) {
         Expression b = sum();
-        left = scope -> Values.contains(b.in(scope), a.in(scope));
+        left = scope -> Values.contains(b.evaluate(scope), a.evaluate(scope));
       } else if (tokens.peek().kind() == Kind.OPERATOR
           && tokens.peek().text().matches("==|!=|<=?|>=?")) {
         String operator = tokens.next().text();
         Expression b = sum();
-        left = scope -> Values.compare(operator, a.in(scope), b.in(scope));
+        left = scope -> Values.compare(operator, a.evaluate(scope), b.evaluate(scope));
       } else {
         return left;
       }
@@ -98,10 +99,10 @@ final class ExpressionParser {
   }
 
   private Expression sum() {
-    return chain(this::joined, Map.of("+", Values::add, "-", Values::subtract));
+    return chain(this::concatenation, Map.of("+", Values::add, "-", Values::subtract));
   }
 
-  private Expression joined() {
+  private Expression concatenation() {
     return chain(this::product, Map.of("~", (a, b) -> Values.text(a) + Values.text(b)));
   }
 
@@ -111,8 +112,8 @@ final class ExpressionParser {
         Map.of(
             "*", Values::multiply,
             "/", (a, b) -> Values.number(a) / Values.number(b),
-            "//", (a, b) -> Math.floorDiv(Values.whole(a), Values.whole(b)),
-            "%", (a, b) -> Math.floorMod(Values.whole(a), Values.whole(b))));
+            "//", (a, b) -> Math.floorDiv(Values.integer(a), Values.integer(b)),
+            "%", (a, b) -> Math.floorMod(Values.integer(a), Values.integer(b))));
   }
 
   private Expression chain(
@@ -123,7 +124,7 @@ final class ExpressionParser {
           Objects.requireNonNull(operators.get(tokens.next().text()));
       Expression a = left;
       Expression b = next.get();
-      left = scope -> operator.apply(a.in(scope), b.in(scope));
+      left = scope -> operator.apply(a.evaluate(scope), b.evaluate(scope));
     }
     return left;
   }
@@ -131,11 +132,11 @@ final class ExpressionParser {
   private Expression unary() {
     if (tokens.take("-")) {
       Expression value = unary();
-      return scope -> Values.subtract(0L, value.in(scope));
+      return scope -> Values.subtract(0L, value.evaluate(scope));
     }
     Expression value = postfix(primary());
     while (true) {
-      Expression of = value;
+      Expression operand = value;
       if (tokens.take("|")) {
         String filter = tokens.name();
         Arguments arguments =
@@ -143,19 +144,26 @@ final class ExpressionParser {
         value =
             scope ->
                 Filters.apply(
-                    filter, of.in(scope), arguments.plainIn(scope), arguments.namedIn(scope));
+                    filter,
+                    operand.evaluate(scope),
+                    arguments.evaluatePositional(scope),
+                    arguments.evaluateNamed(scope));
       } else if (tokens.take("is")) {
         boolean negated = tokens.take("not");
         String test = tokens.next().text();
         Arguments arguments = testArguments();
-        value = scope -> negated != Tests.holds(test, of.in(scope), arguments.plainIn(scope));
+        value =
+            scope ->
+                negated
+                    != Tests.holds(
+                        test, operand.evaluate(scope), arguments.evaluatePositional(scope));
       } else {
         return value;
       }
     }
   }
 
-  /** The argument of a test may stand without brackets. */
+  /** The parentheses around a test's argument are optional. */
   private Arguments testArguments() {
     Token next = tokens.peek();
     if (next.is("(")) {
@@ -168,16 +176,16 @@ final class ExpressionParser {
   private Expression postfix(Expression primary) {
     Expression value = primary;
     while (true) {
-      Expression of = value;
+      Expression operand = value;
       if (tokens.take(".")) {
         String name = tokens.next().text();
-        value = scope -> Members.attribute(of.in(scope), name);
+        value = scope -> Members.attribute(operand.evaluate(scope), name);
       } else if (tokens.take("[")) {
-        value = index(of);
+        value = index(operand);
       } else if (tokens.peek().is("(")) {
         int line = tokens.peek().line();
         Arguments arguments = arguments();
-        value = scope -> call(of.in(scope), arguments, scope, line);
+        value = scope -> call(operand.evaluate(scope), arguments, scope, line);
       } else {
         return value;
       }
@@ -187,7 +195,7 @@ final class ExpressionParser {
   private static @Nullable Object call(
       @Nullable Object function, Arguments arguments, Scope scope, int line) {
     if (function instanceof Function f) {
-      return f.call(arguments.plainIn(scope), arguments.namedIn(scope));
+      return f.call(arguments.evaluatePositional(scope), arguments.evaluateNamed(scope));
     }
     throw new IllegalArgumentException(
         "line "
@@ -197,15 +205,15 @@ final class ExpressionParser {
             + " cannot be called");
   }
 
-  /** An element, or with colons a part. */
-  private Expression index(Expression of) {
+  /** An index or a slice. */
+  private Expression index(Expression operand) {
     List<@Nullable Expression> bounds = new ArrayList<>();
     bounds.add(null);
     while (!tokens.take("]")) {
       if (tokens.take(":")) {
         bounds.add(null);
       } else {
-        bounds.set(bounds.size() - 1, any());
+        bounds.set(bounds.size() - 1, expression());
       }
     }
     if (bounds.size() == 1) {
@@ -213,34 +221,34 @@ final class ExpressionParser {
       if (key == null) {
         throw tokens.error("expected an index");
       }
-      return scope -> Members.item(of.in(scope), key.in(scope));
+      return scope -> Members.item(operand.evaluate(scope), key.evaluate(scope));
     }
     return scope -> {
       List<@Nullable Object> values = new ArrayList<>();
       for (Expression bound : bounds) {
-        values.add(bound == null ? null : bound.in(scope));
+        values.add(bound == null ? null : bound.evaluate(scope));
       }
-      return Members.part(of.in(scope), values);
+      return Members.slice(operand.evaluate(scope), values);
     };
   }
 
   private Arguments arguments() {
-    List<Expression> plain = new ArrayList<>();
+    List<Expression> positional = new ArrayList<>();
     Map<String, Expression> named = new LinkedHashMap<>();
     tokens.expect("(");
     while (!tokens.take(")")) {
       if (tokens.peek().kind() == Kind.NAME && tokens.peek(1).is("=")) {
         String name = tokens.name();
         tokens.expect("=");
-        named.put(name, any());
+        named.put(name, expression());
       } else {
-        plain.add(any());
+        positional.add(expression());
       }
       if (!tokens.peek().is(")")) {
         tokens.expect(",");
       }
     }
-    return new Arguments(plain, named);
+    return new Arguments(positional, named);
   }
 
   private Expression primary() {
@@ -276,7 +284,7 @@ final class ExpressionParser {
 
   private Expression brackets(Token open) {
     if (open.is("(")) {
-      Expression first = any();
+      Expression first = expression();
       if (!tokens.peek().is(",")) {
         tokens.expect(")");
         return first;
@@ -290,16 +298,16 @@ final class ExpressionParser {
     if (open.is("{")) {
       Map<Expression, Expression> entries = new LinkedHashMap<>();
       while (!tokens.take("}")) {
-        Expression key = any();
+        Expression key = expression();
         tokens.expect(":");
-        entries.put(key, any());
+        entries.put(key, expression());
         if (!tokens.peek().is("}")) {
           tokens.expect(",");
         }
       }
       return scope -> {
         Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
-        entries.forEach((key, value) -> map.put(key.in(scope), value.in(scope)));
+        entries.forEach((key, value) -> map.put(key.evaluate(scope), value.evaluate(scope)));
         return map;
       };
     }
@@ -309,14 +317,14 @@ final class ExpressionParser {
 
   private Expression list(List<Expression> elements, String end) {
     while (!tokens.take(end)) {
-      elements.add(any());
+      elements.add(expression());
       if (!tokens.peek().is(end)) {
         tokens.expect(",");
       }
     }
     return scope -> {
       List<@Nullable Object> list = new ArrayList<>();
-      elements.forEach(element -> list.add(element.in(scope)));
+      elements.forEach(element -> list.add(element.evaluate(scope)));
       return list;
     };
   }

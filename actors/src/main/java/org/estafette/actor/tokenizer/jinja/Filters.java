@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What can stand behind a bar. */
+/** Jinja's filters: {@code value | name}. */
 final class Filters {
   private Filters() {}
 
@@ -48,7 +48,7 @@ final class Filters {
       case "indent" -> indented(Values.text(value), arguments, named);
       case "tojson" -> {
         Object indent = arguments.isEmpty() ? named.get("indent") : arguments.getFirst();
-        yield JsonText.of(value, indent == null ? -1 : (int) Values.whole(indent));
+        yield JsonText.of(value, indent == null ? -1 : (int) Values.integer(indent));
       }
       case "default", "d" -> {
         boolean empty = arguments.size() > 1 && Values.isTrue(arguments.get(1));
@@ -58,8 +58,8 @@ final class Filters {
       case "map" -> mapped(value, arguments, named);
       case "select" -> selected(value, tested(arguments, 0));
       case "reject" -> selected(value, tested(arguments, 0).negate());
-      case "selectattr" -> selected(value, ofAttribute(arguments));
-      case "rejectattr" -> selected(value, ofAttribute(arguments).negate());
+      case "selectattr" -> selected(value, attributeTest(arguments));
+      case "rejectattr" -> selected(value, attributeTest(arguments).negate());
       default -> throw new IllegalArgumentException("the template has an unknown filter: " + name);
     };
   }
@@ -83,7 +83,7 @@ final class Filters {
     if (value instanceof Map<?, ?> map) {
       return map;
     }
-    throw Values.impossible("a map", value);
+    throw Values.typeError("a map", value);
   }
 
   private static Object reversed(@Nullable Object value) {
@@ -104,7 +104,7 @@ final class Filters {
   private static String indented(
       String text, List<@Nullable Object> arguments, Map<String, @Nullable Object> named) {
     Object width = arguments.isEmpty() ? named.getOrDefault("width", 4L) : arguments.getFirst();
-    String margin = " ".repeat((int) Values.whole(width));
+    String margin = " ".repeat((int) Values.integer(width));
     boolean first = arguments.size() > 1 ? Values.isTrue(arguments.get(1)) : false;
     String rest = text.replaceAll("\n(?=[^\n])", "\n" + margin);
     return first || Values.isTrue(named.get("first")) ? margin + rest : rest;
@@ -144,7 +144,7 @@ final class Filters {
                 arguments.subList(from + 1, arguments.size()));
   }
 
-  private static Predicate<@Nullable Object> ofAttribute(List<@Nullable Object> arguments) {
+  private static Predicate<@Nullable Object> attributeTest(List<@Nullable Object> arguments) {
     Predicate<@Nullable Object> test = tested(arguments, 1);
     return element -> test.test(Members.item(element, arguments.getFirst()));
   }

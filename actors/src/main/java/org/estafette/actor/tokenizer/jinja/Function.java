@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a template can call. */
+/** A function that a template can call. */
 @FunctionalInterface
 public interface Function {
   /**
-   * @param arguments those without names
-   * @param named those with names
+   * @param arguments positional arguments
+   * @param named keyword arguments
    */
   @Nullable Object call(List<@Nullable Object> arguments, Map<String, @Nullable Object> named);
 }

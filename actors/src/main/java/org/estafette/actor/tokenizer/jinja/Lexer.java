@@ -2,16 +2,17 @@ package org.estafette.actor.tokenizer.jinja;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Takes a template apart: text, and what stands between its brackets. */
+/** Splits a template into literal text and the tokens inside its tags. */
 final class Lexer {
-  /** What a token is. */
   enum Kind {
-    /** Text outside of brackets. */
+    /** Text outside tags. */
     TEXT,
-    /** A beginning bracket: <code>{{</code> or <code>{%</code>. */
+    /** An opening delimiter: <code>{{</code> or <code>{%</code>. */
     BEGIN,
-    /** An ending bracket. */
+    /** A closing delimiter. */
     END,
     NAME,
     STRING,
@@ -22,7 +23,7 @@ final class Lexer {
   /**
    * A token.
    *
-   * @param line where it stands, from 1 on
+   * @param line 1-based line number
    */
   record Token(Kind kind, String text, int line) {
     boolean is(String operatorOrName) {
@@ -53,13 +54,13 @@ final class Lexer {
       if (kind == '#') {
         at = source.indexOf("#}", at);
         if (at < 0) {
-          throw error("a comment without an end", begin);
+          throw error("unterminated comment", begin);
         }
       } else {
         add(Kind.BEGIN, "{" + kind, begin);
         expression(kind == '{' ? "}}" : "%}");
       }
-      text = behind(kind, source.charAt(at - 1));
+      text = textStart(kind, source.charAt(at - 1));
     }
     add(Kind.TEXT, source.substring(text), text);
     return tokens;
@@ -75,7 +76,7 @@ final class Lexer {
     return -1;
   }
 
-  /** Where text ends before a bracket; spaces may not count. */
+  /** End of the text before a tag, after whitespace control. */
   private int textEnd(int from, int bracket, char kind, char mark) {
     int end = bracket;
     if (mark == '-') {
@@ -91,8 +92,8 @@ final class Lexer {
     return end;
   }
 
-  /** Where text goes on behind a bracket at {@link #at}. */
-  private int behind(char kind, char mark) {
+  /** Start of the text after the closing delimiter at {@link #at}. */
+  private int textStart(char kind, char mark) {
     int from = at + 2;
     if (mark == '-') {
       while (from < source.length() && Character.isWhitespace(source.charAt(from))) {
@@ -141,7 +142,7 @@ final class Lexer {
   }
 
   private void match(Kind kind, String pattern) {
-    java.util.regex.Matcher m = java.util.regex.Pattern.compile(pattern).matcher(source);
+    Matcher m = Pattern.compile(pattern).matcher(source);
     m.region(at, source.length());
     if (!m.lookingAt()) {
       throw error("unexpected " + source.charAt(at), at);
@@ -176,17 +177,17 @@ final class Lexer {
     at++;
   }
 
-  private void add(Kind kind, String text, int place) {
+  private void add(Kind kind, String text, int position) {
     if (kind != Kind.TEXT || !text.isEmpty()) {
-      tokens.add(new Token(kind, text, line(place)));
+      tokens.add(new Token(kind, text, line(position)));
     }
   }
 
-  private int line(int place) {
-    return 1 + (int) source.substring(0, place).chars().filter(c -> c == '\n').count();
+  private int line(int position) {
+    return 1 + (int) source.substring(0, position).chars().filter(c -> c == '\n').count();
   }
 
-  private IllegalArgumentException error(String what, int place) {
-    return new IllegalArgumentException("line " + line(place) + " of the template: " + what);
+  private IllegalArgumentException error(String what, int position) {
+    return new IllegalArgumentException("line " + line(position) + " of the template: " + what);
   }
 }

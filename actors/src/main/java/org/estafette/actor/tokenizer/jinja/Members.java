@@ -24,16 +24,16 @@ final class Members {
     return method != null ? method : item(value, name);
   }
 
-  /** {@code value[key]}; something undefined if there is none. */
+  /** {@code value[key]}; {@link Undefined} if there is none. */
   static @Nullable Object item(@Nullable Object value, @Nullable Object key) {
     if (value instanceof Map<?, ?> map && map.containsKey(key)) {
       return map.get(key);
     }
     if (key instanceof Long index && (value instanceof List<?> || value instanceof String)) {
       List<@Nullable Object> all = Values.elements(value);
-      long place = index < 0 ? all.size() + index : index;
-      return place >= 0 && place < all.size()
-          ? all.get((int) place)
+      long position = index < 0 ? all.size() + index : index;
+      return position >= 0 && position < all.size()
+          ? all.get((int) position)
           : new Undefined("element " + index);
     }
     if (value instanceof Undefined u) {
@@ -44,27 +44,27 @@ final class Members {
   }
 
   /** {@code value[from:to:step]}. */
-  static Object part(@Nullable Object value, List<@Nullable Object> bounds) {
+  static Object slice(@Nullable Object value, List<@Nullable Object> bounds) {
     List<@Nullable Object> all = Values.elements(value);
     Object given = bounds.size() > 2 ? bounds.get(2) : null;
-    int step = given == null ? 1 : (int) Values.whole(given);
+    int step = given == null ? 1 : (int) Values.integer(given);
     int size = all.size();
     int from = bound(bounds.get(0), size, step > 0 ? 0 : size - 1, step);
     int to = bound(bounds.get(1), size, step > 0 ? size : -1, step);
-    List<@Nullable Object> part = new ArrayList<>();
+    List<@Nullable Object> slice = new ArrayList<>();
     for (int i = from; step > 0 ? i < to : i > to; i += step) {
-      part.add(all.get(i));
+      slice.add(all.get(i));
     }
     return value instanceof String
-        ? String.join("", part.stream().map(Values::text).toList())
-        : part;
+        ? String.join("", slice.stream().map(Values::text).toList())
+        : slice;
   }
 
   private static int bound(@Nullable Object given, int size, int otherwise, int step) {
     if (given == null) {
       return otherwise;
     }
-    long at = Values.whole(given);
+    long at = Values.integer(given);
     return (int) Math.clamp(at < 0 ? at + size : at, step > 0 ? 0 : -1, step > 0 ? size : size - 1);
   }
 
@@ -115,7 +115,7 @@ final class Members {
         : List.of(Values.text(arguments.getFirst()));
   }
 
-  /** Without spaces at its ends, or without the characters that are named. */
+  /** Strips whitespace, or the given characters, from the ends. */
   static String stripped(
       String text, List<@Nullable Object> arguments, boolean left, boolean right) {
     String characters = arguments.isEmpty() ? "" : Values.text(arguments.getFirst());
@@ -141,8 +141,8 @@ final class Members {
       String all = text.strip();
       return all.isEmpty() ? Collections.emptyList() : List.of(all.split("\\s+"));
     }
-    int most = arguments.size() > 1 ? (int) Values.whole(arguments.get(1)) + 1 : -1;
-    return List.of(text.split(quoted(arguments.getFirst()), most));
+    int limit = arguments.size() > 1 ? (int) Values.integer(arguments.get(1)) + 1 : -1;
+    return List.of(text.split(quoted(arguments.getFirst()), limit));
   }
 
   private static String quoted(@Nullable Object text) {

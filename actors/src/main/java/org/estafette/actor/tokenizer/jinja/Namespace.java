@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Variables that a loop can change for those outside of it. */
+/** Jinja's {@code namespace()}: assignments made in a loop are visible outside it. */
 final class Namespace extends LinkedHashMap<String, @Nullable Object> {
   private static final long serialVersionUID = 1;
 

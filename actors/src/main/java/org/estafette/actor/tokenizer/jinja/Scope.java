@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Variables. Those that a loop sets are gone after it. */
+/** A variable scope. Variables set in a loop are local to it. */
 final class Scope {
   private final @Nullable Scope outer;
   private final Map<String, @Nullable Object> variables = new HashMap<>();

@@ -3,7 +3,7 @@ package org.estafette.actor.tokenizer.jinja;
 /** A part of a template that writes something or changes variables. */
 @FunctionalInterface
 interface Statement {
-  /** How a loop goes on. */
+  /** Control flow after a statement. */
   enum Flow {
     NEXT,
     CONTINUE,

@@ -11,7 +11,7 @@ import org.estafette.actor.tokenizer.jinja.Lexer.Token;
 import org.estafette.actor.tokenizer.jinja.Statement.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** Parses what stands between text. */
+/** Parses a template's statements. */
 final class StatementParser {
   private final TokenReader tokens;
   private final ExpressionParser expressions;
@@ -26,7 +26,7 @@ final class StatementParser {
     return block(Set.of());
   }
 
-  /** Statements up to one of these words, which is the next token then. */
+  /** Parses statements up to one of these keywords, without consuming it. */
   private Statement block(Set<String> ends) {
     List<Statement> statements = new ArrayList<>();
     while (!tokens.isDone()) {
@@ -37,9 +37,9 @@ final class StatementParser {
           return Flow.NEXT;
         });
       } else if (next.text().equals("{{")) {
-        Expression value = expressions.any();
+        Expression value = expressions.expression();
         statements.add((scope, out) -> {
-          out.append(Values.text(value.in(scope)));
+          out.append(Values.text(value.evaluate(scope)));
           return Flow.NEXT;
         });
         end();
@@ -100,7 +100,7 @@ final class StatementParser {
   }
 
   private Statement condition() {
-    Expression condition = expressions.any();
+    Expression condition = expressions.expression();
     end();
     Statement then = block(Set.of("elif", "else", "endif"));
     Statement otherwise = (scope, out) -> Flow.NEXT;
@@ -115,14 +115,15 @@ final class StatementParser {
       end();
     }
     Statement other = otherwise;
-    return (scope, out) -> (Values.isTrue(condition.in(scope)) ? then : other).run(scope, out);
+    return (scope, out) ->
+        (Values.isTrue(condition.evaluate(scope)) ? then : other).run(scope, out);
   }
 
   private Statement loop() {
     List<String> names = names();
     tokens.expect("in");
     Expression values = expressions.or();
-    Expression wanted = tokens.take("if") ? expressions.any() : scope -> true;
+    Expression wanted = tokens.take("if") ? expressions.expression() : scope -> true;
     end();
     Statement body = block(Set.of("else", "endfor"));
     Statement none = (scope, out) -> Flow.NEXT;
@@ -135,18 +136,18 @@ final class StatementParser {
     Statement otherwise = none;
     return (scope, out) -> {
       List<@Nullable Object> all = new ArrayList<>();
-      for (Object value : Values.elements(values.in(scope))) {
-        Scope own = new Scope(scope);
-        assign(names, value, own);
-        if (Values.isTrue(wanted.in(own))) {
+      for (Object value : Values.elements(values.evaluate(scope))) {
+        Scope inner = new Scope(scope);
+        assign(names, value, inner);
+        if (Values.isTrue(wanted.evaluate(inner))) {
           all.add(value);
         }
       }
       for (int i = 0; i < all.size(); i++) {
-        Scope own = new Scope(scope);
-        assign(names, all.get(i), own);
-        own.set("loop", position(all, i));
-        if (body.run(own, out) == Flow.BREAK) {
+        Scope inner = new Scope(scope);
+        assign(names, all.get(i), inner);
+        inner.set("loop", position(all, i));
+        if (body.run(inner, out) == Flow.BREAK) {
           break;
         }
       }
@@ -191,10 +192,10 @@ final class StatementParser {
     List<String> names = names();
     String attribute = tokens.take(".") ? tokens.name() : "";
     if (tokens.take("=")) {
-      Expression value = expressions.any();
+      Expression value = expressions.expression();
       end();
       return (scope, out) -> {
-        set(names, attribute, value.in(scope), scope);
+        set(names, attribute, value.evaluate(scope), scope);
         return Flow.NEXT;
       };
     }
@@ -217,7 +218,7 @@ final class StatementParser {
     } else if (scope.get(names.getFirst()) instanceof Namespace namespace) {
       namespace.put(attribute, value);
     } else {
-      throw Values.impossible("a namespace", scope.get(names.getFirst()));
+      throw Values.typeError("a namespace", scope.get(names.getFirst()));
     }
   }
 
@@ -227,8 +228,8 @@ final class StatementParser {
     tokens.expect("(");
     while (!tokens.take(")")) {
       String parameter = tokens.name();
-      Expression usual = scope -> new Undefined(parameter);
-      parameters.put(parameter, tokens.take("=") ? expressions.any() : usual);
+      Expression undefined = scope -> new Undefined(parameter);
+      parameters.put(parameter, tokens.take("=") ? expressions.expression() : undefined);
       if (!tokens.peek().is(")")) {
         tokens.expect(",");
       }
@@ -240,19 +241,21 @@ final class StatementParser {
     return (scope, out) -> {
       Function call =
           (arguments, named) -> {
-            Scope own = new Scope(scope);
+            Scope inner = new Scope(scope);
             int i = 0;
             for (Map.Entry<String, Expression> parameter : parameters.entrySet()) {
               String key = parameter.getKey();
-              own.set(
+              inner.set(
                   key,
                   i < arguments.size()
                       ? arguments.get(i)
-                      : named.containsKey(key) ? named.get(key) : parameter.getValue().in(scope));
+                      : named.containsKey(key)
+                          ? named.get(key)
+                          : parameter.getValue().evaluate(scope));
               i++;
             }
             StringBuilder text = new StringBuilder();
-            body.run(own, text);
+            body.run(inner, text);
             return text.toString();
           };
       scope.set(name, call);

@@ -6,8 +6,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A template. Lines with nothing but a block vanish ({@code trim_blocks} and {@code lstrip_blocks}
- * in Python), as Hugging Face's transformers has it.
+ * A Jinja template with {@code trim_blocks} and {@code lstrip_blocks}, as in Hugging Face's
+ * transformers: lines that hold only a block tag produce no output.
  */
 public final class Template {
   private final Statement body;
@@ -26,10 +26,10 @@ public final class Template {
   }
 
   /**
-   * Fills it in.
+   * Renders the template.
    *
-   * @param variables texts, numbers, truth values, lists, maps and {@link Function}s
-   * @throws IllegalArgumentException if the template refuses them, or an operation is impossible
+   * @param variables strings, numbers, booleans, lists, maps and {@link Function}s
+   * @throws IllegalArgumentException if the template rejects them, or an operation is invalid
    */
   public String render(Map<String, ?> variables) {
     StringBuilder out = new StringBuilder();
@@ -42,8 +42,8 @@ public final class Template {
   }
 
   private static List<Long> range(List<@Nullable Object> arguments) {
-    long from = arguments.size() > 1 ? Values.whole(arguments.getFirst()) : 0;
-    long to = Values.whole(arguments.get(arguments.size() > 1 ? 1 : 0));
+    long from = arguments.size() > 1 ? Values.integer(arguments.getFirst()) : 0;
+    long to = Values.integer(arguments.get(arguments.size() > 1 ? 1 : 0));
     return LongStream.range(from, Math.min(to, from + 100_000)).boxed().toList();
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What can stand behind {@code is}. */
+/** Jinja's tests: {@code value is name}. */
 final class Tests {
   private Tests() {}
 
@@ -25,8 +25,8 @@ final class Tests {
       case "sequence", "iterable" ->
           value instanceof Collection || value instanceof Map || value instanceof String;
       case "callable" -> value instanceof Function;
-      case "odd" -> Math.floorMod(Values.whole(value), 2L) == 1;
-      case "even" -> Math.floorMod(Values.whole(value), 2L) == 0;
+      case "odd" -> Math.floorMod(Values.integer(value), 2L) == 1;
+      case "even" -> Math.floorMod(Values.integer(value), 2L) == 0;
       case "in" -> Values.contains(arguments.getFirst(), value);
       case "equalto", "eq", "sameas" -> Values.equal(value, arguments.getFirst());
       case "ne" -> !Values.equal(value, arguments.getFirst());

@@ -4,7 +4,7 @@ import java.util.List;
 import org.estafette.actor.tokenizer.jinja.Lexer.Kind;
 import org.estafette.actor.tokenizer.jinja.Lexer.Token;
 
-/** Goes through the tokens of a template. */
+/** A cursor over the tokens of a template. */
 final class TokenReader {
   private final List<Token> tokens;
   private int at;

@@ -1,7 +1,7 @@
 package org.estafette.actor.tokenizer.jinja;
 
 /**
- * What has no value. It is written as nothing and counts as false.
+ * An undefined value. It renders as an empty string and is falsy.
  *
  * @param name for messages
  */

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What operators do with values, as in Python. Whole numbers are longs, others doubles. */
+/** Operators with Python's semantics. Integers are longs, other numbers doubles. */
 final class Values {
   private Values() {}
 
@@ -62,7 +62,7 @@ final class Values {
       case String s -> s.contains(text(one));
       case Map<?, ?> m -> m.containsKey(one);
       case Collection<?> c -> c.stream().anyMatch(element -> equal(element, one));
-      case null, default -> throw impossible("in", all);
+      case null, default -> throw typeError("in", all);
     };
   }
 
@@ -99,14 +99,14 @@ final class Values {
     if (value instanceof Number n) {
       return n.doubleValue();
     }
-    throw impossible("a number", value);
+    throw typeError("a number", value);
   }
 
-  static long whole(@Nullable Object value) {
+  static long integer(@Nullable Object value) {
     if (value instanceof Long n) {
       return n;
     }
-    throw impossible("a whole number", value);
+    throw typeError("a whole number", value);
   }
 
   /** The elements of a list, the keys of a map, the characters of a text. */
@@ -116,11 +116,11 @@ final class Values {
       case Map<?, ?> m -> new ArrayList<>(m.keySet());
       case String s -> new ArrayList<>(s.codePoints().mapToObj(Character::toString).toList());
       case Undefined u -> new ArrayList<>();
-      case null, default -> throw impossible("a list", value);
+      case null, default -> throw typeError("a list", value);
     };
   }
 
-  static IllegalArgumentException impossible(String expected, @Nullable Object value) {
+  static IllegalArgumentException typeError(String expected, @Nullable Object value) {
     return new IllegalArgumentException(
         (value instanceof Undefined u ? u.name() + " is undefined" : text(value))
             + " (the template expects "

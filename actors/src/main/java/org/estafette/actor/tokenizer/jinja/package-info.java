@@ -1,6 +1,5 @@
 /**
- * Jinja templates as far as chat templates of language models use them, with the meaning that they
- * have in Python.
+ * The subset of Jinja that chat templates use, with Python's semantics.
  *
  * <p>May enter: templates and the values they are given. May not enter: files, models.
  */

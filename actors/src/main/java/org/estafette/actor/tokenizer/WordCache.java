@@ -8,21 +8,21 @@ import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Encodes a text word by word and remembers the words. Text repeats itself, so this is many times
- * as fast as the library, which is only asked for words that are new.
+ * Encodes a text word by word and caches the results. Text is repetitive, so this is many times
+ * faster than the library, which is called only for new words.
  *
- * <p>A word begins with a space behind something that is none, or with a mark behind a letter.
- * Where no token contains such a place ({@link TokenizerJson}), tokens on both sides of it do not
- * depend on each other.
+ * <p>A word starts at a space that follows a non-space, or at punctuation that follows a letter. If
+ * no token spans such a boundary ({@link TokenizerJson}), the two sides can be encoded
+ * independently.
  */
-final class Words {
-  /** Words that are remembered, at most; they take about 100 bytes each. */
-  private static final int MOST = 1 << 18;
+final class WordCache {
+  /** Each cached word takes about 100 bytes. */
+  private static final int MAX_WORDS = 1 << 18;
 
-  private static final int LONGEST = 64;
+  private static final int MAX_LENGTH = 64;
 
-  /** Stands before a word, so that it is none that begins a text. */
-  private static final String BEFORE = "a";
+  /** Prepended to a word, so that it is not encoded as the start of a text. */
+  private static final String PREFIX = "a";
 
   private final NativeTokenizer tokenizer;
   private final List<String> special;
@@ -30,42 +30,44 @@ final class Words {
   /** The last characters of all special tokens. */
   private final String ends;
 
-  /** Tokens of {@link #BEFORE}. */
-  private final int before;
+  private final int prefixTokens;
 
-  /** Characters that begin a word behind a letter. */
-  private final boolean[] marks = new boolean[0x7F];
+  /** Characters that start a word when they follow a letter. */
+  private final boolean[] punctuation = new boolean[0x7F];
 
-  private final ConcurrentHashMap<String, int[]> known = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<String, int[]> cache = new ConcurrentHashMap<>();
 
   /**
-   * @param special texts of special tokens, behind which a text begins anew
-   * @param atMarks whether words may also begin with a mark behind a letter
+   * @param special the special tokens; text after one is encoded like the start of a text
+   * @param atPunctuation whether punctuation after a letter also starts a word
    */
-  Words(NativeTokenizer tokenizer, Collection<String> special, boolean atMarks) {
+  WordCache(NativeTokenizer tokenizer, Collection<String> special, boolean atPunctuation) {
     this.tokenizer = tokenizer;
     this.special = List.copyOf(special);
     this.ends = special.stream().map(t -> t.substring(t.length() - 1)).collect(joining());
-    this.before = tokenizer.encode(BEFORE, false).length;
-    for (char c = 0; c < marks.length; c++) {
+    this.prefixTokens = tokenizer.encode(PREFIX, false).length;
+    for (char c = 0; c < punctuation.length; c++) {
       String mark = String.valueOf(c);
       // Special tokens stay whole.
-      marks[c] = atMarks && isMark(c) && special.stream().noneMatch(t -> t.contains(mark));
+      punctuation[c] =
+          atPunctuation && isPunctuation(c) && special.stream().noneMatch(t -> t.contains(mark));
     }
   }
 
-  /** Whether a word begins within a text, behind a space or else at a mark. */
-  static boolean cross(String text, boolean marks) {
+  /** Whether a text contains a word boundary, either at punctuation or at a space. */
+  static boolean containsBoundary(String text, boolean punctuation) {
     for (int at = 1; at < text.length(); at++) {
       char c = text.charAt(at);
-      if (marks ? isMark(c) && Character.isLetter(text.charAt(at - 1)) : begins(text, at)) {
+      if (punctuation
+          ? isPunctuation(c) && Character.isLetter(text.charAt(at - 1))
+          : begins(text, at)) {
         return true;
       }
     }
     return false;
   }
 
-  private static boolean isMark(char c) {
+  private static boolean isPunctuation(char c) {
     return c < 0x7F && c != ' ' && !Character.isLetterOrDigit(c);
   }
 
@@ -73,19 +75,19 @@ final class Words {
     return text.charAt(at) == ' ' && !isSpace(text.charAt(at - 1));
   }
 
-  /** Where the next word begins behind {@code from}, or the text's end. */
+  /** Start of the next word after {@code from}, or the end of the text. */
   private int next(String text, int from) {
     for (int at = from + 1; at < text.length(); at++) {
       char c = text.charAt(at);
-      if (c < marks.length
-          && (marks[c] ? Character.isLetter(text.charAt(at - 1)) : begins(text, at))) {
+      if (c < punctuation.length
+          && (punctuation[c] ? Character.isLetter(text.charAt(at - 1)) : begins(text, at))) {
         return at;
       }
     }
     return text.length();
   }
 
-  /** U+FFFD may be half a space. */
+  /** U+FFFD may be part of a multi-byte space. */
   private static boolean isSpace(char c) {
     return c == ' '
         || Character.isWhitespace(c)
@@ -112,16 +114,16 @@ final class Words {
     return Arrays.copyOf(tokens, count);
   }
 
-  /** The end of a word; one that ends with a special token goes on, because text begins there. */
+  /** The end of a word. Never directly after a special token, where a new text starts. */
   private int end(String text, int from) {
     int to = next(text, from);
-    while (to < text.length() && endsSpecially(text, to)) {
+    while (to < text.length() && endsWithSpecialToken(text, to)) {
       to = next(text, to);
     }
     return to;
   }
 
-  private boolean endsSpecially(String text, int to) {
+  private boolean endsWithSpecialToken(String text, int to) {
     if (ends.indexOf(text.charAt(to - 1)) < 0) {
       return false;
     }
@@ -134,12 +136,12 @@ final class Words {
   }
 
   private int[] word(String word) {
-    int[] tokens = known.get(word);
+    int[] tokens = cache.get(word);
     if (tokens == null) {
-      int[] all = tokenizer.encode(BEFORE + word, false);
-      tokens = Arrays.copyOfRange(all, before, all.length);
-      if (word.length() <= LONGEST && known.size() < MOST) {
-        known.put(word, tokens);
+      int[] all = tokenizer.encode(PREFIX + word, false);
+      tokens = Arrays.copyOfRange(all, prefixTokens, all.length);
+      if (word.length() <= MAX_LENGTH && cache.size() < MAX_WORDS) {
+        cache.put(word, tokens);
       }
     }
     return tokens;
