@@ -124,11 +124,6 @@ public final class Checkpoint {
       this.version = version;
     }
 
-    /** The parameters, for {@code model.safetensors}, with the tensor names of the layout. */
-    public Builder model(Layout layout, FlatVector parameters) {
-      return model(layout, parameters, UnaryOperator.identity());
-    }
-
     /**
      * The parameters, for {@code model.safetensors}.
      *
@@ -140,7 +135,7 @@ public final class Checkpoint {
       return this;
     }
 
-    /** Says that the parameters are adapters, for {@code adapter_model.safetensors}. */
+    /** Marks the parameters as adapters, to be written to {@code adapter_model.safetensors}. */
     public Builder adapters() {
       this.adapters = true;
       return this;
@@ -155,7 +150,7 @@ public final class Checkpoint {
     /** A vector of the training state, for {@code state.safetensors}: momentum, buffer, moments. */
     public Builder vector(String name, Layout layout, FlatVector vector) {
       if (vectors.stream().anyMatch(v -> v.name().equals(name))) {
-        throw new IllegalArgumentException("vector " + name + " is there twice");
+        throw new IllegalArgumentException("vector " + name + " was added twice");
       }
       vectors.add(new NamedVector(name, layout, vector));
       return this;
@@ -173,7 +168,7 @@ public final class Checkpoint {
         throw new IllegalArgumentException(
             "file "
                 + name
-                + " (expected a name of its own, of letters, digits, '.', '_' and '-', beginning"
+                + " (expected a unique name of letters, digits, '.', '_' and '-', beginning"
                 + " with a letter or digit)");
       }
       return this;

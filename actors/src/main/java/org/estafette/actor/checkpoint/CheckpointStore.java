@@ -1,9 +1,8 @@
 package org.estafette.actor.checkpoint;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.actor.checkpoint.Checkpoint.NamedVector;
 import org.estafette.actor.checkpoint.Manifest.FileEntry;
-import org.estafette.actor.checkpoint.Manifest.TensorEntry;
+import org.estafette.actor.fault.CrashInjection;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +42,8 @@ public final class CheckpointStore {
   private static final String WRITING = ".writing-";
   private static final String DELETING = ".deleting-";
   private static final AtomicLong WRITTEN = new AtomicLong();
-  private static final JsonMapper JSON =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
   private final Path folder;
-  private final long fileBytes;
   private volatile int keep;
   private volatile WriteGuard guard = WriteGuard.NONE;
   private volatile BooleanSupplier full = () -> false;
@@ -66,27 +62,26 @@ public final class CheckpointStore {
   }
 
   CheckpointStore(Path folder, int keep, @Nullable CrashPoints points) throws IOException {
-    this(folder, keep, points, WeightWriter.USUAL);
-  }
-
-  /**
-   * @param fileBytes most bytes of a file with weights
-   */
-  CheckpointStore(Path folder, int keep, @Nullable CrashPoints points, long fileBytes)
-      throws IOException {
     checkKeep(keep);
-    this.fileBytes = fileBytes;
     Files.createDirectories(folder);
     this.folder = folder;
     this.keep = keep;
-    this.disk =
-        new DurableFiles(
-            points == null ? WriteGuard.points(() -> guard.and(WriteGuard.full(full))) : points);
+    this.disk = new DurableFiles(points == null ? this::beforeChange : points);
+  }
+
+  private void beforeChange(CrashPoints.Step step, Path path) throws IOException {
+    String name = step.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    CrashInjection.reached(CrashInjection.CHECKPOINT + name);
+    guard.before(name, path);
+    if (step == CrashPoints.Step.WRITE && full.getAsBoolean()) {
+      throw new FileSystemException(
+          path.toString(), null, "No space left on device (injected fault)");
+    }
   }
 
   /** Sets the check that must pass before each change on disk. */
-  public void guard(WriteGuard asked) {
-    guard = asked;
+  public void guard(WriteGuard guard) {
+    this.guard = guard;
   }
 
   /** The folder that holds all checkpoints. */
@@ -101,8 +96,8 @@ public final class CheckpointStore {
   }
 
   /** Makes writes fail while {@code full} returns true, as on a full disk; for fault injection. */
-  public void diskFull(BooleanSupplier says) {
-    full = says;
+  public void diskFull(BooleanSupplier full) {
+    this.full = full;
   }
 
   /** Changes how many intact checkpoints are kept, from the next write on. */
@@ -203,12 +198,12 @@ public final class CheckpointStore {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       if (verify(target).ok()) {
         throw new CheckpointException(
-            target + ": the checkpoint is there already (expected a version of its own)");
+            target + ": the checkpoint already exists (expected a new version)");
       }
       setAside(target, "corrupt-");
     }
     // Unique, so that two processes can write the same version without mixing their files.
-    Path temporary = folder.resolve(WRITING + folderName(checkpoint.version()) + own());
+    Path temporary = folder.resolve(WRITING + folderName(checkpoint.version()) + uniqueSuffix());
     try {
       disk.makeFolder(temporary);
       List<FileEntry> files = writeFiles(temporary, checkpoint);
@@ -218,7 +213,7 @@ public final class CheckpointStore {
       disk.forceFolder(temporary);
       disk.rename(temporary, target);
     } catch (IOException e) {
-      withdraw(temporary, e);
+      deletePartial(temporary, e);
       throw e;
     }
     disk.forceFolder(folder);
@@ -232,12 +227,12 @@ public final class CheckpointStore {
     return target;
   }
 
-  private static String own() {
+  private static String uniqueSuffix() {
     return "." + ProcessHandle.current().pid() + "-" + WRITTEN.incrementAndGet();
   }
 
   /** Frees the space of the incomplete checkpoint: otherwise a full disk would stay full. */
-  private void withdraw(Path temporary, IOException cause) {
+  private void deletePartial(Path temporary, IOException cause) {
     try {
       disk.deleteFolder(temporary);
     } catch (IOException e) {
@@ -246,66 +241,25 @@ public final class CheckpointStore {
   }
 
   private List<FileEntry> writeFiles(Path into, Checkpoint checkpoint) throws IOException {
-    List<FileEntry> files = new ArrayList<>();
+    FolderWriter out = new FolderWriter(disk, into);
     NamedVector model = checkpoint.model();
-    new WeightWriter(SafetensorsWriter.ofVector(model.vector()), fileBytes)
+    new WeightWriter(
+            SafetensorsWriter.ofVector(model.vector()), WeightWriter.DEFAULT_MAX_FILE_BYTES)
         .write(
-            checkpoint.modelFile(),
-            model.layout(),
-            model.vector(),
-            checkpoint.modelNames(),
-            new WeightWriter.Target() {
-              @Override
-              public void tensors(String name, SafetensorsWriter writer) throws IOException {
-                files.add(writeTensors(into, name, writer));
-              }
-
-              @Override
-              public void bytes(String name, byte[] content) throws IOException {
-                files.add(writeBytes(into, name, content));
-              }
-            });
+            checkpoint.modelFile(), model.layout(), model.vector(), checkpoint.modelNames(), out);
     SafetensorsWriter state = new SafetensorsWriter();
     for (NamedVector v : checkpoint.vectors()) {
       state.add(v.layout(), v.vector(), Checkpoint.stateNames(v.name()));
     }
     if (!state.isEmpty()) {
-      files.add(writeTensors(into, Checkpoint.STATE, state));
+      out.tensors(Checkpoint.STATE, state);
     }
     Map<String, Object> config = checkpoint.modelConfig();
     if (config != null) {
-      files.add(writeBytes(into, Checkpoint.CONFIG, JSON.writeValueAsBytes(config)));
+      out.json(Checkpoint.CONFIG, config);
     }
-    for (Map.Entry<String, byte[]> file : checkpoint.files().entrySet()) {
-      files.add(writeBytes(into, file.getKey(), file.getValue()));
-    }
-    return files;
-  }
-
-  private FileEntry writeBytes(Path into, String name, byte[] content) throws IOException {
-    DurableFiles.Written written = disk.write(into.resolve(name), content);
-    return new FileEntry(name, written.bytes(), Manifest.hex(written.crc32c()), List.of());
-  }
-
-  private FileEntry writeTensors(Path into, String name, SafetensorsWriter writer)
-      throws IOException {
-    List<TensorEntry> tensors = new ArrayList<>();
-    DurableFiles.Written written =
-        disk.write(
-            into.resolve(name),
-            sink ->
-                writer
-                    .writeTo(sink)
-                    .forEach((t, crc) ->
-                        tensors.add(
-                            new TensorEntry(
-                                t.name(),
-                                t.dtype(),
-                                t.shape(),
-                                t.offset(),
-                                t.bytes(),
-                                Manifest.hex(crc)))));
-    return new FileEntry(name, written.bytes(), Manifest.hex(written.crc32c()), tensors);
+    out.files(checkpoint.files());
+    return out.entries();
   }
 
   private static void requireFinite(Checkpoint checkpoint) throws CheckpointException {
@@ -346,9 +300,9 @@ public final class CheckpointStore {
   }
 
   /** Frees the name of a corrupt checkpoint but keeps its folder for analysis. */
-  private void setAside(Path corrupt, String how) throws IOException {
+  private void setAside(Path corrupt, String prefix) throws IOException {
     for (int i = 1; ; i++) {
-      Path aside = folder.resolve(how + corrupt.getFileName() + "-" + i);
+      Path aside = folder.resolve(prefix + corrupt.getFileName() + "-" + i);
       if (!Files.exists(aside, LinkOption.NOFOLLOW_LINKS)) {
         disk.rename(corrupt, aside);
         disk.forceFolder(folder);

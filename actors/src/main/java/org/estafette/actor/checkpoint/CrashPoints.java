@@ -9,7 +9,6 @@ import java.nio.file.Path;
  */
 @FunctionalInterface
 interface CrashPoints {
-  /** Does nothing; used outside tests. */
   CrashPoints NONE = (step, path) -> {};
 
   /** The kind of change. */

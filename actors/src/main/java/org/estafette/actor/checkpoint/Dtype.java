@@ -1,6 +1,9 @@
 package org.estafette.actor.checkpoint;
 
-/** The element types of the safetensors format. Numbers are read of those that are floating. */
+/**
+ * The element types of the safetensors format. Only those that are {@link #isFloating} can be read
+ * into vectors.
+ */
 public enum Dtype {
   /** float64. */
   F64(8),
@@ -16,7 +19,7 @@ public enum Dtype {
   U32(4),
   /** float16, IEEE 754's half precision. */
   F16(2),
-  /** bfloat16: the first half of a float32. */
+  /** bfloat16: the upper 16 bits of a float32. */
   BF16(2),
   /** int16. */
   I16(2),
@@ -56,7 +59,7 @@ public enum Dtype {
         ((Float.isNaN(value) ? bits | 0x400000 : bits + 0x7fff + (bits >>> 16 & 1)) >>> 16);
   }
 
-  /** The number of which {@code bits} is the bfloat16. */
+  /** Widens a bfloat16. */
   static float ofBfloat16(short bits) {
     return Float.intBitsToFloat(bits << 16);
   }

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.Locale;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -107,8 +108,9 @@ public final class FencingEpochs {
       } catch (FileAlreadyExistsException e) {
         continue; // Another server was faster: try the next epoch.
       }
-      force(folder);
-      force(checkpoints);
+      DurableFiles disk = new DurableFiles(CrashPoints.NONE);
+      disk.forceFolder(folder);
+      disk.forceFolder(checkpoints);
       return new Claim(folder, epoch, holder);
     }
   }
@@ -180,18 +182,12 @@ public final class FencingEpochs {
   private static String nameOf(Path folder, long epoch) {
     try {
       return Files.readAllLines(folder.resolve(name(epoch))).getFirst();
-    } catch (IOException | java.util.NoSuchElementException e) {
+    } catch (IOException | NoSuchElementException e) {
       return "whose name cannot be read";
     }
   }
 
   private static String name(long epoch) {
     return String.format(Locale.ROOT, "epoch-%08d", epoch);
-  }
-
-  private static void force(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

@@ -16,8 +16,7 @@ import java.util.function.LongSupplier;
  * node on another machine, once it has lost the cluster, learns from it whether the server's
  * machine has died or only the network between them is cut.
  *
- * <p>Only changes count, and their time is that of the reader's clock, so that the machines' clocks
- * may differ.
+ * <p>Only changes matter, and they are timed with the reader's clock, so clock skew is harmless.
  */
 public final class HeartbeatFile {
   private final Path file;
@@ -26,7 +25,7 @@ public final class HeartbeatFile {
   private long changed;
 
   /**
-   * Begins to watch.
+   * Starts watching the file.
    *
    * @param checkpoints folder of the run's checkpoints
    * @param nanoTime a clock, such as {@link System#nanoTime}

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -63,8 +64,8 @@ record Manifest(
   static byte[] encode(
       String run, long version, List<FileEntry> files, Map<String, Object> attributes) {
     try {
-      Manifest open = new Manifest(SCHEMA, run, version, files, attributes, ZEROS);
-      byte[] bytes = JSON.writeValueAsBytes(open);
+      Manifest zeroed = new Manifest(SCHEMA, run, version, files, attributes, ZEROS);
+      byte[] bytes = JSON.writeValueAsBytes(zeroed);
       byte[] crc = hex(crc(bytes)).getBytes(StandardCharsets.US_ASCII);
       System.arraycopy(crc, 0, bytes, crcPosition(bytes), crc.length);
       return bytes;
@@ -84,10 +85,10 @@ record Manifest(
     if (at < 0) {
       throw new CheckpointException(file + ", offset " + bytes.length + ": no checksum at its end");
     }
-    byte[] open = bytes.clone();
-    System.arraycopy(ZEROS.getBytes(StandardCharsets.US_ASCII), 0, open, at, ZEROS.length());
+    byte[] zeroed = bytes.clone();
+    System.arraycopy(ZEROS.getBytes(StandardCharsets.US_ASCII), 0, zeroed, at, ZEROS.length());
     String seen = new String(bytes, at, ZEROS.length(), StandardCharsets.ISO_8859_1);
-    String computed = hex(crc(open));
+    String computed = hex(crc(zeroed));
     if (!seen.equals(computed)) {
       throw new CheckpointException(
           file + ", offset " + at + ": crc32c=" + seen + " (expected " + computed + ")");
@@ -104,10 +105,10 @@ record Manifest(
                 + ": use the version that wrote it)");
       }
       return JSON.readValue(bytes, Manifest.class);
-    } catch (java.io.IOException e) {
+    } catch (IOException e) {
       throw e instanceof CheckpointException c
           ? c
-          : new CheckpointException(file + ": no manifest: " + e.getMessage(), e);
+          : new CheckpointException(file + ": invalid manifest: " + e.getMessage(), e);
     }
   }
 

@@ -1,7 +1,5 @@
 package org.estafette.actor.checkpoint;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -12,7 +10,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 
 /**
- * A model to take away: a folder in the form of Hugging Face, without what a run needs to go on.
+ * A model to export as a Hugging Face folder, without training state.
  *
  * @param layout its tensors
  * @param parameters their values
@@ -26,54 +24,36 @@ public record ModelExport(
     UnaryOperator<String> names,
     Map<String, Object> config,
     Map<String, byte[]> files) {
-  private static final JsonMapper JSON =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 
   /**
-   * Writes the folder, which appears when it is complete.
+   * Writes the folder atomically.
    *
    * @param dtype F32, F16 or BF16
-   * @throws CheckpointException if there is something of that name
+   * @throws CheckpointException if the path already exists
    */
   public void write(Path folder, Dtype dtype) throws IOException {
-    write(folder, new WeightWriter(dtype, WeightWriter.USUAL));
+    write(folder, new WeightWriter(dtype, WeightWriter.DEFAULT_MAX_FILE_BYTES));
   }
 
   void write(Path folder, WeightWriter weights) throws IOException {
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
-      throw new CheckpointException(folder + " is there already (expected a new folder)");
+      throw new CheckpointException(folder + " already exists (expected a new folder)");
     }
     DurableFiles disk = new DurableFiles(CrashPoints.NONE);
     Path target = folder.toAbsolutePath().normalize();
     Path parent = target.getParent();
     if (parent == null) {
-      throw new CheckpointException(folder + " is no name of a new folder");
+      throw new CheckpointException(folder + " is not a valid name for a new folder");
     }
     Files.createDirectories(parent);
     Path temporary = parent.resolve(".writing-" + target.getFileName());
     disk.deleteFolder(temporary);
     disk.makeFolder(temporary);
     try {
-      weights.write(
-          Checkpoint.MODEL,
-          layout,
-          parameters,
-          names,
-          new WeightWriter.Target() {
-            @Override
-            public void tensors(String name, SafetensorsWriter writer) throws IOException {
-              disk.write(temporary.resolve(name), writer::writeTo);
-            }
-
-            @Override
-            public void bytes(String name, byte[] content) throws IOException {
-              disk.write(temporary.resolve(name), content);
-            }
-          });
-      disk.write(temporary.resolve(Checkpoint.CONFIG), JSON.writeValueAsBytes(config));
-      for (Map.Entry<String, byte[]> file : files.entrySet()) {
-        disk.write(temporary.resolve(file.getKey()), file.getValue());
-      }
+      FolderWriter out = new FolderWriter(disk, temporary);
+      weights.write(Checkpoint.MODEL, layout, parameters, names, out);
+      out.json(Checkpoint.CONFIG, config);
+      out.files(files);
       disk.forceFolder(temporary);
       disk.rename(temporary, target);
     } catch (IOException e) {

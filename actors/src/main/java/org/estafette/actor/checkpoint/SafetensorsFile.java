@@ -100,11 +100,6 @@ public final class SafetensorsFile implements AutoCloseable {
     return tensor;
   }
 
-  /** Fills a vector with the tensors of its layout, which have the same names in the file. */
-  public void readInto(Layout layout, FlatVector vector) throws CheckpointException {
-    readInto(layout, vector, UnaryOperator.identity());
-  }
-
   static void checkLength(Layout layout, FlatVector vector) {
     if (vector.length() != layout.length()) {
       throw new IllegalArgumentException(
@@ -179,7 +174,10 @@ public final class SafetensorsFile implements AutoCloseable {
 
   /** CRC32C of a tensor's bytes. */
   int checksum(StoredTensor tensor) {
-    MemorySegment from = segment(tensor);
+    return crc32c(segment(tensor));
+  }
+
+  static int crc32c(MemorySegment from) {
     CRC32C crc = new CRC32C();
     int chunk = 1 << 24;
     for (long done = 0; done < from.byteSize(); done += chunk) {

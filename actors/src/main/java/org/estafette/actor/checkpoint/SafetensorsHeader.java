@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ record SafetensorsHeader(
   static final int LENGTH_BYTES = 8;
 
   /** Longer headers are rejected before memory is allocated for them. */
-  static final long MOST_BYTES = 100_000_000;
+  static final long MAX_BYTES = 100_000_000;
 
   static final String METADATA = "__metadata__";
 
@@ -69,26 +70,26 @@ record SafetensorsHeader(
     }
     byte[] json = root.toString().getBytes(StandardCharsets.UTF_8);
     int padded = (json.length + 7) / 8 * 8;
-    if (padded > MOST_BYTES) {
+    if (padded > MAX_BYTES) {
       throw new IllegalArgumentException(
-          "header of " + padded + " bytes (expected at most " + MOST_BYTES + ")");
+          "header of " + padded + " bytes (expected at most " + MAX_BYTES + ")");
     }
     byte[] header = new byte[LENGTH_BYTES + padded];
     Arrays.fill(header, (byte) ' ');
-    ByteBuffer.wrap(header).order(java.nio.ByteOrder.LITTLE_ENDIAN).putLong(padded);
+    ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).putLong(padded);
     System.arraycopy(json, 0, header, LENGTH_BYTES, json.length);
     return header;
   }
 
   /** Checks the header's length against the file's length and the maximum; returns it. */
   static int checkLength(String file, long headerBytes, long fileBytes) throws CheckpointException {
-    if (headerBytes < 2 || headerBytes > MOST_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
+    if (headerBytes < 2 || headerBytes > MAX_BYTES || headerBytes > fileBytes - LENGTH_BYTES) {
       throw new CheckpointException(
           file
               + ", offset 0: header length="
               + Long.toUnsignedString(headerBytes)
               + " (expected 2 to "
-              + Math.min(MOST_BYTES, fileBytes - LENGTH_BYTES)
+              + Math.min(MAX_BYTES, fileBytes - LENGTH_BYTES)
               + ": the file has "
               + fileBytes
               + " bytes)");
@@ -151,13 +152,18 @@ record SafetensorsHeader(
       if (JSON.readTree(text) instanceof ObjectNode root) {
         return root;
       }
-      throw new CheckpointException(file + ", offset 8: the header is no JSON object");
+      throw new CheckpointException(file + ", offset 8: the header is not a JSON object");
     } catch (CharacterCodingException e) {
       throw new CheckpointException(file + ", offset 8: the header is not UTF-8", e);
     } catch (JsonProcessingException e) {
       long at = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getCharOffset());
       throw new CheckpointException(
-          file + ", offset " + (8 + at) + ": the header is no JSON: " + e.getOriginalMessage(), e);
+          file
+              + ", offset "
+              + (8 + at)
+              + ": the header is not valid JSON: "
+              + e.getOriginalMessage(),
+          e);
     }
   }
 

@@ -103,7 +103,7 @@ public final class SafetensorsWriter {
   private void add(String name, Dtype dtype, List<Long> shape, long bytes, Data data) {
     if (name.equals(SafetensorsHeader.METADATA) || !names.add(name)) {
       throw new IllegalArgumentException(
-          "tensor " + name + ": the name is taken (expected another than " + names + ")");
+          "tensor " + name + ": the name is taken (expected one not in " + names + ")");
     }
     sources.add(new Source(name, dtype, shape, bytes, data));
   }

@@ -1,12 +1,9 @@
 package org.estafette.actor.checkpoint;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -15,7 +12,6 @@ import org.estafette.memory.Layout;
 
 /** A checkpoint on disk that was intact when it was opened. Each method reads from disk. */
 public final class StoredCheckpoint {
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Path path;
   private final Manifest manifest;
@@ -35,7 +31,7 @@ public final class StoredCheckpoint {
     return manifest.run();
   }
 
-  /** Number of updates that the global model had had. */
+  /** Number of updates applied to the global model. */
   public long version() {
     return manifest.version();
   }
@@ -95,14 +91,5 @@ public final class StoredCheckpoint {
           path + ": no file " + name + " (expected one of " + files() + ")");
     }
     return Files.readAllBytes(path.resolve(name));
-  }
-
-  /** The contents of {@code config.json}; empty if there is none. */
-  public Map<String, Object> modelConfig() throws IOException {
-    if (!files().contains(Checkpoint.CONFIG)) {
-      return Map.of();
-    }
-    return JSON.readValue(
-        file(Checkpoint.CONFIG), new TypeReference<LinkedHashMap<String, Object>>() {});
   }
 }

@@ -18,8 +18,8 @@ public final class Transformers {
   }
 
   /**
-   * Maps tensor names of any model that transformers knows. Those of the Llama family are its own;
-   * all others are GPT-2's.
+   * Maps tensor names of any model that transformers knows. Names of the Llama family are
+   * unchanged; all others are treated as GPT-2's.
    */
   public static UnaryOperator<String> names() {
     return name -> name.startsWith("model.") ? name : gpt2Names().apply(name);

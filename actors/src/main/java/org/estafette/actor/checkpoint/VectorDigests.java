@@ -1,8 +1,6 @@
 package org.estafette.actor.checkpoint;
 
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -15,7 +13,6 @@ import org.estafette.memory.Float32Vector;
  * exactly the state that was saved.
  */
 public final class VectorDigests {
-  private static final long CHUNK = 1 << 26;
 
   private VectorDigests() {}
 
@@ -27,19 +24,15 @@ public final class VectorDigests {
   }
 
   private static String of(FlatVector vector) {
-    CRC32C crc = new CRC32C();
     if (vector instanceof Float32Vector floats) {
-      MemorySegment all = floats.segment();
-      for (long at = 0; at < all.byteSize(); at += CHUNK) {
-        crc.update(all.asSlice(at, Math.min(CHUNK, all.byteSize() - at)).asByteBuffer());
-      }
-    } else {
-      ByteBuffer one = ByteBuffer.allocate(Double.BYTES);
-      for (long i = 0; i < vector.length(); i++) {
-        crc.update(one.clear().putDouble(vector.get(i)).flip());
-      }
+      return Manifest.hex(SafetensorsFile.crc32c(floats.segment()));
     }
-    return HexFormat.of().toHexDigits((int) crc.getValue());
+    CRC32C crc = new CRC32C();
+    ByteBuffer one = ByteBuffer.allocate(Double.BYTES);
+    for (long i = 0; i < vector.length(); i++) {
+      crc.update(one.clear().putDouble(vector.get(i)).flip());
+    }
+    return Manifest.hex((int) crc.getValue());
   }
 
   /** As text: {@code momentum 1b2c3d4e, parameters 5f60718a}. */

@@ -41,14 +41,13 @@ final class Verifier {
         try {
           file(entry);
         } catch (NoSuchFileException e) {
-          problem(
-              entry.name(), null, -1, "the file is missing (expected " + entry.bytes() + " bytes)");
+          problem(entry.name(), "the file is missing (expected " + entry.bytes() + " bytes)");
         } catch (IOException e) {
-          problem(entry.name(), null, -1, e.toString());
+          problem(entry.name(), e.toString());
         }
       }
       if (manifest.files().stream().noneMatch(f -> WEIGHTS.contains(f.name()))) {
-        problem(Manifest.NAME, null, -1, "it names no " + Checkpoint.MODEL);
+        problem(Manifest.NAME, "it names no " + Checkpoint.MODEL);
       }
     }
     return new Verification(
@@ -65,13 +64,11 @@ final class Verifier {
     try {
       Manifest manifest = readManifest(folder);
       String name = CheckpointStore.folderName(manifest.version());
-      // A person may call it "best"; another version's name would mislead the search for the
-      // newest.
+      // Users may rename it, say to "best", but not to another version: that would mislead
+      // the search for the newest checkpoint.
       if (CheckpointStore.isVersion(folder) && !folder.endsWith(name)) {
         problem(
             Manifest.NAME,
-            null,
-            -1,
             "version="
                 + manifest.version()
                 + " (expected that of the folder, which is not "
@@ -80,9 +77,9 @@ final class Verifier {
       }
       return manifest;
     } catch (NoSuchFileException e) {
-      problem(Manifest.NAME, null, -1, "the file is missing: this is no finished checkpoint");
+      problem(Manifest.NAME, "the file is missing: this is not a finished checkpoint");
     } catch (IOException e) {
-      problem(Manifest.NAME, null, -1, e.toString());
+      problem(Manifest.NAME, e.toString());
     }
     return null;
   }
@@ -99,19 +96,19 @@ final class Verifier {
 
   private void file(FileEntry entry) throws IOException {
     if (!Checkpoint.isFileName(entry.name())) {
-      problem(entry.name(), null, -1, "no name of a checkpoint's file");
+      problem(entry.name(), "not a valid name for a checkpoint's file");
       return;
     }
     Path file = folder.resolve(entry.name());
     long size = Files.size(file);
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-      problem(entry.name(), null, -1, "not a regular file");
+      problem(entry.name(), "not a regular file");
       return;
     }
     if (size != entry.bytes()) {
       problem(
           entry.name(),
-          firstTensorBehind(entry, size),
+          firstTruncatedTensor(entry, size),
           Math.min(size, entry.bytes()),
           "the file has " + size + " bytes (expected " + entry.bytes() + ")");
       return;
@@ -128,7 +125,7 @@ final class Verifier {
     }
   }
 
-  private static @Nullable String firstTensorBehind(FileEntry entry, long size) {
+  private static @Nullable String firstTruncatedTensor(FileEntry entry, long size) {
     for (TensorEntry t : entry.tensors()) {
       if (t.offset() + t.bytes() > size) {
         return t.name();
@@ -202,6 +199,10 @@ final class Verifier {
       }
     }
     return (int) crc.getValue();
+  }
+
+  private void problem(String file, String text) {
+    problem(file, null, -1, text);
   }
 
   private void problem(String file, @Nullable String tensor, long offset, String text) {

@@ -20,9 +20,9 @@ import org.estafette.memory.TensorSpec;
 import org.estafette.topology.NameSuggestion;
 
 /**
- * The tensors of a model's folder in the form of Hugging Face: {@code model.safetensors}, or
- * several files and {@code model.safetensors.index.json}, which says where each tensor is. A folder
- * with adapters only has them in {@code adapter_model.safetensors}.
+ * The tensors of a Hugging Face model folder: {@code model.safetensors}, or several files and
+ * {@code model.safetensors.index.json}, which says where each tensor is. A folder with adapters
+ * only has them in {@code adapter_model.safetensors}.
  */
 public final class WeightFiles implements AutoCloseable {
   static final String INDEX = "model.safetensors.index.json";
@@ -83,7 +83,7 @@ public final class WeightFiles implements AutoCloseable {
                 + entry.getKey()
                 + " is in "
                 + name
-                + " (expected a file beside it)");
+                + " (expected a file in the same folder)");
       }
       SafetensorsFile file = opened.get(name);
       if (file == null) {

@@ -1,7 +1,6 @@
 package org.estafette.actor.checkpoint;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,45 +16,39 @@ import org.estafette.memory.TensorSpec;
  * index if that would be large.
  *
  * @param dtype type of the numbers
- * @param most bytes of a file, unless a single tensor has more
+ * @param maxFileBytes size limit of a file; only a single larger tensor may exceed it
  */
-record WeightWriter(Dtype dtype, long most) {
+record WeightWriter(Dtype dtype, long maxFileBytes) {
   /** 5 GB, the limit in Python's transformers. */
-  static final long USUAL = 5_000_000_000L;
-
-  private static final JsonMapper JSON =
-      JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
-
-  /** Receives the files. */
-  interface Target {
-    void tensors(String name, SafetensorsWriter writer) throws IOException;
-
-    void bytes(String name, byte[] content) throws IOException;
-  }
+  static final long DEFAULT_MAX_FILE_BYTES = 5_000_000_000L;
 
   /**
    * Writes all tensors.
    *
-   * @param whole name of the file if there is one only
+   * @param singleName file name to use if one file is enough
    */
   void write(
-      String whole, Layout layout, FlatVector vector, UnaryOperator<String> names, Target target)
+      String singleName,
+      Layout layout,
+      FlatVector vector,
+      UnaryOperator<String> names,
+      FolderWriter out)
       throws IOException {
     List<List<TensorSpec>> parts = parts(layout);
     if (parts.size() == 1) {
-      target.tensors(whole, file(parts.getFirst(), vector, names));
+      out.tensors(singleName, file(parts.getFirst(), vector, names));
       return;
     }
-    ObjectNode index = JSON.createObjectNode();
+    ObjectNode index = JsonNodeFactory.instance.objectNode();
     index.putObject("metadata").put("total_size", layout.parameters() * dtype.bytes());
-    ObjectNode places = index.putObject("weight_map");
+    ObjectNode weightMap = index.putObject("weight_map");
     for (int i = 0; i < parts.size(); i++) {
       String name =
           String.format(Locale.ROOT, "model-%05d-of-%05d.safetensors", i + 1, parts.size());
-      parts.get(i).forEach(tensor -> places.put(names.apply(tensor.name()), name));
-      target.tensors(name, file(parts.get(i), vector, names));
+      parts.get(i).forEach(tensor -> weightMap.put(names.apply(tensor.name()), name));
+      out.tensors(name, file(parts.get(i), vector, names));
     }
-    target.bytes(WeightFiles.INDEX, JSON.writeValueAsBytes(index));
+    out.json(WeightFiles.INDEX, index);
   }
 
   private SafetensorsWriter file(
@@ -73,7 +66,7 @@ record WeightWriter(Dtype dtype, long most) {
     long bytes = 0;
     for (TensorSpec tensor : layout.tensors()) {
       long size = tensor.size() * dtype.bytes();
-      if (parts.isEmpty() || bytes + size > most) {
+      if (parts.isEmpty() || bytes + size > maxFileBytes) {
         parts.add(new ArrayList<>());
         bytes = 0;
       }

@@ -15,7 +15,7 @@ import org.estafette.actor.checkpoint.CrashPoints.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stops the world before every change to the file system, and looks at what a restart finds. */
+/** Crashes before each change to the file system and checks what a restart finds. */
 class CheckpointCrashTest {
   @TempDir Path folder;
 
@@ -24,12 +24,12 @@ class CheckpointCrashTest {
     private static final long serialVersionUID = 1;
   }
 
-  private record Taken(Step step, Path path) {}
+  private record RecordedStep(Step step, Path path) {}
 
-  /** Crashes at one step, and can then take from the disk what nobody had forced onto it. */
+  /** Crashes at one step, and can then discard whatever was not forced to disk. */
   private static final class Disk implements CrashPoints {
     private final int crashAt;
-    private final List<Taken> taken = new ArrayList<>();
+    private final List<RecordedStep> taken = new ArrayList<>();
 
     Disk(int crashAt) {
       this.crashAt = crashAt;
@@ -40,7 +40,7 @@ class CheckpointCrashTest {
       if (taken.size() == crashAt) {
         throw new Crash();
       }
-      taken.add(new Taken(step, path));
+      taken.add(new RecordedStep(step, path));
     }
 
     /**
@@ -50,7 +50,7 @@ class CheckpointCrashTest {
      */
     void losePower(boolean forcing) throws IOException {
       for (int i = taken.size() - 1; i >= 0; i--) {
-        Taken t = taken.get(i);
+        RecordedStep t = taken.get(i);
         if (t.step() == Step.RENAME && !forced(i, Step.FORCE_FOLDER, t.path().getParent())) {
           Path before = origin(i, t.path());
           if (Files.exists(t.path()) && !Files.exists(before)) {
@@ -59,7 +59,7 @@ class CheckpointCrashTest {
         }
       }
       for (int i = 0; i < taken.size(); i++) {
-        Taken t = taken.get(i);
+        RecordedStep t = taken.get(i);
         boolean lost = !forcing || !forced(i, Step.FORCE, t.path());
         if (t.step() == Step.OPEN && lost) {
           truncate(t.path());
@@ -69,7 +69,7 @@ class CheckpointCrashTest {
     }
 
     private boolean forced(int after, Step step, Path path) {
-      return taken.subList(after, taken.size()).contains(new Taken(step, path));
+      return taken.subList(after, taken.size()).contains(new RecordedStep(step, path));
     }
 
     private Path origin(int at, Path renamed) {
@@ -125,7 +125,7 @@ class CheckpointCrashTest {
 
   private int unsound;
 
-  private interface Aftermath {
+  private interface AfterCrash {
     void happen(Disk disk) throws IOException;
   }
 
@@ -138,7 +138,7 @@ class CheckpointCrashTest {
   }
 
   /** Returns the number of steps that a write takes. */
-  private int crashEverywhere(String name, Aftermath downing, boolean demandSound)
+  private int crashEverywhere(String name, AfterCrash downing, boolean demandSound)
       throws IOException {
     Path old = new CheckpointStore(folder.resolve(name), 1).write(checkpoint(1));
     for (int crashAt = 0; ; crashAt++) {

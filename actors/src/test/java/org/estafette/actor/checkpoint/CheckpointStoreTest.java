@@ -119,7 +119,7 @@ class CheckpointStoreTest {
     Path path = store.write(checkpoint(8));
     assertThatThrownBy(() -> store.write(checkpoint(8)))
         .isInstanceOf(CheckpointException.class)
-        .hasMessageContaining("there already");
+        .hasMessageContaining("already exists");
     flip(path.resolve("model.safetensors"), -3);
     store.write(checkpoint(8));
 
@@ -132,18 +132,19 @@ class CheckpointStoreTest {
   void shouldNeverPromoteNanOrInfinity() throws IOException {
     store.write(checkpoint(1));
     for (float bad : new float[] {Float.NaN, Float.POSITIVE_INFINITY}) {
-      Float32Vector spoiled = vector(2);
-      spoiled.set(LAYOUT.get("h.0.ln_1.bias").offset() + 2, bad);
-      assertThatThrownBy(
-              () -> store.write(Checkpoint.builder("run-1", 2).model(LAYOUT, spoiled).build()))
+      Float32Vector corrupt = vector(2);
+      corrupt.set(LAYOUT.get("h.0.ln_1.bias").offset() + 2, bad);
+      assertThatThrownBy(() ->
+              store.write(
+                  Checkpoint.builder("run-1", 2).model(LAYOUT, corrupt, name -> name).build()))
           .isInstanceOf(CheckpointException.class)
           .hasMessageContaining(
               "version 2 of run run-1: model, tensor h.0.ln_1.bias: element 2 is");
       assertThatThrownBy(() ->
               store.write(
                   Checkpoint.builder("run-1", 2)
-                      .model(LAYOUT, vector(2))
-                      .vector("momentum", LAYOUT, spoiled)
+                      .model(LAYOUT, vector(2), name -> name)
+                      .vector("momentum", LAYOUT, corrupt)
                       .build()))
           .isInstanceOf(CheckpointException.class)
           .hasMessageContaining("momentum, tensor h.0.ln_1.bias");

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two who would be the server, and one folder. */
+/** Two servers compete for one folder. */
 class FencingEpochsTest {
   @TempDir Path folder;
 
@@ -34,7 +34,7 @@ class FencingEpochsTest {
   }
 
   @Test
-  void shouldTellTheRunAndTheProcessOfTheHighestEpoch() throws IOException {
+  void shouldReportTheRunAndTheProcessOfTheHighestEpoch() throws IOException {
     assertThat(FencingEpochs.process(folder)).isEmpty();
     assertThat(FencingEpochs.run(folder)).isEmpty();
     FencingEpochs.claim(folder, 1, "of this process 1", 9);
@@ -97,7 +97,7 @@ class FencingEpochsTest {
   }
 
   @Test
-  void shouldGiveNoNameToACheckpointWhoseServerIsSupersededWhileItIsWritten() throws IOException {
+  void shouldNotPublishACheckpointWhoseServerIsSupersededWhileItIsWritten() throws IOException {
     CheckpointStore store = new CheckpointStore(folder, 3);
     FencingEpochs.Claim former = FencingEpochs.claim(folder, 1, "former", 9);
     int[] writes = {0};
@@ -115,9 +115,8 @@ class FencingEpochsTest {
   }
 
   @Test
-  void shouldKeepWholeWhatTwoWriteIntoOneFolderAtATime() throws Exception {
-    // Without claims, as two processes of an older release would: each file and folder is one's
-    // own.
+  void shouldKeepCheckpointsIntactWithTwoConcurrentWriters() throws Exception {
+    // No claims, as with two processes of an older release: their files must not mix.
     CheckpointStore one = new CheckpointStore(folder, 100);
     CheckpointStore other = new CheckpointStore(folder, 100);
     try (ExecutorService both = Executors.newFixedThreadPool(2)) {
@@ -132,9 +131,8 @@ class FencingEpochsTest {
         try {
           other.write(checkpoint(version));
         } catch (IOException e) {
-          // The other has taken the half-written one away as a leftover, or a leftover is gone
-          // before
-          // it is looked at: refused, never half there.
+          // The other writer deleted this partial checkpoint, or a leftover vanished first.
+          // The write may fail, but must never publish a partial checkpoint.
           assertThat(e).hasMessageContaining("-version-");
         }
       }

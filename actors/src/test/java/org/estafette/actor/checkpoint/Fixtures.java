@@ -2,12 +2,14 @@ package org.estafette.actor.checkpoint;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.Map;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
-/** Small checkpoints whose every number tells their version. */
+/** Small checkpoints whose values are derived from their version. */
 final class Fixtures {
   static final Layout LAYOUT =
       Layout.builder().add("wte.weight", 3, 4).add("h.0.ln_1.bias", 4).build();
@@ -34,7 +36,7 @@ final class Fixtures {
         .build();
   }
 
-  /** Every part of a checkpoint is that of its version: no mix. */
+  /** Asserts that all parts of a checkpoint belong to its version. */
   static void assertWhole(StoredCheckpoint stored) throws IOException {
     long version = stored.version();
     Float32Vector read = Float32Vector.allocate(LAYOUT.length());
@@ -44,7 +46,9 @@ final class Fixtures {
     assertSame(read, vector(version + 0.5));
     assertThat(new String(stored.file("effective.conf"))).isEqualTo("version = " + version);
     assertThat(((Number) stored.attributes().get("tokens")).longValue()).isEqualTo(version * 1000);
-    assertThat(stored.modelConfig()).containsEntry("model_type", "gpt2").containsEntry("n_embd", 4);
+    JsonNode config = new ObjectMapper().readTree(stored.file(Checkpoint.CONFIG));
+    assertThat(config.path("model_type").textValue()).isEqualTo("gpt2");
+    assertThat(config.path("n_embd").intValue()).isEqualTo(4);
     assertThat(stored.run()).isEqualTo("run-1");
   }
 

@@ -37,7 +37,7 @@ final class HeartbeatFileTest {
     now += 20_000_000_000L;
     Path file = checkpoints.resolve("epochs").resolve("alive");
     Files.delete(file);
-    Files.createDirectory(file); // Whoever reads it gets an error.
+    Files.createDirectory(file); // Makes reading it fail.
     assertThat(sign.silence()).contains(Duration.ZERO);
   }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Files of tensors: opened and read whole, or refused by naming the file. */
+/** A safetensors file is either read completely or rejected with its name in the message. */
 public final class SafetensorsFuzz {
   private SafetensorsFuzz() {}
 
@@ -38,7 +38,7 @@ public final class SafetensorsFuzz {
     }
   }
 
-  /** Files that are sound, and one that is empty. */
+  /** Valid files, and an empty one. */
   public static List<byte[]> seeds() {
     List<byte[]> files = new ArrayList<>();
     files.add(file("{\"a\":{\"dtype\":\"F32\",\"shape\":[2,2],\"data_offsets\":[0,16]}}", 16));

@@ -42,7 +42,7 @@ class SafetensorsTest {
 
     try (SafetensorsFile file = SafetensorsFile.open(path)) {
       FlatVector copy = precision.zeros(LAYOUT.length());
-      file.readInto(LAYOUT, copy);
+      file.readInto(LAYOUT, copy, name -> name);
       for (long i = 0; i < vector.length(); i++) {
         assertThat(copy.get(i)).isEqualTo(vector.get(i));
       }
@@ -76,7 +76,7 @@ class SafetensorsTest {
     Float32Vector expected = Float32Vector.allocate(LAYOUT.length());
     expected.copyFrom(random(Precision.FLOAT64, 1));
     try (SafetensorsFile file = SafetensorsFile.open(path)) {
-      file.readInto(LAYOUT, narrow);
+      file.readInto(LAYOUT, narrow, name -> name);
     }
     // Random vectors are zero in the padding.
     for (long i = 0; i < narrow.length(); i++) {
@@ -96,7 +96,7 @@ class SafetensorsTest {
       Path path = write(new SafetensorsWriter().add(layout, vector));
       FlatVector copy = precision.zeros(layout.length());
       try (SafetensorsFile file = SafetensorsFile.open(path)) {
-        file.readInto(layout, copy);
+        file.readInto(layout, copy, name -> name);
       }
       copy.axpy(-1, vector);
       assertThat(copy.squaredNorm()).isZero();
@@ -149,8 +149,8 @@ class SafetensorsTest {
           """
           []                                                                         | begins with byte 91
           {"w":1}                                                                    | tensor w: NUMBER (expected an object)
-          {"w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]} , }                  | no JSON
-          {"w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}} {}                  | no JSON
+          {"w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]} , }                  | not valid JSON
+          {"w":{"dtype":"F32","shape":[2],"data_offsets":[0,8]}} {}                  | not valid JSON
           {"w":{"dtype":"F32","shape":[1],"data_offsets":[0,4]},"w":{"dtype":"F32","shape":[1],"data_offsets":[4,8]}} | Duplicate
           {"w":{"dtype":"F12","shape":[4],"data_offsets":[0,8]}}                     | dtype="F12" (expected one of [F64, I64,
           {"w":{"shape":[2],"data_offsets":[0,8]}}                                   | dtype=
@@ -210,7 +210,7 @@ class SafetensorsTest {
     Layout layout = Layout.builder().add("a", 1).add("b", 1).add("c", 1).build();
     Float32Vector vector = Float32Vector.allocate(layout.length());
     try (SafetensorsFile file = SafetensorsFile.open(path)) {
-      file.readInto(layout, vector);
+      file.readInto(layout, vector, name -> name);
     }
     assertThat(vector.get(0)).isEqualTo(-1.5);
     assertThat(vector.get(16)).isEqualTo(0.3f);
@@ -218,7 +218,7 @@ class SafetensorsTest {
   }
 
   @Test
-  void shouldRefuseHeaderLengthsThatCannotBe() throws IOException {
+  void shouldRefuseImpossibleHeaderLengths() throws IOException {
     for (long length : new long[] {0, 1, -1, Long.MIN_VALUE, 100_000_001, 1L << 40, 93}) {
       byte[] bytes = new byte[100];
       ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putLong(length);
@@ -234,11 +234,11 @@ class SafetensorsTest {
     Path path = write(writer(random(Precision.FLOAT32, 3)));
     try (SafetensorsFile file = SafetensorsFile.open(path)) {
       Float32Vector target = Float32Vector.allocate(32);
-      assertThatThrownBy(() -> file.readInto(Layout.of("absent", 32), target))
+      assertThatThrownBy(() -> file.readInto(Layout.of("absent", 32), target, name -> name))
           .isInstanceOf(CheckpointException.class)
           .hasMessageContaining("no tensor absent")
           .hasMessageContaining("bias");
-      assertThatThrownBy(() -> file.readInto(Layout.of("bias", 32), target))
+      assertThatThrownBy(() -> file.readInto(Layout.of("bias", 32), target, name -> name))
           .isInstanceOf(CheckpointException.class)
           .hasMessageContaining("tensor bias")
           .hasMessageContaining("of shape [17] (expected F32, F16, BF16 or F64 of shape [32])");

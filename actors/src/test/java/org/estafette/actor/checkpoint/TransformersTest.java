@@ -15,7 +15,7 @@ import org.estafette.memory.Layout;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holds a GPT's checkpoint to the names and shapes of GPT2LMHeadModel's state. */
+/** Checks a GPT's checkpoint against the names and shapes of GPT2LMHeadModel's state. */
 class TransformersTest {
   @TempDir Path folder;
 
