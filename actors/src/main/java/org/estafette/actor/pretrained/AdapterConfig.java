@@ -14,21 +14,20 @@ import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 
 /**
- * {@code adapter_config.json} of Python's peft: which model the adapters beside it belong to.
+ * {@code adapter_config.json} of Python's peft: names the base model of a folder's adapters.
  *
  * @param base folder of the model
  * @param lora which of its matrices are adapted
  */
 public record AdapterConfig(Path base, LoraConfig lora) {
-  /** Its name. */
+  /** The file name. */
   public static final String NAME = "adapter_config.json";
 
-  /** What peft puts before the names of all adapters. */
+  /** The prefix of all adapter tensor names in peft. */
   private static final String PREFIX = "base_model.model.";
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Reads the one in a folder. */
   static AdapterConfig read(Path folder) throws IOException {
     Path file = folder.resolve(NAME);
     JsonNode json = JSON.readTree(file.toFile());
@@ -40,16 +39,16 @@ public record AdapterConfig(Path base, LoraConfig lora) {
       c.expect("use_rslora", false);
       JsonNode targets = json.path("target_modules");
       List<String> names =
-          targets.isTextual() ? List.of(targets.asText()) : c.words("target_modules");
-      Path base = Path.of(c.word("base_model_name_or_path", ""));
+          targets.isTextual() ? List.of(targets.asText()) : c.strings("target_modules");
+      Path base = Path.of(c.string("base_model_name_or_path", ""));
       Path found = base.isAbsolute() ? base : folder.toAbsolutePath().resolve(base).normalize();
       if (!Files.isDirectory(found)) {
-        throw c.refused("base_model_name_or_path", "the folder of the model that was adapted");
+        throw c.unsupported("base_model_name_or_path", "the folder of the model that was adapted");
       }
       return new AdapterConfig(
           found,
           new LoraConfig(
-              c.whole("r", 8),
+              c.positiveInt("r", 8),
               c.number("lora_alpha", 8),
               names.equals(List.of("all-linear")) ? List.of(LoraConfig.ALL) : names));
     } catch (IllegalArgumentException e) {
@@ -58,7 +57,7 @@ public record AdapterConfig(Path base, LoraConfig lora) {
   }
 
   /**
-   * Its content for adapters that we have trained.
+   * The file's content for adapters trained here.
    *
    * @param base folder of the model
    * @param transposed whether the model's matrices are stored inputs × outputs

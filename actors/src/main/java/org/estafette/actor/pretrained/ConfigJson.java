@@ -20,7 +20,7 @@ final class ConfigJson {
     return root.hasNonNull(key);
   }
 
-  /** Whether the key is there and null. */
+  /** Whether the key is explicitly null. */
   boolean isNull(String key) {
     return root.path(key).isNull();
   }
@@ -30,86 +30,85 @@ final class ConfigJson {
     return new ConfigJson(root.path(key));
   }
 
-  /** Elements of a list of words; empty if there is none. */
-  List<String> words(String key) {
+  /** A list of strings; empty if the key is missing. */
+  List<String> strings(String key) {
     return root.path(key).valueStream().map(JsonNode::asText).toList();
   }
 
-  int whole(String key, int otherwise) {
+  int positiveInt(String key, int defaultValue) {
     JsonNode value = root.path(key);
     if (!has(key)) {
-      return otherwise;
+      return defaultValue;
     }
     if (!value.isIntegralNumber() || !value.canConvertToInt() || value.intValue() < 1) {
-      throw refused(key, "a whole number >= 1");
+      throw unsupported(key, "a whole number >= 1");
     }
     return value.intValue();
   }
 
-  double number(String key, double otherwise) {
+  double number(String key, double defaultValue) {
     if (!has(key)) {
-      return otherwise;
+      return defaultValue;
     }
     if (!root.path(key).isNumber()) {
-      throw refused(key, "a number");
+      throw unsupported(key, "a number");
     }
     return root.path(key).doubleValue();
   }
 
-  /** A number without which the model would be another one. */
+  /** A required number. */
   double number(String key) {
     if (!has(key)) {
-      throw refused(key, "a number");
+      throw unsupported(key, "a number");
     }
     return number(key, 0);
   }
 
-  boolean flag(String key, boolean otherwise) {
+  boolean flag(String key, boolean defaultValue) {
     if (!has(key)) {
-      return otherwise;
+      return defaultValue;
     }
     if (!root.path(key).isBoolean()) {
-      throw refused(key, "true or false");
+      throw unsupported(key, "true or false");
     }
     return root.path(key).booleanValue();
   }
 
-  String word(String key, String otherwise) {
-    return has(key) ? root.path(key).asText() : otherwise;
+  String string(String key, String defaultValue) {
+    return has(key) ? root.path(key).asText() : defaultValue;
   }
 
-  /** Refuses a value other than these. Without one the first counts. */
+  /** Rejects any value but these. The first is the default. */
   String oneOf(String key, String... known) {
-    String value = word(key, known[0]);
+    String value = string(key, known[0]);
     if (!Arrays.asList(known).contains(value)) {
-      throw refused(key, known.length == 1 ? known[0] : "one of " + String.join(", ", known));
+      throw unsupported(key, known.length == 1 ? known[0] : "one of " + String.join(", ", known));
     }
     return value;
   }
 
-  /** Refuses a switch in another position. */
+  /** Rejects any other value; the key may be missing. */
   void expect(String key, boolean known) {
     if (flag(key, known) != known) {
-      throw refused(key, String.valueOf(known));
+      throw unsupported(key, String.valueOf(known));
     }
   }
 
-  /** Refuses another number. */
+  /** Rejects any other value; the key may be missing. */
   void expect(String key, double known) {
     if (number(key, known) != known) {
-      throw refused(key, String.valueOf(known));
+      throw unsupported(key, String.valueOf(known));
     }
   }
 
-  /** Refuses a key whatever it says. */
-  void without(String key, String why) {
+  void expectAbsent(String key, String why) {
     if (has(key)) {
       throw new UnknownModelException(
           String.format(Locale.ROOT, "it has %s (expected none: %s)", key, why));
     }
   }
 
-  UnknownModelException refused(String key, String expected) {
+  UnknownModelException unsupported(String key, String expected) {
     String seen = root.path(key).isMissingNode() ? "missing" : root.path(key).toString();
     return new UnknownModelException(
         String.format(Locale.ROOT, "%s=%s (expected %s)", key, seen, expected));

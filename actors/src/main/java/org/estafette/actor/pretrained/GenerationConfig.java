@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** {@code generation_config.json}: where a text begins and ends. */
+/** {@code generation_config.json}: the IDs of the BOS, EOS and padding tokens. */
 public final class GenerationConfig {
   private static final String NAME = "generation_config.json";
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -14,10 +14,10 @@ public final class GenerationConfig {
   private GenerationConfig() {}
 
   /**
-   * A tokenizer's files with a generation_config.json among them.
+   * Adds a generation_config.json to a tokenizer's files.
    *
-   * @param files may have one already, which stays
-   * @param config of the model, which knows its special tokens
+   * @param files returned unchanged if empty or if they already include one
+   * @param config the model's config.json, which has the IDs
    */
   public static Map<String, byte[]> complete(
       Map<String, byte[]> files, Map<String, Object> config) {

@@ -7,20 +7,20 @@ final class GptReader {
   private GptReader() {}
 
   static GptConfig read(ConfigJson c) {
-    // All three are the approximation by tanh.
+    // All three are the tanh approximation.
     c.oneOf("activation_function", "gelu_new", "gelu_pytorch_tanh", "gelu_fast");
     c.expect("layer_norm_epsilon", 1e-5);
     c.expect("scale_attn_weights", true);
     c.expect("scale_attn_by_inverse_layer_idx", false);
     c.expect("add_cross_attention", false);
-    int width = c.whole("n_embd", c.whole("hidden_size", 768));
+    int width = c.positiveInt("n_embd", c.positiveInt("hidden_size", 768));
     return new GptConfig(
-        c.whole("vocab_size", 50257),
-        c.whole("n_positions", c.whole("max_position_embeddings", 1024)),
-        c.whole("n_layer", c.whole("num_hidden_layers", 12)),
-        c.whole("n_head", c.whole("num_attention_heads", 12)),
+        c.positiveInt("vocab_size", 50257),
+        c.positiveInt("n_positions", c.positiveInt("max_position_embeddings", 1024)),
+        c.positiveInt("n_layer", c.positiveInt("num_hidden_layers", 12)),
+        c.positiveInt("n_head", c.positiveInt("num_attention_heads", 12)),
         width,
-        c.whole("n_inner", 4 * width),
+        c.positiveInt("n_inner", 4 * width),
         c.flag("tie_word_embeddings", true));
   }
 }

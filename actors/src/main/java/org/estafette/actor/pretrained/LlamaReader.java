@@ -14,61 +14,63 @@ import org.estafette.algorithm.model.llama.Rotary;
 final class LlamaReader {
   private static final String SLIDING = "sliding_attention";
 
-  private static final Map<String, Member> MEMBERS =
+  private static final Map<String, Defaults> DEFAULTS =
       Map.of(
-          "llama", new Member(32000, 11008, 0, 0, 2048),
-          "mistral", new Member(32000, 14336, 8, 0, 131072),
-          "qwen2", new Member(151936, 22016, 32, 0, 32768),
-          "qwen3", new Member(151936, 22016, 32, 128, 32768));
+          "llama", new Defaults(32000, 11008, 0, 0, 2048),
+          "mistral", new Defaults(32000, 14336, 8, 0, 131072),
+          "qwen2", new Defaults(151936, 22016, 32, 0, 32768),
+          "qwen3", new Defaults(151936, 22016, 32, 128, 32768));
 
   /**
-   * Values that a config.json of a family member may leave out.
+   * Defaults of one model type.
    *
    * @param keyHeads 0 for as many as there are heads
    * @param headWidth 0 for the width divided by the heads
    */
-  private record Member(int vocabulary, int inner, int keyHeads, int headWidth, int positions) {}
+  private record Defaults(int vocabulary, int inner, int keyHeads, int headWidth, int positions) {}
 
   private final ConfigJson c;
   private final String type;
-  private final Member member;
+  private final Defaults defaults;
 
-  private LlamaReader(ConfigJson config, String type, Member member) {
+  private LlamaReader(ConfigJson config, String type, Defaults defaults) {
     this.c = config;
     this.type = type;
-    this.member = member;
+    this.defaults = defaults;
   }
 
   /**
    * @throws UnknownModelException if the model is not of this family
    */
   static LlamaReader of(ConfigJson config) {
-    String type = config.word("model_type", "");
-    Member member = MEMBERS.get(type);
-    if (member == null) {
-      throw config.refused(
-          "model_type", "gpt2, " + String.join(", ", MEMBERS.keySet().stream().sorted().toList()));
+    String type = config.string("model_type", "");
+    Defaults defaults = DEFAULTS.get(type);
+    if (defaults == null) {
+      throw config.unsupported(
+          "model_type", "gpt2, " + String.join(", ", DEFAULTS.keySet().stream().sorted().toList()));
     }
-    return new LlamaReader(config, type, member);
+    return new LlamaReader(config, type, defaults);
   }
 
   int positions() {
-    return c.whole("max_position_embeddings", member.positions);
+    return c.positiveInt("max_position_embeddings", defaults.positions);
   }
 
   LlamaConfig read() {
     c.oneOf("hidden_act", "silu", "swish");
-    int width = c.whole("hidden_size", 4096);
-    int heads = c.whole("num_attention_heads", 32);
-    int keyHeads = c.whole("num_key_value_heads", member.keyHeads == 0 ? heads : member.keyHeads);
+    int width = c.positiveInt("hidden_size", 4096);
+    int heads = c.positiveInt("num_attention_heads", 32);
+    int keyHeads =
+        c.positiveInt("num_key_value_heads", defaults.keyHeads == 0 ? heads : defaults.keyHeads);
     int headWidth =
-        c.whole("head_dim", member.headWidth == 0 ? Math.max(1, width / heads) : member.headWidth);
-    // Qwen2 always has biases in front of the attention, and the others where they say so.
+        c.positiveInt(
+            "head_dim", defaults.headWidth == 0 ? Math.max(1, width / heads) : defaults.headWidth);
+    // Qwen2 always has Q, K and V biases; the others only if attention_bias is set.
     boolean biases = !type.equals("mistral") && c.flag("attention_bias", false);
     return new LlamaConfig(
-        c.whole("vocab_size", member.vocabulary),
+        c.positiveInt("vocab_size", defaults.vocabulary),
         width,
-        c.whole("intermediate_size", member.inner),
+        c.positiveInt("intermediate_size", defaults.inner),
         new LlamaConfig.Attention(
             heads,
             keyHeads,
@@ -76,22 +78,22 @@ final class LlamaReader {
             type.equals("qwen2") || biases,
             !type.equals("qwen2") && biases,
             type.equals("qwen3")),
-        windows(c.whole("num_hidden_layers", 32)),
+        windows(c.positiveInt("num_hidden_layers", 32)),
         rotary(),
         c.number("rms_norm_eps", 1e-6),
         type.equals("llama") && c.flag("mlp_bias", false),
         c.flag("tie_word_embeddings", false));
   }
 
-  /** For each block the number of latest tokens that a token sees. */
+  /** The attention window of each block, in tokens. */
   private List<Integer> windows(int layers) {
     int window = window();
     if (window == LlamaConfig.ALL || type.equals("mistral")) {
       return Collections.nCopies(layers, window);
     }
-    List<String> types = c.words("layer_types");
+    List<String> types = c.strings("layer_types");
     if (!types.isEmpty() && types.size() != layers) {
-      throw c.refused("layer_types", "one for each of num_hidden_layers=" + layers);
+      throw c.unsupported("layer_types", "one for each of num_hidden_layers=" + layers);
     }
     int first = (int) c.number("max_window_layers", 28);
     List<Integer> windows = new ArrayList<>();
@@ -107,15 +109,15 @@ final class LlamaReader {
       return LlamaConfig.ALL;
     }
     if (type.equals("mistral")) {
-      // Without the key it is 4096, and null is for none.
-      return c.isNull("sliding_window") ? LlamaConfig.ALL : c.whole("sliding_window", 4096);
+      // A missing key means 4096; null means no window.
+      return c.isNull("sliding_window") ? LlamaConfig.ALL : c.positiveInt("sliding_window", 4096);
     }
     return c.flag("use_sliding_window", false) && !c.isNull("sliding_window")
-        ? c.whole("sliding_window", 4096)
+        ? c.positiveInt("sliding_window", 4096)
         : LlamaConfig.ALL;
   }
 
-  /** Newer releases of transformers write {@code rope_parameters} with all of it. */
+  /** Newer releases of transformers put all RoPE settings in {@code rope_parameters}. */
   private Rotary rotary() {
     ConfigJson all = c.section("rope_parameters");
     ConfigJson scaling = c.has("rope_parameters") ? all : c.section("rope_scaling");

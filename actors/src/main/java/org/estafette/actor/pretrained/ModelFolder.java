@@ -16,13 +16,12 @@ import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder with a language model in the form of Hugging Face: {@code config.json}, weights in
- * safetensors and the files of a tokenizer. Instead of the first two it may have adapters of a
- * model in another folder.
+ * A Hugging Face model folder: {@code config.json}, weights in safetensors and the files of a
+ * tokenizer. Instead of the first two it may have adapters of a model in another folder.
  *
  * @param path the folder
- * @param form what the model's config.json describes
- * @param adapters what the folder says about its adapters; null if it has the model itself
+ * @param form the architecture, from config.json
+ * @param adapters the adapter configuration; null if the folder has a full model
  */
 public record ModelFolder(Path path, ModelForm form, @Nullable AdapterConfig adapters) {
   private static final String CONFIG = "config.json";
@@ -39,8 +38,8 @@ public record ModelFolder(Path path, ModelForm form, @Nullable AdapterConfig ada
   /**
    * Reads what kind of model a folder has.
    *
-   * @throws CheckpointException if it has none, or one that we cannot compute; says what it asks
-   *     for
+   * @throws CheckpointException if it has none, or an unsupported one; the message names the
+   *     unsupported feature
    */
   public static ModelFolder open(Path path) throws IOException {
     Path config = path.resolve(CONFIG);
@@ -51,9 +50,9 @@ public record ModelFolder(Path path, ModelForm form, @Nullable AdapterConfig ada
     if (!Files.isRegularFile(config)) {
       throw new CheckpointException(
           path
-              + " is no model's folder (expected "
+              + " is not a model folder (expected "
               + CONFIG
-              + ", model.safetensors and a tokenizer's files, as Hugging Face has them)");
+              + ", model.safetensors and a tokenizer's files, in Hugging Face format)");
     }
     try {
       return new ModelFolder(path, ModelForm.parse(Files.readString(config)), null);
@@ -87,7 +86,7 @@ public record ModelFolder(Path path, ModelForm form, @Nullable AdapterConfig ada
     return parameters;
   }
 
-  /** The folder's tokenizer, or that of the adapted model; that of bytes if there is none. */
+  /** The folder's tokenizer, or that of the adapted model; the byte tokenizer if there is none. */
   public Tokenizer tokenizer() throws IOException {
     Tokenizer own = TokenizerFolder.open(path);
     return adapters != null && own.files().isEmpty() ? open(adapters.base()).tokenizer() : own;

@@ -17,7 +17,7 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 
-/** What a {@code config.json} describes: a language model without its weights. */
+/** A language model's architecture, as described by a {@code config.json}. */
 public final class ModelForm {
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -34,30 +34,31 @@ public final class ModelForm {
   /**
    * Reads the text of a {@code config.json}.
    *
-   * @throws UnknownModelException if it describes a model that we cannot compute; names what
+   * @throws UnknownModelException if the model is not supported; the message says why
    */
   public static ModelForm parse(String text) {
     try {
       return of(JSON.readTree(text));
     } catch (JsonProcessingException e) {
-      throw new UnknownModelException("it is no JSON: " + e.getOriginalMessage());
+      throw new UnknownModelException("it is not valid JSON: " + e.getOriginalMessage());
     }
   }
 
   private static ModelForm of(JsonNode node) {
     if (!(node instanceof ObjectNode json)) {
-      throw new UnknownModelException("it is no JSON object");
+      throw new UnknownModelException("it is not a JSON object");
     }
     ConfigJson config = new ConfigJson(json);
-    config.without("quantization_config", "weights in float32, float16 or bfloat16");
-    for (String architecture : config.words("architectures")) {
+    config.expectAbsent("quantization_config", "weights in float32, float16 or bfloat16");
+    for (String architecture : config.strings("architectures")) {
       if (!architecture.endsWith("ForCausalLM")
           && !architecture.endsWith("LMHeadModel")
           && !architecture.endsWith("Model")) {
-        throw config.refused("architectures", "one that continues texts, such as LlamaForCausalLM");
+        throw config.unsupported(
+            "architectures", "a causal language model, such as LlamaForCausalLM");
       }
     }
-    if (config.word("model_type", "").equals("gpt2")) {
+    if (config.string("model_type", "").equals("gpt2")) {
       GptConfig gpt = GptReader.read(config);
       return new ModelForm(json, gpt, gpt.context());
     }
@@ -70,7 +71,7 @@ public final class ModelForm {
     return config.layout();
   }
 
-  /** Different tokens that it knows. */
+  /** The vocabulary size. */
   public int vocabulary() {
     return config.vocabulary();
   }
@@ -80,40 +81,40 @@ public final class ModelForm {
     return config instanceof GptConfig;
   }
 
-  /** Elements of a token's vector. */
+  /** The hidden size. */
   public int width() {
     return config.width();
   }
 
-  /** Most tokens of a text that it was made for. */
+  /** The maximum context length, in tokens. */
   public int positions() {
     return positions;
   }
 
-  /** A model of this form. */
+  /** Creates a model with this architecture. */
   public LanguageModel create(Device device, TextLimits limits) {
     return config.create(device, limits);
   }
 
   /**
-   * Maps the names of the layout's tensors to those in given files. These are as in the files that
-   * we write ({@link Transformers#names}), or lack the first part.
+   * Maps the names of the layout's tensors to those in given files. The files use the names of
+   * {@link Transformers#names}, with or without the leading prefix.
    *
-   * @param there names in the files
+   * @param stored names in the files
    */
-  public UnaryOperator<String> names(Set<String> there) {
-    String first = isTransposed() ? "transformer." : "model.";
-    boolean bare = there.stream().noneMatch(name -> name.startsWith(first));
+  public UnaryOperator<String> names(Set<String> stored) {
+    String prefix = isTransposed() ? "transformer." : "model.";
+    boolean bare = stored.stream().noneMatch(name -> name.startsWith(prefix));
     return name -> {
       String saved = Transformers.names().apply(name);
-      return bare && saved.startsWith(first) ? saved.substring(first.length()) : saved;
+      return bare && saved.startsWith(prefix) ? saved.substring(prefix.length()) : saved;
     };
   }
 
   /** The type of the weights that the folder names; float32 if it names none. */
   public String dtype() {
     ConfigJson values = new ConfigJson(json);
-    return values.word("dtype", values.word("torch_dtype", "float32"));
+    return values.string("dtype", values.string("torch_dtype", "float32"));
   }
 
   /** The content of config.json for weights in float32. */

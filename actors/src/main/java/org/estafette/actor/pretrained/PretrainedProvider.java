@@ -9,8 +9,8 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
 
 /**
- * {@code model.kind = "pretrained"}: a model whose form a config.json gives, and its first values
- * {@code model.init}.
+ * {@code model.kind = "pretrained"}: a model whose architecture comes from a config.json and whose
+ * initial weights come from {@code model.init}.
  */
 @AutoService(ModelProvider.class)
 public final class PretrainedProvider implements ModelProvider {
@@ -19,29 +19,26 @@ public final class PretrainedProvider implements ModelProvider {
 
   private static final Option<String> CONFIG =
       Option.text(
-          "pretrained.config",
-          "",
-          "Its config.json; written by `train`, which reads it in the folder that model.init"
-              + " names.");
+          "pretrained.config", "", "The model's config.json; `train` copies it from model.init.");
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of(KIND, "Of a folder as Hugging Face has them (docs/models.md).", CONFIG);
+    return MethodInfo.of(KIND, "A Hugging Face model folder (docs/models.md).", CONFIG);
   }
 
   @Override
   public Model create(Request request) {
     ModelForm form = form(request);
     int tokens = request.dataset().tokenizer().vocabulary();
-    int room = form.vocabulary();
-    if (tokens > room) {
+    int vocabulary = form.vocabulary();
+    if (tokens > vocabulary) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
               "the data's tokenizer has %,d tokens, and the model knows %,d (expected the model's"
                   + " own tokenizer: data.tokenizer)",
               tokens,
-              room));
+              vocabulary));
     }
     return form.create(request.device(), request.limits());
   }

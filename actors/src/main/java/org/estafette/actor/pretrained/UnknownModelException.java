@@ -1,7 +1,7 @@
 package org.estafette.actor.pretrained;
 
-/** Thrown if a {@code config.json} asks for something that is not implemented; names it. */
-public final class UnknownModelException extends IllegalArgumentException {
+/** Thrown if a {@code config.json} asks for an unsupported feature, which the message names. */
+final class UnknownModelException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
   UnknownModelException(String message) {

@@ -1,5 +1,5 @@
 /**
- * Models that people have: reads folders in the form of Hugging Face.
+ * Reads pretrained models from Hugging Face folders.
  *
  * <p>May enter: what their files mean, and the models of {@code algorithms}. May not enter: Akka,
  * datasets, what a run does with a model.

@@ -21,7 +21,7 @@ import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
 
-/** Models that others trained, against the logits that others computed. */
+/** Checks third-party models against independently computed logits. */
 public class PretrainedModelsTest {
   private final Device device = Devices.open("cpu");
 
@@ -95,7 +95,10 @@ public class PretrainedModelsTest {
     return list.valueStream().mapToInt(JsonNode::asInt).toArray();
   }
 
-  /** Of each position: the first two tokens at once, and the others one by one with the cache. */
+  /**
+   * Logits of each position: the first two tokens at once, and the others one by one with the
+   * cache.
+   */
   private float[][] logits(ModelFolder folder, int[] tokens) throws IOException {
     Float32Vector parameters = folder.parameters();
     float[][] logits = new float[tokens.length][folder.form().vocabulary()];

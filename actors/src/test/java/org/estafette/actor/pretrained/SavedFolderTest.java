@@ -93,7 +93,7 @@ class SavedFolderTest {
     return weights;
   }
 
-  /** Of each position: half of them at once, and the others one by one with the cache. */
+  /** Logits of each position: half of them at once, and the others one by one with the cache. */
   private float[][] logits(ModelFolder saved, int[] tokens) throws IOException {
     Float32Vector parameters = saved.parameters();
     float[][] logits = new float[tokens.length][saved.form().vocabulary()];
