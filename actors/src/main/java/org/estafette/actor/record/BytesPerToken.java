@@ -1,8 +1,8 @@
 package org.estafette.actor.record;
 
 /**
- * What the exchange with a server costs: bytes of tensors divided by the tokens that all workers
- * trained on, since the run began or was resumed.
+ * Traffic to and from the server: bytes of tensors divided by the tokens that all workers trained
+ * on, since the run began or was resumed.
  *
  * @param pushes sent by workers
  * @param answers received by workers

@@ -46,7 +46,7 @@ final class Html {
   /**
    * A link to a file.
    *
-   * @param folder address of its folder, as a browser takes it; empty for the page's own
+   * @param folder URL of its folder; empty for the page's own
    * @param path of the file below it, which is also the text
    */
   static String link(String folder, String path) {
@@ -54,7 +54,7 @@ final class Html {
     return "<a href=\"" + escape(address) + "\">" + code(path) + "</a>";
   }
 
-  /** A relative path as a browser takes it. */
+  /** URL-encodes a relative path. */
   static String address(String path) {
     return URLEncoder.encode(path.replace('\\', '/'), StandardCharsets.UTF_8)
         .replace("%2F", "/")

@@ -33,7 +33,7 @@ public sealed interface Metric {
    * @param trainLoss moving average of the training loss
    * @param validationLoss null if it was not measured at this point
    * @param validationAccuracy share of correctly classified validation samples, 0 … 1; null if it
-   *     was not measured at this point or the model is no classifier
+   *     was not measured at this point or the model is not a classifier
    * @param tokensPerSecond throughput over the last few points
    * @param version updates of the global model
    * @param workers live workers
@@ -43,7 +43,7 @@ public sealed interface Metric {
    * @param telemetry learning rate, gradient norm, memory and processors; null if unknown
    * @param sample text that the model wrote when it was validated at this point; null if there is
    *     none
-   * @param epsilon that a differentially private run has used up; null for others
+   * @param epsilon privacy budget spent so far; null without differential privacy
    */
   record ProgressPoint(
       double seconds,
@@ -62,37 +62,6 @@ public sealed interface Metric {
       @Nullable String sample,
       @Nullable Double epsilon)
       implements Metric {
-    /** Without telemetry. */
-    public ProgressPoint(
-        double seconds,
-        long tokens,
-        long localSteps,
-        double trainLoss,
-        @Nullable Double validationLoss,
-        @Nullable Double validationAccuracy,
-        double tokensPerSecond,
-        long version,
-        int workers,
-        Pushes pushes,
-        Staleness staleness,
-        @Nullable Exchanges exchanges) {
-      this(
-          seconds,
-          tokens,
-          localSteps,
-          trainLoss,
-          validationLoss,
-          validationAccuracy,
-          tokensPerSecond,
-          version,
-          workers,
-          pushes,
-          staleness,
-          exchanges,
-          null,
-          null,
-          null);
-    }
 
     /** For a run with a server. */
     public ProgressPoint(
@@ -119,6 +88,9 @@ public sealed interface Metric {
           workers,
           pushes,
           staleness,
+          null,
+          null,
+          null,
           null);
     }
 
@@ -146,7 +118,7 @@ public sealed interface Metric {
   /**
    * One round of a worker: pushed to the server or, without a server, averaged with its neighbours.
    *
-   * @param seconds when it was decided on
+   * @param seconds when it was applied or refused
    * @param worker that trained it
    * @param round number of the worker's round, from 0
    * @param roundSeconds duration of the round, from pull to push

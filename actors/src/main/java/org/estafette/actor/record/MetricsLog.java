@@ -26,7 +26,7 @@ public final class MetricsLog implements AutoCloseable {
   /** How the lines of progress points begin. */
   private static final String PROGRESS = "{\"type\":\"progress\"";
 
-  /** Bytes at the end of a log that nearly always hold a validation. */
+  /** Size of a log's tail that nearly always contains a validation. */
   private static final long TAIL = 1 << 20;
 
   private final Path file;
@@ -113,7 +113,7 @@ public final class MetricsLog implements AutoCloseable {
           } catch (JsonProcessingException e) {
             if (next != null) {
               throw new IOException(
-                  file + " line " + number + " is no metric: " + e.getOriginalMessage(), e);
+                  file + " line " + number + " is not a metric: " + e.getOriginalMessage(), e);
             }
           }
         }
@@ -123,17 +123,17 @@ public final class MetricsLog implements AutoCloseable {
   }
 
   /**
-   * Reads the progress points alone, which takes a small part of the time: a long run has a hundred
-   * lines on pushes for each. Lines that cannot be read are skipped.
+   * Reads only the progress points, which is much faster: a long run has a hundred push lines for
+   * each. Unreadable lines are skipped.
    *
-   * @return in order, without those that a resumed run has made void
+   * @return in order, without those superseded after a resume
    * @throws IOException if the file cannot be read
    */
   public static List<Metric.ProgressPoint> progress(Path file) throws IOException {
     return progress(file, 0);
   }
 
-  /** The same from a byte on, which may be within a line. */
+  /** Reads from a byte offset, which may be in the middle of a line. */
   private static List<Metric.ProgressPoint> progress(Path file, long from) throws IOException {
     List<Metric.ProgressPoint> points = new ArrayList<>();
     try (InputStream in = Files.newInputStream(file);
@@ -180,10 +180,7 @@ public final class MetricsLog implements AutoCloseable {
     }
   }
 
-  /**
-   * Leaves out what a resumed run did before: it repeats the steps after its checkpoint, so the
-   * earlier points there are void.
-   */
+  /** Drops superseded points: a resumed run repeats the steps after its checkpoint. */
   static List<Metric.ProgressPoint> valid(Iterable<Metric.ProgressPoint> all) {
     List<Metric.ProgressPoint> points = new ArrayList<>();
     for (Metric.ProgressPoint point : all) {

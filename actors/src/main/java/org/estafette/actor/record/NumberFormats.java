@@ -32,7 +32,7 @@ public final class NumberFormats {
     return count((double) value);
   }
 
-  /** Four significant digits, or a dash. */
+  /** Four decimals (three significant digits from 1000 up), or a dash. */
   public static String loss(@Nullable Double value) {
     if (value == null || value.isNaN()) {
       return "–";

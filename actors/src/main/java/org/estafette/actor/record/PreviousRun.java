@@ -15,26 +15,26 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 
 /**
- * The run before another one, whose curve shows whether the new one does better.
+ * An earlier run whose loss curve serves as a baseline.
  *
  * @param name of its folder; empty if there is none
  * @param progress its progress points in order
  */
 public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
-  /** There is none. */
+  /** No previous run. */
   public static final PreviousRun NONE = new PreviousRun("", List.of());
 
-  /** Older runs are not looked at: the search must stay quick in a folder of thousands. */
-  private static final int MOST_TRIED = 20;
+  /** Keeps the search fast in a folder with thousands of runs. */
+  private static final int MAX_CANDIDATES = 20;
 
-  /** Keys about data that leave the validation loss comparable. */
-  private static final List<String> DEALING = List.of("partition", "alpha", "rules", "cache");
+  /** Data keys that may differ without making validation losses incomparable. */
+  private static final List<String> IGNORED_KEYS = List.of("partition", "alpha", "rules", "cache");
 
   private record Candidate(RunFolder folder, FileTime ended) {}
 
   /**
-   * Finds the newest run beside this one that had ended when this one began, and had the same data:
-   * losses on other data say nothing about this run.
+   * Finds the newest sibling run that ended before this one started and used the same data: losses
+   * on other data are not comparable.
    */
   public static PreviousRun of(RunFolder run) {
     try {
@@ -54,7 +54,7 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
         }
       }
     } catch (IOException | ConfigException e) {
-      return NONE; // It is an extra: nothing depends on it.
+      return NONE; // The baseline is optional.
     }
     return NONE;
   }
@@ -66,7 +66,7 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
     try (Stream<Path> folders = Files.list(runs)) {
       for (Path path : folders.toList()) {
         RunFolder folder = new RunFolder(path);
-        // A run that is resumed ended before it began again.
+        // A resumed run would otherwise find itself.
         if (!path.equals(own)
             && Files.isRegularFile(folder.metrics())
             && Files.isRegularFile(folder.config())) {
@@ -78,7 +78,7 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
       }
     }
     candidates.sort(Comparator.comparing(Candidate::ended).reversed());
-    return candidates.subList(0, Math.min(MOST_TRIED, candidates.size()));
+    return candidates.subList(0, Math.min(MAX_CANDIDATES, candidates.size()));
   }
 
   /** What the run was trained on; empty if its configuration cannot be read. */
@@ -88,7 +88,7 @@ public record PreviousRun(String name, List<Metric.ProgressPoint> progress) {
           ConfigFactory.parseString(Files.readString(folder.config()))
               .withFallback(ConfigReader.reference())
               .getConfig("estafette.data");
-      for (String key : DEALING) {
+      for (String key : IGNORED_KEYS) {
         data = data.withoutPath(key);
       }
       return data.root();

@@ -1,10 +1,10 @@
 package org.estafette.actor.record;
 
 /**
- * What a differentially private run has promised.
+ * The (ε, δ) guarantee of a differentially private run.
  *
- * @param epsilon used up
- * @param delta probability with which it may not hold
+ * @param epsilon spent so far
+ * @param delta probability that the guarantee fails
  * @param budget the largest epsilon allowed
  * @param rounds that added noise
  */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param accepted applied one by one
  * @param merged applied together with others because of a backlog
  * @param refused not applied, by reason
- * @param bytesPerToken what they and their answers cost; null if unknown
+ * @param bytesPerToken traffic of pushes and answers; null if unknown
  */
 public record Pushes(
     long accepted,
@@ -28,12 +28,12 @@ public record Pushes(
     refused = Collections.unmodifiableSortedMap(new TreeMap<>(refused));
   }
 
-  /** The same from any map. */
+  /** Counts without traffic figures. */
   public Pushes(long accepted, long merged, Map<String, Long> refused) {
     this(accepted, merged, new TreeMap<>(refused), null);
   }
 
-  /** The same counts with what they cost. */
+  /** A copy with traffic figures. */
   public Pushes with(@Nullable BytesPerToken cost) {
     return new Pushes(accepted, merged, refused, cost);
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class Report {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{([a-z.]+)}}");
 
-  private static final int MOST_EVENTS = 200;
+  private static final int MAX_EVENTS = 200;
 
   private final List<RunRecord> runs;
   private final PreviousRun previous;
@@ -44,8 +44,7 @@ public final class Report {
   }
 
   /**
-   * Writes a run's report, which leads to the run's files and has the run before it behind its
-   * curve.
+   * Writes a run's report, with links to its files and the previous run's curve as a baseline.
    *
    * @throws IOException if the folder cannot be read or the report cannot be written
    */
@@ -132,7 +131,7 @@ public final class Report {
 
   private static String subtitle(@Nullable Summary summary) {
     if (summary == null) {
-      return "The run goes on, or was cut off: there is no summary yet.";
+      return "The run is in progress or was interrupted: there is no summary yet.";
     }
     MachineInfo machine = summary.machine();
     return "<b>"
@@ -157,10 +156,10 @@ public final class Report {
   private void charts(Html page) {
     boolean measured = runs.stream().anyMatch(run -> run.progress().findAny().isPresent());
     if (measured) {
-      String behind =
+      String baseline =
           previous.progress().isEmpty() ? "" : " Dashed: the last run, " + previous.name() + ".";
-      chart(page, "", "loss-tokens", "Loss by tokens", "What the data bought." + behind, true);
-      chart(page, "", "loss-seconds", "Loss by time", "What the time bought.", true);
+      chart(page, "loss-tokens", "Loss by tokens", "Data efficiency." + baseline, true);
+      chart(page, "loss-seconds", "Loss by time", "Progress over time.", true);
     }
     if (runs.size() == 1) {
       ReportSamples.write(page, runs.getFirst());
@@ -170,21 +169,19 @@ public final class Report {
     boolean pushed = one && first.pushes().findAny().isPresent();
     page.raw("<div class='curves wide'>");
     if (measured) {
-      chart(page, "", "rate", "Throughput", "Tokens per second, all workers.", false);
+      chart(page, "rate", "Throughput", "Tokens per second, all workers.", false);
     }
     telemetry(page);
     if (one && new ReportTiles(first).exchanges() != null) {
       chart(
           page,
-          "",
           "consensus",
           "Consensus distance",
-          "Of the workers' models to their mean: √ mean ‖x̄ − xᵢ‖².",
+          "From the workers' models to their mean: √ mean ‖x̄ − xᵢ‖².",
           false);
     } else if (pushed) {
       chart(
           page,
-          "",
           "staleness",
           "Staleness",
           "Updates of the model between a worker's pull and its applied push.",
@@ -192,36 +189,34 @@ public final class Report {
     }
     page.raw("</div>");
     if (pushed) {
-      chart(page, "wide", "timeline", "Rounds and pushes", timelineText(first), false);
+      chart(page, "timeline", "Rounds and pushes", timelineText(first), false);
     }
   }
 
   private void telemetry(Html page) {
-    known(
+    telemetryChart(
         page, "learning-rate", "Learning rate", "Mean over the workers.", Telemetry::learningRate);
-    known(
+    telemetryChart(
         page,
         "gradient-norm",
         "Gradient norm",
         "Before clipping, in the last step of a round.",
         Telemetry::gradientNorm);
-    known(page, "memory", "Memory", "GiB of main memory, all processes.", Telemetry::memoryBytes);
-    known(page, "processors", "Processors", "Kept busy, all processes.", Telemetry::processors);
-    known(
+    telemetryChart(
+        page, "memory", "Memory", "GiB of main memory, all processes.", Telemetry::memoryBytes);
+    telemetryChart(
+        page, "processors", "Processors", "Cores in use, all processes.", Telemetry::processors);
+    telemetryChart(
         page,
         "gpu-memory",
         "GPU memory",
         "GiB in use on the run's GPUs, by any program.",
         Telemetry::gpuMemoryBytes);
-    known(
-        page,
-        "gpu-busy",
-        "GPU load",
-        "Percent of the time in which they computed, their mean.",
-        Telemetry::gpuBusy);
+    telemetryChart(
+        page, "gpu-busy", "GPU load", "Mean utilization in percent.", Telemetry::gpuBusy);
   }
 
-  private void known(
+  private void telemetryChart(
       Html page,
       String kind,
       String title,
@@ -231,12 +226,12 @@ public final class Report {
         .flatMap(RunRecord::progress)
         .map(Metric.ProgressPoint::telemetry)
         .anyMatch(t -> t != null && value.apply(t) != null)) {
-      chart(page, "", kind, title, text, false);
+      chart(page, kind, title, text, false);
     }
   }
 
-  private static void chart(
-      Html page, String size, String kind, String title, String text, boolean logarithm) {
+  private static void chart(Html page, String kind, String title, String text, boolean logarithm) {
+    String size = kind.equals("timeline") ? "wide" : "";
     page.raw("<section class='card " + size + "'><div class=head><div><h2>" + title + "</h2><p>");
     page.text(text).raw("</p></div>");
     if (logarithm) {
@@ -257,23 +252,23 @@ public final class Report {
   private static String timelineText(RunRecord run) {
     String text = "A lane for each worker, a bar for each round; a bar ends with its push.";
     long pushes = run.pushes().count();
-    if (pushes > ReportData.MOST_BARS) {
+    if (pushes > ReportData.MAX_BARS) {
       text +=
-          String.format(Locale.ROOT, " The last %,d of %,d pushes.", ReportData.MOST_BARS, pushes);
+          String.format(Locale.ROOT, " The last %,d of %,d pushes.", ReportData.MAX_BARS, pushes);
     }
     int workers = ReportData.workers(run).size();
-    if (workers > ReportData.MOST_LANES) {
-      text += String.format(Locale.ROOT, " %d of %,d workers.", ReportData.MOST_LANES, workers);
+    if (workers > ReportData.MAX_LANES) {
+      text += String.format(Locale.ROOT, " %d of %,d workers.", ReportData.MAX_LANES, workers);
     }
     return text;
   }
 
   private static void details(Html page, RunRecord run) {
-    Map<String, ReportWorkers> tallies = ReportWorkers.of(run);
-    if (!tallies.isEmpty()) {
+    Map<String, ReportWorkers> statistics = ReportWorkers.of(run);
+    if (!statistics.isEmpty()) {
       page.raw("<section class='card wide nowrap'><h2>Workers</h2>");
       page.raw("<p>Staleness is mean / largest; tokens/s is while training.</p>");
-      page.table(ReportWorkers.heads(), ReportWorkers.rows(tallies)).raw("</section>");
+      page.table(ReportWorkers.heads(), ReportWorkers.rows(statistics)).raw("</section>");
     }
     Pushes pushes = new ReportTiles(run).pushes();
     page.raw("<section class=card><h2>Pushes</h2><p>Each is applied at most once; ");
@@ -286,26 +281,27 @@ public final class Report {
     new ReportFaults(run).write(page);
     List<List<String>> events =
         run.metrics().stream().map(Report::event).flatMap(List::stream).toList();
-    int left = Math.max(0, events.size() - MOST_EVENTS);
+    int omitted = Math.max(0, events.size() - MAX_EVENTS);
     page.raw(
         "<section class='card tall'><h2>Events</h2><p>What happened to workers and to the run.");
-    if (left > 0) {
+    if (omitted > 0) {
       // The last events are the most useful ones: why a run ended, or which worker is missing.
       page.text(
           String.format(
-              Locale.ROOT, " The last %,d; %,d earlier ones are left out.", MOST_EVENTS, left));
+              Locale.ROOT, " The last %,d; %,d earlier ones are left out.", MAX_EVENTS, omitted));
     }
     page.raw("</p>");
     if (events.isEmpty()) {
       page.raw("<span class=none>none recorded</span></section>");
     } else {
-      page.table(List.of("#time", "worker", "event", "reason"), events.subList(left, events.size()))
+      page.table(
+              List.of("#time", "worker", "event", "reason"), events.subList(omitted, events.size()))
           .raw("</section>");
     }
   }
 
   private static void files(Html page, @Nullable Summary summary, String folder) {
-    page.raw("<section class=card><h2>Files</h2><p>Beside this report.</p>");
+    page.raw("<section class=card><h2>Files</h2><p>In the run folder.</p>");
     List<List<String>> rows = new ArrayList<>();
     if (summary != null && summary.checkpoint() != null) {
       rows.add(List.of("model", Html.link(folder, summary.checkpoint())));
@@ -326,10 +322,10 @@ public final class Report {
     };
   }
 
-  private static List<String> row(Metric at, String whom, String kind, String reason) {
+  private static List<String> row(Metric at, String subject, String kind, String reason) {
     return List.of(
         NumberFormats.duration(at.seconds()),
-        Html.escape(whom),
+        Html.escape(subject),
         Html.escape(kind),
         Html.escape(reason));
   }

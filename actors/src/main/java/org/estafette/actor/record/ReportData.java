@@ -1,6 +1,5 @@
 package org.estafette.actor.record;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.DoubleStream;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +34,15 @@ record ReportData(
     List<Bin> staleness,
     @Nullable Curves previous) {
   /** Maximum number of points in a curve: more than a screen can show. */
-  private static final int MOST_POINTS = 1500;
+  private static final int MAX_POINTS = 1500;
 
   /** Maximum number of bars in the timeline. */
-  static final int MOST_BARS = 20_000;
+  static final int MAX_BARS = 20_000;
 
   /** Maximum number of lanes in the timeline. */
-  static final int MOST_LANES = 64;
+  static final int MAX_LANES = 64;
 
-  private static final int MOST_BINS = 40;
+  private static final int MAX_BINS = 40;
 
   /**
    * The curves of a run. The columns have equal length; missing values are null.
@@ -56,9 +56,9 @@ record ReportData(
    * @param learningRate mean over the workers
    * @param gradientNorm before clipping, mean over the workers
    * @param memory in GiB, of all processes
-   * @param processors that all processes kept busy
+   * @param processors cores in use by all processes
    * @param gpuMemory in GiB, in use on all GPUs
-   * @param gpuBusy percent of the time in which GPUs computed
+   * @param gpuBusy GPU utilization in percent
    */
   record Curves(
       String name,
@@ -101,12 +101,8 @@ record ReportData(
 
   /** JSON that is safe inside a script element. */
   String toJson() {
-    try {
-      // "</" would end the element, "<!--" would begin a comment.
-      return Json.LINES.writeValueAsString(this).replace("<", "\\u003c");
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("numbers and names are always JSON", e);
-    }
+    // "</" would end the element, "<!--" would begin a comment.
+    return Json.line(this).replace("<", "\\u003c");
   }
 
   /** The workers' names in natural order: w2 before w10. */
@@ -122,7 +118,7 @@ record ReportData(
   private static Map<String, Integer> lanes(RunRecord run) {
     Map<String, Integer> lanes = new LinkedHashMap<>();
     for (String worker : workers(run)) {
-      if (lanes.size() < MOST_LANES) {
+      if (lanes.size() < MAX_LANES) {
         lanes.put(worker, lanes.size());
       }
     }
@@ -134,49 +130,44 @@ record ReportData(
   }
 
   private static Curves curves(String name, List<Metric.ProgressPoint> points) {
-    int group = Math.max(1, (points.size() + MOST_POINTS - 1) / MOST_POINTS);
-    Curves curves =
-        new Curves(
-            name,
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>(),
-            new ArrayList<>());
-    for (int from = 0; from < points.size(); from += group) {
-      List<Metric.ProgressPoint> some = points.subList(from, Math.min(points.size(), from + group));
-      Metric.ProgressPoint last = some.getLast();
-      curves.tokens().add(last.tokens());
-      curves.seconds().add(Math.round(last.seconds() * 1e3) / 1e3);
-      curves.train().add(mean(some.stream().mapToDouble(Metric.ProgressPoint::trainLoss)));
-      curves.rate().add(mean(some.stream().mapToDouble(Metric.ProgressPoint::tokensPerSecond)));
-      Double measured = null;
-      for (Metric.ProgressPoint point : some) {
-        measured = point.validationLoss() == null ? measured : point.validationLoss();
+    int size = Math.max(1, Math.ceilDiv(points.size(), MAX_POINTS));
+    List<List<Metric.ProgressPoint>> groups =
+        points.stream().gather(Gatherers.windowFixed(size)).toList();
+    return new Curves(
+        name,
+        groups.stream().map(g -> g.getLast().tokens()).toList(),
+        groups.stream().map(g -> Math.round(g.getLast().seconds() * 1e3) / 1e3).toList(),
+        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::trainLoss))),
+        column(groups, ReportData::lastValidation),
+        column(groups, g -> mean(g.stream().mapToDouble(Metric.ProgressPoint::tokensPerSecond))),
+        column(groups, g -> consensus(g.getLast().exchanges())),
+        column(groups, g -> mean(g, Telemetry::learningRate)),
+        column(groups, g -> mean(g, Telemetry::gradientNorm)),
+        column(groups, g -> scaled(mean(g, Telemetry::memoryBytes), 1.0 / (1L << 30))),
+        column(groups, g -> mean(g, Telemetry::processors)),
+        column(groups, g -> scaled(mean(g, Telemetry::gpuMemoryBytes), 1.0 / (1L << 30))),
+        column(groups, g -> scaled(mean(g, Telemetry::gpuBusy), 100)));
+  }
+
+  private static List<@Nullable Double> column(
+      List<List<Metric.ProgressPoint>> groups,
+      Function<List<Metric.ProgressPoint>, @Nullable Double> value) {
+    List<@Nullable Double> column = new ArrayList<>();
+    groups.forEach(group -> column.add(value.apply(group)));
+    return column;
+  }
+
+  private static @Nullable Double lastValidation(List<Metric.ProgressPoint> points) {
+    for (Metric.ProgressPoint point : points.reversed()) {
+      if (point.validationLoss() != null) {
+        return number(point.validationLoss());
       }
-      curves.validation().add(measured == null ? null : number(measured));
-      Exchanges exchanges = last.exchanges();
-      curves
-          .consensus()
-          .add(
-              exchanges == null || exchanges.consensus() == null
-                  ? null
-                  : number(exchanges.consensus()));
-      curves.learningRate().add(mean(some, Telemetry::learningRate));
-      curves.gradientNorm().add(mean(some, Telemetry::gradientNorm));
-      curves.memory().add(scaled(mean(some, Telemetry::memoryBytes), 1.0 / (1L << 30)));
-      curves.processors().add(mean(some, Telemetry::processors));
-      curves.gpuMemory().add(scaled(mean(some, Telemetry::gpuMemoryBytes), 1.0 / (1L << 30)));
-      curves.gpuBusy().add(scaled(mean(some, Telemetry::gpuBusy), 100));
     }
-    return curves;
+    return null;
+  }
+
+  private static @Nullable Double consensus(@Nullable Exchanges e) {
+    return e == null || e.consensus() == null ? null : number(e.consensus());
   }
 
   private static List<List<@Nullable Object>> bars(RunRecord run, Map<String, Integer> lanes) {
@@ -184,7 +175,7 @@ record ReportData(
         run.pushes().filter(push -> lanes.containsKey(push.worker())).toList();
     List<List<@Nullable Object>> bars = new ArrayList<>();
     for (Metric.PushRecord push :
-        shown.subList(Math.max(0, shown.size() - MOST_BARS), shown.size())) {
+        shown.subList(Math.max(0, shown.size() - MAX_BARS), shown.size())) {
       List<@Nullable Object> bar = new ArrayList<>();
       bar.add(lanes.get(push.worker()));
       bar.add(number(push.seconds() - push.roundSeconds()));
@@ -241,7 +232,7 @@ record ReportData(
       return List.of();
     }
     long most = Arrays.stream(values).max().orElse(0);
-    long width = most / MOST_BINS + 1;
+    long width = most / MAX_BINS + 1;
     long[] counts = new long[(int) (most / width) + 1];
     for (long value : values) {
       counts[(int) (Math.max(0, value) / width)]++;

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** The report's table of injected faults. */
 final class ReportFaults {
-  private static final int MOST = 500;
+  private static final int MAX_ROWS = 500;
 
   private final List<List<Metric.FaultRecord>> faults;
 
@@ -22,30 +22,30 @@ final class ReportFaults {
     if (faults.isEmpty()) {
       return;
     }
-    page.raw("<section class='card wide'><h2>Faults</h2><p>Brought about on purpose.");
-    int left = Math.max(0, faults.size() - MOST);
-    if (left > 0) {
-      page.text(" The last " + MOST + "; " + left + " earlier ones are left out.");
+    page.raw("<section class='card wide'><h2>Faults</h2><p>Injected on purpose.");
+    int omitted = Math.max(0, faults.size() - MAX_ROWS);
+    if (omitted > 0) {
+      page.text(" The last " + MAX_ROWS + "; " + omitted + " earlier ones are left out.");
     }
     page.raw("</p>");
     page.table(
-            List.of("#began", "kind", "what", "#over after", "outcome"),
-            faults.subList(left, faults.size()).stream().map(ReportFaults::row).toList())
+            List.of("#began", "kind", "what", "#duration", "outcome"),
+            faults.subList(omitted, faults.size()).stream().map(ReportFaults::row).toList())
         .raw("</section>");
   }
 
-  private static List<String> row(List<Metric.FaultRecord> told) {
-    Metric.FaultRecord first = told.getFirst();
-    Metric.FaultRecord last = told.getLast();
-    boolean over = told.stream().anyMatch(f -> f.phase().equals("ended"));
+  private static List<String> row(List<Metric.FaultRecord> phases) {
+    Metric.FaultRecord first = phases.getFirst();
+    Metric.FaultRecord last = phases.getLast();
+    boolean over = phases.stream().anyMatch(f -> f.phase().equals("ended"));
     boolean refused = first.phase().equals("not-carried-out");
     return List.of(
         NumberFormats.duration(first.seconds()),
         Html.escape(first.kind()),
         Html.escape(first.reason()),
         over ? NumberFormats.duration(last.seconds() - first.seconds()) : "–",
-        told.size() > 1
+        phases.size() > 1
             ? Html.escape(last.reason())
-            : refused ? "not carried out" : "not over when the run ended");
+            : refused ? "not carried out" : "still active when the run ended");
   }
 }

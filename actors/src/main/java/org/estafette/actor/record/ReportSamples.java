@@ -3,9 +3,9 @@ package org.estafette.actor.record;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the model wrote at its validations: the last text, and some of the earlier ones. */
+/** The report's text samples: the one from the last validation, and some earlier ones. */
 final class ReportSamples {
-  private static final int MOST_EARLIER = 12;
+  private static final int MAX_EARLIER = 12;
 
   private ReportSamples() {}
 
@@ -23,7 +23,7 @@ final class ReportSamples {
     sample(page, all.removeLast());
     if (!all.isEmpty()) {
       page.raw("<details><summary>Earlier</summary>");
-      int step = Math.ceilDiv(all.size(), MOST_EARLIER);
+      int step = Math.ceilDiv(all.size(), MAX_EARLIER);
       for (int i = 0; i < all.size(); i += step) {
         sample(page, all.get(i));
       }

@@ -1,11 +1,16 @@
 package org.estafette.actor.record;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ChangedSetting;
@@ -68,7 +73,7 @@ final class ReportSettings {
   }
 
   private List<SortedMap<String, String>> entries() {
-    return runs.stream().map(run -> ConfigEntries.of(run.config())).toList();
+    return runs.stream().map(run -> flatten(run.config())).toList();
   }
 
   private List<SortedMap<String, String>> differing() {
@@ -99,5 +104,20 @@ final class ReportSettings {
     } else {
       page.table(heads, rows);
     }
+  }
+
+  /** Values by path. If the text is not HOCON, all of it is under the empty path. */
+  private static SortedMap<String, String> flatten(String hocon) {
+    SortedMap<String, String> entries = new TreeMap<>(NaturalOrder.INSTANCE);
+    try {
+      Config config = ConfigFactory.parseString(hocon);
+      for (Map.Entry<String, ConfigValue> entry : config.entrySet()) {
+        entries.put(
+            entry.getKey(), entry.getValue().render(ConfigRenderOptions.concise().setJson(false)));
+      }
+    } catch (com.typesafe.config.ConfigException e) {
+      entries.put("", hocon);
+    }
+    return entries;
   }
 }

@@ -22,26 +22,16 @@ final class ReportTiles {
     OptionalDouble best = bestValidation();
     tile(
         page,
-        true,
+        "'tile main'",
         "Validation loss",
         NumberFormats.loss(validation()),
         best.isPresent() ? "best " + NumberFormats.loss(best.getAsDouble()) : "not measured");
     if (accuracy() != null) {
-      tile(
-          page,
-          false,
-          "Validation accuracy",
-          NumberFormats.percent(accuracy()),
-          "classified rightly");
+      tile(page, "Validation accuracy", NumberFormats.percent(accuracy()), "classified correctly");
     }
-    tile(page, false, "Training loss", NumberFormats.loss(training()), "mean of the last rounds");
-    tile(
-        page,
-        false,
-        "Tokens",
-        NumberFormats.count(tokens()),
-        "in " + NumberFormats.duration(seconds()));
-    tile(page, false, "Tokens/s", NumberFormats.count(rate()), "all workers");
+    tile(page, "Training loss", NumberFormats.loss(training()), "mean of the last rounds");
+    tile(page, "Tokens", NumberFormats.count(tokens()), "in " + NumberFormats.duration(seconds()));
+    tile(page, "Tokens/s", NumberFormats.count(rate()), "all workers");
     Exchanges exchanges = exchanges();
     if (exchanges == null) {
       server(page);
@@ -49,12 +39,7 @@ final class ReportTiles {
       neighbours(page, exchanges);
     }
     if (summary != null) {
-      tile(
-          page,
-          false,
-          "Restarts",
-          NumberFormats.count(summary.workerRestarts()),
-          "workers replaced");
+      tile(page, "Restarts", NumberFormats.count(summary.workerRestarts()), "workers replaced");
     }
     page.raw("</section>");
   }
@@ -63,7 +48,6 @@ final class ReportTiles {
     Pushes pushes = pushes();
     tile(
         page,
-        false,
         "Pushes applied",
         NumberFormats.count(pushes.accepted() + pushes.merged()),
         NumberFormats.count(pushes.merged())
@@ -72,25 +56,22 @@ final class ReportTiles {
             + " refused");
     tile(
         page,
-        false,
         "Staleness",
         String.format(Locale.ROOT, "%.2f", staleness().mean()),
         "mean; largest " + staleness().max());
     if (summary != null) {
-      tile(page, false, "Gain G", gain(), "K·w·lr/(1−β)");
+      tile(page, "Gain G", gain(), "K·w·lr/(1−β)");
     }
   }
 
   private void neighbours(Html page, Exchanges e) {
     tile(
         page,
-        false,
         "Consensus distance",
         e.consensus() == null ? "–" : String.format(Locale.ROOT, "%.3g", e.consensus()),
         "√ mean ‖x̄ − xᵢ‖²");
     tile(
         page,
-        false,
         "Rounds",
         NumberFormats.count(pushes().accepted()),
         NumberFormats.count(e.fresh())
@@ -99,14 +80,13 @@ final class ReportTiles {
             + " held");
     tile(
         page,
-        false,
         "Not used",
         NumberFormats.count(e.superseded() + pushes().refusals()),
         NumberFormats.count(e.superseded())
             + " superseded, "
             + NumberFormats.count(pushes().refusals())
             + " refused");
-    tile(page, false, "Repairs", NumberFormats.count(e.repairs()), "graph epoch " + e.epoch());
+    tile(page, "Repairs", NumberFormats.count(e.repairs()), "graph epoch " + e.epoch());
   }
 
   /** Null for a run with a server. */
@@ -150,7 +130,7 @@ final class ReportTiles {
         NumberFormats.count(pushes.accepted() + pushes.merged()),
         NumberFormats.count(pushes.refusals()),
         String.format(Locale.ROOT, "%.2f / %d", staleness().mean(), staleness().max()),
-        summary == null ? "–" : gain());
+        gain());
   }
 
   Pushes pushes() {
@@ -213,8 +193,12 @@ final class ReportTiles {
     return summary == null ? "–" : String.format(Locale.ROOT, "%.3g", summary.gain());
   }
 
-  private static void tile(Html page, boolean main, String label, String value, String hint) {
-    page.raw(main ? "<div class='tile main'>" : "<div class=tile>");
+  private static void tile(Html page, String label, String value, String hint) {
+    tile(page, "tile", label, value, hint);
+  }
+
+  private static void tile(Html page, String cssClass, String label, String value, String hint) {
+    page.raw("<div class=" + cssClass + ">");
     page.raw("<div class=label>").text(label).raw("</div><div class=value>").text(value);
     page.raw("</div><div class=hint>").text(hint).raw("</div></div>");
   }

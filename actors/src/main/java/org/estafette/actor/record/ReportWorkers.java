@@ -35,7 +35,7 @@ final class ReportWorkers {
         "#local steps",
         "#tokens",
         "#share",
-        "#steps a round",
+        "#steps per round",
         "#round",
         "#staleness",
         "#tokens/s");

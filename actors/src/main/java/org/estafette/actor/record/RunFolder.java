@@ -60,7 +60,7 @@ public record RunFolder(Path path) {
           throw new IOException(
               "cannot make a run folder at "
                   + path
-                  + ": it is not empty (to go on with a run that lies there, resume it)");
+                  + ": it is not empty (to continue the run in it, resume it)");
         }
       }
     }
@@ -77,7 +77,7 @@ public record RunFolder(Path path) {
     RunFolder folder = new RunFolder(path);
     if (!Files.isRegularFile(folder.config()) && !Files.isRegularFile(folder.metrics())) {
       throw new IOException(
-          path + " is no run folder (expected config.conf or metrics.jsonl in it)");
+          path + " is not a run folder (expected config.conf or metrics.jsonl in it)");
     }
     return folder.withSubfolders();
   }
@@ -138,12 +138,13 @@ public record RunFolder(Path path) {
 
   /** Writes a temporary file and renames it, so that nobody reads an incomplete one. */
   static void replace(Path file, String content) throws IOException {
-    Path whole = file.resolveSibling(file.getFileName() + ".part");
-    Files.writeString(whole, content);
+    Path temporary = file.resolveSibling(file.getFileName() + ".part");
+    Files.writeString(temporary, content);
     try {
-      Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (AtomicMoveNotSupportedException e) {
-      Files.move(whole, file, StandardCopyOption.REPLACE_EXISTING);
+      Files.move(temporary, file, StandardCopyOption.REPLACE_EXISTING);
     }
   }
 

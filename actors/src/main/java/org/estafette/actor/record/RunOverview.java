@@ -20,11 +20,11 @@ import org.estafette.actor.config.WholeNumber;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run's results in short, from whatever of its folder can be read.
+ * A run's key results, from the readable parts of its folder.
  *
  * @param name of the folder
  * @param folder an absolute path
- * @param state what became of it
+ * @param state whether it is running or how it ended
  * @param updated when its metrics were last written, in ISO 8601
  * @param strategy a short name; null if the run has not ended
  * @param tokens trained on
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param tokensPerSecond mean throughput; null if it is unknown
  * @param trainLoss in nats; null if there is none
  * @param validationLoss the last one, in nats; null if there is none
- * @param validationAccuracy 0 … 1; null if the model is no classifier
+ * @param validationAccuracy 0 … 1; null if the model is not a classifier
  * @param checkpoint the last one, an absolute path; null if the run has not ended
  * @param settings that the user has changed, as text
  * @param problem what cannot be read; null if everything can
@@ -56,15 +56,15 @@ public record RunOverview(
     Map<String, String> settings,
     @Nullable String problem) {
 
-  /** What became of a run. */
+  /** Whether a run is running or how it ended. */
   public enum State {
-    /** A process of this machine goes on with it. */
+    /** It is running on this machine. */
     RUNNING,
     /** It has used up its tokens. */
     FINISHED,
-    /** Somebody has stopped it. */
+    /** A user stopped it. */
     STOPPED,
-    /** It has no summary: it was cut off, or goes on where this machine cannot see it. */
+    /** It has no summary: it was interrupted, or is running on another machine. */
     UNFINISHED;
 
     /** Its name in JSON. */
@@ -78,7 +78,7 @@ public record RunOverview(
    * The runs in a folder, in no particular order.
    *
    * @param runs may not exist
-   * @param running whether a process goes on with the run in a folder
+   * @param running tests whether the run in a folder is running
    * @throws IOException if the folder cannot be listed
    */
   public static List<RunOverview> in(Path runs, Predicate<Path> running) throws IOException {
@@ -101,7 +101,7 @@ public record RunOverview(
     Summary summary = null;
     List<Metric> last = List.of();
     try {
-      // A run that was resumed still has the summary of its first end.
+      // A resumed run still has the summary from when it first stopped.
       summary = running || !Files.exists(folder.summary()) ? null : Summary.read(folder.summary());
     } catch (IOException e) {
       problems.add(String.valueOf(e.getMessage()));
@@ -117,8 +117,8 @@ public record RunOverview(
       ChangedSetting.of(Files.readString(folder.config())).stream()
           .filter(changed -> !changed.chosen())
           .forEach(changed -> settings.put(changed.key(), changed.value()));
-      String usual = ConfigReader.reference().getString("estafette.tokens");
-      budget = WholeNumber.parse(settings.getOrDefault("tokens", usual));
+      String defaultTokens = ConfigReader.reference().getString("estafette.tokens");
+      budget = WholeNumber.parse(settings.getOrDefault("tokens", defaultTokens));
     } catch (IOException | ConfigException | NumberFormatException e) {
       problems.add("cannot read " + folder.config() + ": " + e.getMessage());
     }
@@ -137,10 +137,10 @@ public record RunOverview(
         (long) figures.tokens(),
         budget,
         figures.seconds(),
-        known(figures.rate()),
-        known(figures.training()),
-        known(figures.validation()),
-        known(figures.accuracy()),
+        finiteOrNull(figures.rate()),
+        finiteOrNull(figures.training()),
+        finiteOrNull(figures.validation()),
+        finiteOrNull(figures.accuracy()),
         summary == null || summary.checkpoint() == null
             ? null
             : folder.path().resolve(summary.checkpoint()).toString(),
@@ -148,7 +148,7 @@ public record RunOverview(
         problems.isEmpty() ? null : String.join("; ", problems));
   }
 
-  private static @Nullable Double known(@Nullable Double value) {
+  private static @Nullable Double finiteOrNull(@Nullable Double value) {
     return value == null || !Double.isFinite(value) ? null : value;
   }
 }

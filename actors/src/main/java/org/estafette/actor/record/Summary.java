@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param finalLoss mean training loss of the last rounds, in nats
  * @param validationLoss at the end, in nats; null if it was not measured
  * @param validationAccuracy share of correctly classified validation samples at the end, 0 … 1;
- *     null if it was not measured or the model is no classifier
+ *     null if it was not measured or the model is not a classifier
  * @param pushes by outcome
  * @param staleness of the applied pushes
  * @param gain G = K·w·lr/(1−β): how far K equal pushes move the model in total
@@ -87,7 +87,7 @@ public record Summary(
     try {
       return Json.PRETTY.writeValueAsString(this);
     } catch (IOException e) {
-      throw new IllegalStateException("a summary is always JSON", e);
+      throw new IllegalStateException("cannot serialize the summary", e);
     }
   }
 

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the workers measure besides their losses, and what their processes use.
+ * Optimizer statistics and resource usage of the workers.
  *
  * @param learningRate mean over the workers' newest rounds; null if it is unknown
  * @param gradientNorm L2 norm of the gradient before clipping, in the last step of a round; mean
@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param memoryBytes main memory of all processes of the run; null if it is unknown
  * @param processors processor seconds per second of all these processes; null if it is unknown
  * @param gpuMemoryBytes in use on all GPUs of the run, by any program; null without a GPU
- * @param gpuBusy share of the time in which these GPUs computed, 0 … 1, their mean; null if it is
- *     unknown
+ * @param gpuBusy mean utilization of these GPUs, 0 … 1; null if it is unknown
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Telemetry(

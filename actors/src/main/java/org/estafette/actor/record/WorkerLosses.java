@@ -6,7 +6,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * How well the model serves each worker.
+ * The training loss of each worker.
  *
  * @param worst the worker with the largest loss
  * @param worstLoss its loss
@@ -20,14 +20,14 @@ public record WorkerLosses(String worst, double worstLoss, Map<String, Double> e
     each = Collections.unmodifiableMap(sorted);
   }
 
-  /** Of at least one worker. */
+  /** Finds the worst loss; the map must not be empty. */
   public static WorkerLosses of(Map<String, Double> each) {
     Map.Entry<String, Double> worst =
         each.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow();
     return new WorkerLosses(worst.getKey(), worst.getValue(), each);
   }
 
-  /** The least loss of a worker. */
+  /** The lowest loss of any worker. */
   public double best() {
     return Collections.min(each.values());
   }

@@ -48,7 +48,7 @@
     alive.push([host, chart]);
   };
 
-  // Runs differ in where they were measured: one x for all, with gaps that lines span.
+  // Runs are sampled at different x: merge them into one axis, and let lines span the gaps.
   const joined = (kind, names) => {
     const tables = data.runs.map((run) => [run[kind], ...names.map((name) => run[name])]);
     return tables.length === 1 ? tables[0] : uPlot.join(tables);
@@ -64,7 +64,7 @@
     value: (u, v, s, i) => format(upTo(u.data[s], i ?? u.data[0].length - 1)), ...extra,
   });
 
-  // The run before, as far as this one came; its validation where it was measured.
+  // The previous run, cut at this run's progress; its validation loss if it was measured.
   const before = (kind) => {
     const run = data.previous;
     if (!run) return [[], []];
@@ -91,7 +91,7 @@
     }, behind ? uPlot.join([past, joined(kind, ['train', 'validation'])]) : joined(kind, ['train', 'validation']));
   };
 
-  // Means over as many neighbours as make about 200 different points.
+  // Averages neighbouring points, leaving about 200 distinct values.
   const smooth = (values) => {
     const half = Math.floor(values.length / 400);
     return half === 0 ? values : values.map((v, i) => {
@@ -150,7 +150,7 @@
     return 'rgb(' + p.map((v, i) => Math.round(v + (q[i] - v) * t)).join(',') + ')';
   };
 
-  // Who trained when: one lane a worker, one bar a round, ending with its push.
+  // Timeline: one lane per worker, one bar per round, ending with its push.
   const timeline = (host) => {
     const { workers, pushes, events } = data;
     const lanes = workers.map(() => []);
@@ -160,7 +160,7 @@
       begin = Math.min(begin, p[1]);
       end = Math.max(end, p[2]);
     });
-    // A few pushes of a returning worker are far staler than all others: they must not take the scale.
+    // A few pushes of a returning worker are far staler than all others: they must not dominate the scale.
     const sorted = pushes.map((p) => p[3]).sort((a, b) => a - b);
     const most = Math.max(1, sorted[Math.floor(0.97 * (sorted.length - 1))]);
     events.forEach((e) => { end = Math.max(end, e[1]); });
@@ -192,7 +192,7 @@
       for (const e of events) {
         if (e[1] < begin) continue;
         if (e[2] === 'fault') {
-          // Across all lanes where it is aimed at nobody in particular.
+          // A fault without a target spans all lanes.
           ctx.strokeStyle = css('--bad');
           ctx.lineWidth = 1.5 * dpr;
           ctx.setLineDash([4 * dpr, 3 * dpr]);

@@ -56,7 +56,7 @@ class MetricsLogTest {
   }
 
   @Test
-  void shouldWriteNumbersThatAreNoneAsNullAndReadThemAsNaN() throws IOException {
+  void shouldWriteNonFiniteNumbersAsNullAndReadThemAsNaN() throws IOException {
     append(
         new Metric.ProgressPoint(
             1,
@@ -88,7 +88,7 @@ class MetricsLogTest {
   }
 
   @Test
-  void shouldCutATornLastLineOffBeforeItGoesOn() throws IOException {
+  void shouldCutATornLastLineOffBeforeAppending() throws IOException {
     append(progress(1, 2.5));
     Files.writeString(
         file, "{\"type\":\"push\",\"sec" + "x".repeat(10_000), StandardOpenOption.APPEND);
@@ -106,11 +106,11 @@ class MetricsLogTest {
     append(push(null));
     assertThatThrownBy(() -> MetricsLog.read(file))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining(file + " line 2 is no metric");
+        .hasMessageContaining(file + " line 2 is not a metric");
   }
 
   @Test
-  void shouldReadLinesOfALaterReleaseThatSayMore() throws IOException {
+  void shouldReadLinesOfALaterReleaseWithExtraFields() throws IOException {
     Files.writeString(
         file,
         "{\"type\":\"worker\",\"seconds\":1,\"worker\":\"w\",\"kind\":\"lost\",\"reason\":\"r\",\"rack\":7}\n");

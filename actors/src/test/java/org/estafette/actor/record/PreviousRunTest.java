@@ -49,7 +49,7 @@ final class PreviousRunTest {
   }
 
   @Test
-  void shouldStandBehindTheCurveOfTheReport() throws IOException {
+  void shouldBeTheBaselineInTheReport() throws IOException {
     run("former <i>", "a.txt", 10, 20);
     RunFolder now = run("now", "a.txt", 70, 80);
     Report.write(now);

@@ -63,7 +63,7 @@ class ReportTest {
     String page = Report.html(List.of(new RunRecord("f", RUN.config(), RUN.summary(), lines)));
     assertThat(page)
         .contains("<h2>Faults</h2>", "20 % &lt;lost&gt; for 5 s", "over: 7 messages lost")
-        .contains("not over when the run ended", "not carried out")
+        .contains("still active when the run ended", "not carried out")
         .contains("[-1,3.0,\"fault\",")
         .containsPattern("\\[\\d+,4.0,\"fault\",\"worker-1 is killed\"]");
     assertThat(Report.html(List.of(RUN))).doesNotContain("<h2>Faults</h2>");
@@ -85,7 +85,10 @@ class ReportTest {
             4,
             new Pushes(20, 0, Map.of("old_epoch", 3L)),
             Staleness.NONE,
-            exchanges);
+            exchanges,
+            null,
+            null,
+            null);
     Metric.PushRecord round =
         new Metric.PushRecord(
             9,
@@ -133,7 +136,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldThinOutLongCurvesWithoutLosingTheirEndOrMeans() throws IOException {
+  void shouldDownsampleLongCurvesWithoutLosingTheirEndOrMeans() throws IOException {
     List<Metric> metrics = new ArrayList<>();
     for (int i = 1; i <= 10_000; i++) {
       metrics.add(
@@ -181,15 +184,15 @@ class ReportTest {
     }
     String page = Report.html(List.of(new RunRecord("wide", "", null, metrics)));
     JsonNode data = data(page);
-    assertThat(data.at("/workers").size()).isEqualTo(ReportData.MOST_LANES);
-    assertThat(data.at("/pushes").size()).isLessThanOrEqualTo(ReportData.MOST_BARS);
+    assertThat(data.at("/workers").size()).isEqualTo(ReportData.MAX_LANES);
+    assertThat(data.at("/pushes").size()).isLessThanOrEqualTo(ReportData.MAX_BARS);
     assertThat(data.at("/staleness").size()).isLessThanOrEqualTo(40);
     assertThat(page).contains("64 of 100 workers");
     assertThat(page.length()).isLessThan(2_000_000);
   }
 
   @Test
-  void shouldLaySeveralRunsOverEachOther() throws IOException {
+  void shouldOverlaySeveralRuns() throws IOException {
     RunRecord other = SampleRun.of("run-b", 43, 1_000_000, 1.7, 4);
     String page = Report.html(List.of(RUN, other, RUN));
     JsonNode data = data(page);
@@ -203,7 +206,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldShowTheLastEventsWhereThereAreTooMany() {
+  void shouldShowTheLastEventsIfThereAreTooMany() {
     List<Metric> many = new ArrayList<>(RUN.metrics());
     for (int i = 0; i < 250; i++) {
       many.add(new Metric.WorkerEvent(100 + i, "worker-x", Metric.Kind.LOST, "loss no. " + i));

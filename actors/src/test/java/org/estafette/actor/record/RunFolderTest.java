@@ -33,7 +33,7 @@ class RunFolderTest {
   }
 
   @Test
-  void shouldNotPutARunWhereSomethingLies() throws IOException {
+  void shouldRefuseAnOccupiedPath() throws IOException {
     RunFolder fresh = RunFolder.createAt(folder.resolve("out"));
     assertThat(fresh.checkpoints()).isDirectory();
     assertThatThrownBy(() -> RunFolder.createAt(folder.resolve("out")))
@@ -49,14 +49,14 @@ class RunFolderTest {
   void shouldOpenOnlyWhatIsARunFolder() throws IOException {
     assertThatThrownBy(() -> RunFolder.open(folder))
         .isInstanceOf(IOException.class)
-        .hasMessage(folder + " is no run folder (expected config.conf or metrics.jsonl in it)");
+        .hasMessage(folder + " is not a run folder (expected config.conf or metrics.jsonl in it)");
     RunFolder made = RunFolder.createAt(folder.resolve("run"));
     made.writeConfig("seed = 7\n");
     assertThat(RunFolder.open(made.path()).config()).hasContent("seed = 7");
   }
 
   @Test
-  void shouldLeaveNothingHalfWrittenBeside() throws IOException {
+  void shouldLeaveNoPartialFiles() throws IOException {
     RunFolder run = RunFolder.createAt(folder.resolve("run"));
     run.writeConfig("seed = 7\n");
     run.writeConfig("seed = 8\n");

@@ -29,29 +29,30 @@ public final class TensorBoard implements AutoCloseable {
 
   private final @Nullable FileChannel file;
   private final DoubleSupplier clock;
-  private final Consumer<String> tell;
+  private final Consumer<String> onFailure;
   private double beganAt = Double.NaN;
   private boolean failed;
 
-  private TensorBoard(@Nullable FileChannel file, DoubleSupplier clock, Consumer<String> tell) {
+  private TensorBoard(
+      @Nullable FileChannel file, DoubleSupplier clock, Consumer<String> onFailure) {
     this.file = file;
     this.clock = clock;
-    this.tell = tell;
+    this.onFailure = onFailure;
   }
 
   /**
    * Creates a file, or an object that does nothing.
    *
-   * @param wanted whether to write at all
+   * @param enabled whether to write at all
    * @param clock seconds since 1970
-   * @param tell called once if writing fails
+   * @param onFailure called once if writing fails
    * @throws IOException if the file cannot be created
    */
   public static TensorBoard open(
-      boolean wanted, RunFolder folder, DoubleSupplier clock, Consumer<String> tell)
+      boolean enabled, RunFolder folder, DoubleSupplier clock, Consumer<String> onFailure)
       throws IOException {
-    if (!wanted) {
-      return new TensorBoard(null, clock, tell);
+    if (!enabled) {
+      return new TensorBoard(null, clock, onFailure);
     }
     Path directory = Files.createDirectories(folder.path().resolve("tensorboard"));
     double now = clock.getAsDouble();
@@ -63,17 +64,17 @@ public final class TensorBoard implements AutoCloseable {
     }
     FileChannel file =
         FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    TensorBoard board = new TensorBoard(file, clock, tell);
+    TensorBoard board = new TensorBoard(file, clock, onFailure);
     board.write(EventMessage.version(now));
     return board;
   }
 
   /** Passes metrics to another consumer first, then writes those that TensorBoard shows. */
   public Consumer<Metric> after(Consumer<Metric> other) {
-    return file == null ? other : other.andThen(this::take);
+    return file == null ? other : other.andThen(this::append);
   }
 
-  private void take(Metric metric) {
+  private void append(Metric metric) {
     if (failed || !(metric instanceof Metric.ProgressPoint point)) {
       return;
     }
@@ -89,7 +90,7 @@ public final class TensorBoard implements AutoCloseable {
     }
   }
 
-  /** TensorBoard shows text as Markdown: indented, it stays as it is. */
+  /** TensorBoard renders text as Markdown; indenting keeps it verbatim. */
   private static String verbatim(String text) {
     return text.lines().map(line -> "    " + line).collect(Collectors.joining("\n"));
   }
@@ -140,7 +141,7 @@ public final class TensorBoard implements AutoCloseable {
       }
     } catch (IOException e) {
       failed = true;
-      tell.accept("TensorBoard's file is given up: " + e);
+      onFailure.accept("stopped writing TensorBoard's file: " + e);
     }
   }
 

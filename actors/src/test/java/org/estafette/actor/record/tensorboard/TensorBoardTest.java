@@ -51,7 +51,10 @@ class TensorBoardTest {
         4,
         Pushes.NONE,
         new Staleness(1.5, 6),
-        exchanges);
+        exchanges,
+        null,
+        null,
+        null);
   }
 
   @Test
@@ -142,7 +145,7 @@ class TensorBoardTest {
   }
 
   @Test
-  void shouldBeginAnotherFileWhereARunIsResumed() throws IOException {
+  void shouldBeginAnotherFileIfARunIsResumed() throws IOException {
     RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
     for (int i = 0; i < 2; i++) {
       try (TensorBoard board = TensorBoard.open(true, folder, () -> 1e9, text -> {})) {
@@ -155,7 +158,7 @@ class TensorBoardTest {
   }
 
   @Test
-  void shouldLeaveNothingBehindWhereItIsOff() throws IOException {
+  void shouldLeaveNothingBehindIfItIsOff() throws IOException {
     RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
     try (TensorBoard board = TensorBoard.open(false, folder, () -> 1e9, text -> {})) {
       board.after(m -> {}).accept(point(5, 300, null, null));
@@ -164,7 +167,7 @@ class TensorBoardTest {
   }
 
   @Test
-  void shouldGiveUpOnceAndLetTheRunGoOn() throws IOException {
+  void shouldGiveUpOnceAndLetTheRunContinue() throws IOException {
     RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
     List<String> told = new ArrayList<>();
     List<Metric> others = new ArrayList<>();
@@ -174,7 +177,7 @@ class TensorBoardTest {
     sink.accept(point(5, 300, null, null));
     sink.accept(point(6, 400, null, null));
     assertThat(others).hasSize(2);
-    assertThat(told).singleElement().asString().startsWith("TensorBoard's file is given up");
+    assertThat(told).singleElement().asString().startsWith("stopped writing TensorBoard's file");
   }
 
   private static Path file(RunFolder folder) throws IOException {
