@@ -10,31 +10,31 @@ import org.estafette.actor.record.Metric.ProgressPoint;
  * validations are never dropped.
  */
 final class DownsampledCurve {
-  private final int most;
+  private final int capacity;
   private List<ProgressPoint> points = new ArrayList<>();
-  private int each = 1;
+  private int groupSize = 1;
   private int inLast;
 
-  DownsampledCurve(int most) {
-    this.most = most;
+  DownsampledCurve(int capacity) {
+    this.capacity = capacity;
   }
 
   void add(ProgressPoint point) {
-    if (inLast > 0 && inLast < each) {
+    if (inLast > 0 && inLast < groupSize) {
       points.set(points.size() - 1, join(points.getLast(), point));
       inLast++;
       return;
     }
-    if (points.size() == most) {
+    if (points.size() == capacity) {
       points = grouped(2);
-      each *= 2;
+      groupSize *= 2;
     }
     points.add(point);
     inLast = 1;
   }
 
   /** The curve reduced to at most that many points, by joining groups of equal size. */
-  List<ProgressPoint> thinned(int atMost) {
+  List<ProgressPoint> downsampled(int atMost) {
     return grouped(Math.max(1, Math.ceilDiv(points.size(), Math.max(1, atMost))));
   }
 

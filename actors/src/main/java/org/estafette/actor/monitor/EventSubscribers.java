@@ -3,30 +3,31 @@ package org.estafette.actor.monitor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.estafette.actor.record.Metric;
 
 /**
  * The recent events and their subscribers. Each event is numbered, stored and delivered under this
  * object's lock, so that no subscriber misses one or gets it twice.
  */
 final class EventSubscribers {
-  private final RingBuffer<LiveEvent> kept;
+  private final RingBuffer<LiveEvent> recent;
   private final List<Consumer<LiveEvent>> listeners = new ArrayList<>();
   private long next = 1;
 
   EventSubscribers(int keep) {
-    this.kept = new RingBuffer<>(keep);
+    this.recent = new RingBuffer<>(keep);
   }
 
-  synchronized void add(org.estafette.actor.record.Metric metric) {
+  synchronized void add(Metric metric) {
     LiveEvent event = new LiveEvent(next++, metric);
-    kept.add(event);
+    recent.add(event);
     for (Consumer<LiveEvent> listener : List.copyOf(listeners)) {
-      tell(listener, event);
+      deliver(listener, event);
     }
   }
 
   /** A subscriber that throws is removed: a reader's bug must not end the run. */
-  private boolean tell(Consumer<LiveEvent> listener, LiveEvent event) {
+  private boolean deliver(Consumer<LiveEvent> listener, LiveEvent event) {
     try {
       listener.accept(event);
       return true;
@@ -42,16 +43,17 @@ final class EventSubscribers {
 
   synchronized AutoCloseable follow(long lastSeen, Consumer<LiveEvent> listener) {
     // The same listener may subscribe twice, and each subscription is cancelled on its own.
-    Consumer<LiveEvent> own = event -> listener.accept(event);
-    listeners.add(own);
+    Consumer<LiveEvent> subscription = event -> listener.accept(event);
+    listeners.add(subscription);
     if (lastSeen >= 0) {
-      for (LiveEvent event : kept.all()) {
-        if (event.id() > lastSeen && (!listeners.contains(own) || !tell(own, event))) {
+      for (LiveEvent event : recent.all()) {
+        if (event.id() > lastSeen
+            && (!listeners.contains(subscription) || !deliver(subscription, event))) {
           break;
         }
       }
     }
-    return () -> remove(own);
+    return () -> remove(subscription);
   }
 
   private synchronized void remove(Consumer<LiveEvent> listener) {

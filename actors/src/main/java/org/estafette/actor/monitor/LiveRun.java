@@ -24,14 +24,14 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private static final int LINES = 1000;
   private static final int FAULTS = 1000;
 
-  private final RunIdentity facts;
+  private final RunIdentity identity;
   private final Supplier<RunMonitor.Snapshot> now;
   private final DoubleSupplier clock;
   private final EventSubscribers subscribers = new EventSubscribers(EVENTS);
-  private final Supplier<PreviousRun> earlier;
-  private final Object reading = new Object();
+  private final Supplier<PreviousRun> previousLoader;
+  private final Object previousLock = new Object();
 
-  /** Guarded by {@link #reading}, so that only callers who need the files wait for them. */
+  /** Guarded by {@link #previousLock}, so that only callers who need the files wait for them. */
   private @Nullable PreviousRun previous;
 
   // This field and all below are guarded by this object's lock. Lock order: this, then the
@@ -64,30 +64,19 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   }
 
   /**
-   * A run that has not started.
-   *
    * @param now gives the run's current counts
    * @param clock seconds of the run without pauses; may be called from any thread
    * @param config effective configuration, as {@link RunView#config} returns it
+   * @param previousLoader reads the previous run; called once, on first use
    */
   public LiveRun(
-      RunIdentity facts, Supplier<RunMonitor.Snapshot> now, DoubleSupplier clock, String config) {
-    this(facts, now, clock, config, () -> PreviousRun.NONE);
-  }
-
-  /**
-   * A run that has not started, with one before it.
-   *
-   * @param earlier reads the run before this one; called once, when somebody asks for it
-   */
-  public LiveRun(
-      RunIdentity facts,
+      RunIdentity identity,
       Supplier<RunMonitor.Snapshot> now,
       DoubleSupplier clock,
       String config,
-      Supplier<PreviousRun> earlier) {
-    this.earlier = earlier;
-    this.facts = facts;
+      Supplier<PreviousRun> previousLoader) {
+    this.previousLoader = previousLoader;
+    this.identity = identity;
     this.now = now;
     this.clock = clock;
     this.config = config;
@@ -97,22 +86,20 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   /** Adds a line of the metrics. */
   @Override
-  public void accept(Metric metric) {
-    synchronized (this) {
-      keep(metric);
-      subscribers.add(metric);
-    }
+  public synchronized void accept(Metric metric) {
+    store(metric);
+    subscribers.add(metric);
   }
 
   /**
-   * Adds the metrics of the part of the run that is resumed. Subscribers are not notified, and no
-   * warnings are derived from them.
+   * Replays the metrics from before a resume. Subscribers are not notified, and no warnings are
+   * derived from them.
    *
    * @param past passes the lines on, one after the other
    */
   public synchronized void recall(Consumer<Consumer<Metric>> past) {
-    past.accept(this::keep);
-    statistics.values().forEach(WorkerStatistics::past);
+    past.accept(this::store);
+    statistics.values().forEach(WorkerStatistics::resetAfterResume);
     rate = 0;
     recent.clear();
     checkpointFailed = "";
@@ -125,7 +112,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     statistics.values().forEach(WorkerStatistics::unmark);
   }
 
-  private void keep(Metric metric) {
+  private void store(Metric metric) {
     switch (metric) {
       case Metric.ProgressPoint p -> {
         rate = p.tokensPerSecond();
@@ -145,7 +132,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       }
       case Metric.RunEvent e -> {
         lines.add(e);
-        happened(e);
+        onRunEvent(e);
       }
       case Metric.FaultRecord e -> {
         lines.add(e);
@@ -157,7 +144,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     }
   }
 
-  private void happened(Metric.RunEvent e) {
+  private void onRunEvent(Metric.RunEvent e) {
     switch (e.kind()) {
       case PAUSED -> paused = e.text();
       case RESUMED -> paused = "";
@@ -174,13 +161,13 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   /** A worker has registered. */
   public synchronized void known(String worker, String key, String node, int incarnation) {
-    statistics(worker).known(key, node, incarnation);
+    statistics(worker).registered(key, node, incarnation);
   }
 
   /** Sets a worker's neighbours in the graph of that epoch. */
-  public synchronized void exchanges(String worker, List<String> with, long ofEpoch) {
+  public synchronized void exchanges(String worker, List<String> with, long graphEpoch) {
     neighbours.put(worker, List.copyOf(with));
-    epoch = Math.max(epoch, ofEpoch);
+    epoch = Math.max(epoch, graphEpoch);
   }
 
   /** Sets the server's address and its fencing epoch. */
@@ -227,10 +214,10 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     double speed = rate > 0 ? rate : s.tokensPerSecond();
     long left = Math.max(0, s.budgetTokens() - s.tokens());
     return new RunStatus(
-        Long.toHexString(facts.run()),
-        facts.name(),
-        facts.release(),
-        facts.strategy(),
+        Long.toHexString(identity.run()),
+        identity.name(),
+        identity.release(),
+        identity.strategy(),
         state,
         reason(state, s),
         Math.max(clock.getAsDouble(), s.seconds()),
@@ -244,16 +231,16 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         s.validationAccuracy(),
         s.version(),
         s.workers(),
-        facts.workers(),
+        identity.workers(),
         s.restarts(),
-        facts.gain(),
+        identity.gain(),
         s.pushes(),
         s.staleness(),
         s.exchanges(),
         checkpoint,
         warnings(state),
         s.telemetry(),
-        facts.folder());
+        identity.folder());
   }
 
   private RunState state(RunMonitor.Snapshot s) {
@@ -274,8 +261,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       case ENDED -> ended;
       case STOPPING -> stopping;
       case PAUSED -> paused;
-      case WAITING -> s.workers() + " of " + facts.workers() + " workers are there";
-      case TRAINING -> s.workers() + " of " + facts.workers() + " workers take part";
+      case WAITING -> s.workers() + " of " + identity.workers() + " workers are there";
+      case TRAINING -> s.workers() + " of " + identity.workers() + " workers take part";
     };
   }
 
@@ -317,13 +304,13 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized List<WorkerStatus> workers() {
-    double all = statistics.values().stream().mapToDouble(WorkerStatistics::given).sum();
+    double all = statistics.values().stream().mapToDouble(WorkerStatistics::weightedSteps).sum();
     return statistics.values().stream().map(l -> l.status(all)).toList();
   }
 
   @Override
   public synchronized TopologyStatus topology() {
-    return TopologyTracker.of(facts, epoch, server, statistics, neighbours);
+    return TopologyStatus.of(identity, epoch, server, statistics, neighbours);
   }
 
   @Override
@@ -331,26 +318,28 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     if (points < 2) {
       throw new IllegalArgumentException("points=" + points + " (expected >= 2)");
     }
-    return new MetricsHistory(subscribers.next(), curve.thinned(points), pushes.all(), lines.all());
+    return new MetricsHistory(
+        subscribers.next(), curve.downsampled(points), pushes.all(), lines.all());
   }
 
   @Override
   public PreviousRun previous(int points) {
-    synchronized (reading) {
+    synchronized (previousLock) {
       PreviousRun read = previous;
       if (read == null) {
-        PreviousRun whole = earlier.get();
-        read = new PreviousRun(whole.name(), thinned(whole.progress(), POINTS));
+        PreviousRun whole = previousLoader.get();
+        read = new PreviousRun(whole.name(), downsampled(whole.progress(), POINTS));
         previous = read;
       }
-      return new PreviousRun(read.name(), thinned(read.progress(), points));
+      return new PreviousRun(read.name(), downsampled(read.progress(), points));
     }
   }
 
-  private static List<Metric.ProgressPoint> thinned(List<Metric.ProgressPoint> all, int points) {
-    DownsampledCurve thinner = new DownsampledCurve(POINTS);
-    all.forEach(thinner::add);
-    return thinner.thinned(points);
+  private static List<Metric.ProgressPoint> downsampled(
+      List<Metric.ProgressPoint> all, int points) {
+    DownsampledCurve curve = new DownsampledCurve(POINTS);
+    all.forEach(curve::add);
+    return curve.downsampled(points);
   }
 
   @Override

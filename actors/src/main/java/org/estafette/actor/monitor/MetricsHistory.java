@@ -4,10 +4,10 @@ import java.util.List;
 import org.estafette.actor.record.Metric;
 
 /**
- * The past of a run, bounded in size, for a page that opens while the run is going on.
+ * A run's history, bounded in size, for a page that is opened mid-run.
  *
  * @param next id of the next live event; events from that one on continue this history
- * @param progress progress lines, evenly thinned to the requested number
+ * @param progress progress lines, downsampled to the requested number
  * @param pushes the newest pushes, oldest first
  * @param events the newest events of workers, of the run and of faults, oldest first
  */

@@ -25,7 +25,7 @@ final class ParticipantTracker {
     restarts = restartsBefore;
   }
 
-  /** A worker of the resumed part is still there. */
+  /** Marks a worker from before the resume as still live. */
   void present(PeerId worker) {
     seen.add(worker);
     live.add(worker);
@@ -51,7 +51,7 @@ final class ParticipantTracker {
         null);
   }
 
-  /** Null for a worker of the resumed part only: its end has been recorded already. */
+  /** Null for a worker known only from before the resume, whose departure is already recorded. */
   Metric.@Nullable WorkerEvent left(double at, Decision.Left l) {
     if (!live.remove(l.worker()) && !seen.contains(l.worker())) {
       return null;

@@ -1,6 +1,6 @@
 package org.estafette.actor.monitor;
 
-import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -9,18 +9,15 @@ import org.estafette.actor.record.Metric;
 
 /** Warns if many of the newest pushes are refused, and gives the reasons. */
 final class RecentPushes {
-  private static final int NEWEST = 100;
+  private static final int WINDOW = 100;
   // Fencing refuses a push now and then; this many point to a fault or a wrong configuration.
-  private static final int WARN = 10;
+  private static final int WARNING_THRESHOLD = 10;
 
   /** The reason for each refused push, "" for applied ones. */
-  private final ArrayDeque<String> reasons = new ArrayDeque<>();
+  private final RingBuffer<String> reasons = new RingBuffer<>(WINDOW);
 
   void add(Metric.PushRecord push) {
-    if (reasons.size() == NEWEST) {
-      reasons.removeFirst();
-    }
-    reasons.addLast(push.outcome() == Metric.Outcome.REFUSED ? WorkerStatistics.reason(push) : "");
+    reasons.add(push.outcome() == Metric.Outcome.REFUSED ? WorkerStatistics.reason(push) : "");
   }
 
   void clear() {
@@ -29,15 +26,16 @@ final class RecentPushes {
 
   Optional<String> warning() {
     Map<String, Integer> counts = new TreeMap<>();
-    reasons.stream().filter(r -> !r.isEmpty()).forEach(r -> counts.merge(r, 1, Integer::sum));
+    List<String> recent = reasons.all();
+    recent.stream().filter(r -> !r.isEmpty()).forEach(r -> counts.merge(r, 1, Integer::sum));
     int refused = counts.values().stream().mapToInt(Integer::intValue).sum();
-    if (refused < WARN) {
+    if (refused < WARNING_THRESHOLD) {
       return Optional.empty();
     }
     return Optional.of(
         refused
             + " of the last "
-            + reasons.size()
+            + recent.size()
             + " pushes were refused: "
             + counts.entrySet().stream()
                 .map(e -> e.getKey() + " " + e.getValue())

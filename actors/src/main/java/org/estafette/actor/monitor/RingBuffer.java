@@ -6,22 +6,26 @@ import java.util.List;
 
 /** Keeps the newest items, oldest first. */
 final class RingBuffer<T> {
-  private final ArrayDeque<T> kept;
-  private final int most;
+  private final ArrayDeque<T> items;
+  private final int capacity;
 
-  RingBuffer(int most) {
-    this.kept = new ArrayDeque<>();
-    this.most = most;
+  RingBuffer(int capacity) {
+    this.items = new ArrayDeque<>();
+    this.capacity = capacity;
   }
 
   void add(T item) {
-    if (kept.size() == most) {
-      kept.removeFirst();
+    if (items.size() == capacity) {
+      items.removeFirst();
     }
-    kept.addLast(item);
+    items.addLast(item);
+  }
+
+  void clear() {
+    items.clear();
   }
 
   List<T> all() {
-    return new ArrayList<>(kept);
+    return new ArrayList<>(items);
   }
 }

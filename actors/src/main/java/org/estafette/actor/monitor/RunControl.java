@@ -1,6 +1,7 @@
 package org.estafette.actor.monitor;
 
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Commands to a running run. Every method may be called from any thread. */
@@ -43,7 +44,7 @@ public interface RunControl {
    *     NAME}} for a bundled plan
    */
   default CompletionStage<Outcome> fault(String fault, String by) {
-    return java.util.concurrent.CompletableFuture.completedFuture(
+    return CompletableFuture.completedFuture(
         new Outcome.Conflict("faults cannot be injected here"));
   }
 

@@ -34,16 +34,16 @@ import org.jspecify.annotations.Nullable;
 public final class RunMonitor {
   private static final int POINTS = 100;
   // Weight of the newest round in the moving average of the training loss.
-  private static final double NEWEST = 0.1;
+  private static final double SMOOTHING = 0.1;
 
-  /** Reasons for which a worker's own training is to blame. */
+  /** Refusals caused by the worker's own training. */
   private static final Set<Refusal> DIVERGING =
       EnumSet.of(Refusal.DIVERGED, Refusal.NOT_FINITE, Refusal.NORM_TOO_LARGE, Refusal.QUARANTINED);
 
-  /** More rounds than a worker needs to leave quarantine, or the guard to follow a new pace. */
-  private static final int HOPELESS = 30;
+  /** More rounds than a worker needs to leave quarantine, or the guard to adapt to new norms. */
+  private static final int MAX_DIVERGED_ROUNDS = 30;
 
-  private static final double HOPELESS_SECONDS = 10;
+  private static final double MIN_DIVERGED_SECONDS = 10;
 
   private final Consumer<Metric> log;
   private final List<Consumer<Metric>> subscribers = new CopyOnWriteArrayList<>();
@@ -68,8 +68,8 @@ public final class RunMonitor {
 
   private @Nullable LongToDoubleFunction privacy;
 
-  private double divergesSince;
-  private double latest;
+  private double firstDivergedAt;
+  private double lastDivergedAt;
 
   private long pushBytes;
   private long answerBytes;
@@ -85,17 +85,18 @@ public final class RunMonitor {
    *
    * @param seconds of the newest decision, since the run began, without pauses
    * @param beganAt when the first round was assigned, on the same scale; NaN before that
-   * @param tokensBefore tokens of the resumed part, which do not count towards the throughput
+   * @param tokensBefore tokens trained before the resume, which do not count towards the throughput
    * @param trainLoss moving average over rounds; NaN before the first
    * @param validationLoss the newest; null before the first
-   * @param validationAccuracy the newest; null before the first, and if the model is no classifier
+   * @param validationAccuracy the newest; null before the first, and if the model is not a
+   *     classifier
    * @param workers live workers
    * @param restarts workers that have returned after a loss
    * @param exchanges of a run without a server; null with a server
-   * @param trainedBefore training seconds of the resumed parts
+   * @param trainedBefore training seconds before the resume
    * @param wasted training in discarded rounds; null if there was none
    * @param telemetry the newest; null if there is none
-   * @param epsilon that a differentially private run has used up; null for others
+   * @param epsilon privacy budget spent so far; null without differential privacy
    */
   public record Snapshot(
       double seconds,
@@ -119,12 +120,12 @@ public final class RunMonitor {
       @Nullable Telemetry telemetry,
       @Nullable Double epsilon) {
 
-    /** Training seconds including the resumed parts, as far as they are known. */
+    /** Training seconds including those before a resume, if known. */
     public double wholeSeconds() {
       return trainedBefore + trainingSeconds();
     }
 
-    /** Mean throughput including the resumed parts, as far as it is known. */
+    /** Mean throughput including the time before a resume, if known. */
     public double wholeTokensPerSecond() {
       double whole = wholeSeconds();
       return trainedBefore > 0 && whole > 0 ? tokens / whole : tokensPerSecond();
@@ -135,7 +136,7 @@ public final class RunMonitor {
       return Double.isNaN(beganAt) ? 0 : seconds - beganAt;
     }
 
-    /** Mean throughput without the resumed parts. */
+    /** Mean throughput since the start or the last resume. */
     public double tokensPerSecond() {
       return trainingSeconds() > 0 ? (tokens - tokensBefore) / trainingSeconds() : 0;
     }
@@ -147,6 +148,11 @@ public final class RunMonitor {
      * @param validated whether the validation is new
      */
     public Metric.ProgressPoint point(double at, boolean validated) {
+      return point(at, validated, tokensPerSecond(), null);
+    }
+
+    private Metric.ProgressPoint point(
+        double at, boolean validated, double rate, @Nullable String sample) {
       return new Metric.ProgressPoint(
           at,
           tokens,
@@ -154,14 +160,14 @@ public final class RunMonitor {
           trainLoss,
           validated ? validationLoss : null,
           validated ? validationAccuracy : null,
-          tokensPerSecond(),
+          rate,
           version,
           workers,
           pushes,
           staleness,
           exchanges,
           telemetry,
-          null,
+          sample,
           epsilon);
     }
   }
@@ -174,21 +180,21 @@ public final class RunMonitor {
     this.budgetTokens = budgetTokens;
     this.log = log;
     this.nextPoint = Math.max(1, budgetTokens / POINTS);
-    this.snapshot = take(0);
+    this.snapshot = takeSnapshot(0);
   }
 
   /**
    * Passes on every later line after it was logged. Call this from the thread that feeds the
    * monitor.
    */
-  public void follow(Consumer<Metric> follower) {
-    subscribers.add(follower);
+  public void follow(Consumer<Metric> subscriber) {
+    subscribers.add(subscriber);
   }
 
   private void write(Metric metric) {
     log.accept(metric);
-    for (Consumer<Metric> follower : subscribers) {
-      follower.accept(metric);
+    for (Consumer<Metric> subscriber : subscribers) {
+      subscriber.accept(metric);
     }
   }
 
@@ -199,7 +205,7 @@ public final class RunMonitor {
     counts.resume(tally);
     participants.resume(tally.restarts());
     exchanges.resume(tally.exchanges());
-    snapshot = take(startsAt);
+    snapshot = takeSnapshot(startsAt);
   }
 
   /** The counters to save in a checkpoint. */
@@ -208,7 +214,7 @@ public final class RunMonitor {
     return new RunCounters(
         s.seconds(),
         s.wholeSeconds(),
-        s.pushes().with(null), // Counted anew after a resume; older releases do not know it.
+        s.pushes().with(null), // Reset on resume; unknown to older releases.
         s.staleness(),
         s.restarts(),
         s.exchanges(),
@@ -219,7 +225,7 @@ public final class RunMonitor {
   public void budget(long newTokens) {
     budgetTokens = newTokens;
     nextPoint = Math.min(nextPoint, tokens + Math.max(1, newTokens / POINTS));
-    snapshot = take(snapshot.seconds());
+    snapshot = takeSnapshot(snapshot.seconds());
   }
 
   /** An event that concerns the run as a whole. */
@@ -257,10 +263,10 @@ public final class RunMonitor {
     this.version = version;
     this.tokensBefore = tokens;
     this.nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
-    snapshot = take(startsAt);
+    snapshot = takeSnapshot(startsAt);
   }
 
-  /** A worker of the resumed part is still there. */
+  /** Marks a worker from before the resume as still live. */
   public void present(PeerId worker) {
     participants.present(worker);
   }
@@ -272,11 +278,11 @@ public final class RunMonitor {
       case Decision.Refused r -> {
         counts.refused(r.reason().key());
         if (DIVERGING.contains(r.reason())) {
-          divergesSince = diverged.isEmpty() ? at : divergesSince;
-          latest = at;
+          firstDivergedAt = diverged.isEmpty() ? at : firstDivergedAt;
+          lastDivergedAt = at;
           diverged.merge(r.header().sender(), 1, Integer::sum);
         }
-        write(RoundMetrics.of(at, r));
+        write(DecisionMetrics.of(at, r));
       }
       case Decision.Joined j -> write(participants.joined(at, j));
       case Decision.Left l -> {
@@ -290,29 +296,24 @@ public final class RunMonitor {
         finished = true;
         point(at);
       }
-      case Decision.Assigned a -> {
-        if (Double.isNaN(beganAt)) {
-          beganAt = at;
-          throughput.begin(at, tokens);
-        }
-      }
+      case Decision.Assigned a -> beginIfFirst(at);
       case Decision.Mixed m -> mixed(at, m);
       case Decision.Rewired r -> {
         // A worker's first neighbours are not a change.
         if (exchanges.rewired(r)) {
-          write(WorkerEvents.of(at, r));
+          write(DecisionMetrics.of(at, r));
         }
       }
-      case Decision.Quarantined q -> write(WorkerEvents.of(at, q));
-      case Decision.Released r -> write(WorkerEvents.of(at, r));
+      case Decision.Quarantined q -> write(DecisionMetrics.of(at, q));
+      case Decision.Released r -> write(DecisionMetrics.of(at, r));
       case Decision.Wasted w -> {
         counts.wasted(w.steps(), w.tokens());
-        write(WorkerEvents.of(at, w));
+        write(DecisionMetrics.of(at, w));
       }
-      case Decision.Outlier o -> write(WorkerEvents.of(at, o));
+      case Decision.Outlier o -> write(DecisionMetrics.of(at, o));
       case Decision.RoundClosed r -> {}
     }
-    snapshot = take(at);
+    snapshot = takeSnapshot(at);
   }
 
   private void applied(double at, Decision.Applied a) {
@@ -321,8 +322,8 @@ public final class RunMonitor {
     version = a.version();
     diverged.clear();
     counts.applied(a.staleness(), a.merged());
-    train(a.header().sender(), a.report().meanLoss());
-    write(RoundMetrics.of(at, a));
+    recordLoss(a.header().sender(), a.report().meanLoss());
+    write(DecisionMetrics.of(at, a));
     if (tokens >= nextPoint) {
       point(at);
     }
@@ -337,21 +338,21 @@ public final class RunMonitor {
     version++;
     counts.applied(0, false);
     exchanges.mixed(m);
-    train(m.worker(), m.report().meanLoss());
-    write(RoundMetrics.of(at, m));
+    recordLoss(m.worker(), m.report().meanLoss());
+    write(DecisionMetrics.of(at, m));
     if (tokens >= nextPoint) {
       point(at);
     }
   }
 
-  private void train(PeerId worker, double meanLoss) {
+  private void recordLoss(PeerId worker, double meanLoss) {
     if (!Double.isFinite(meanLoss)) {
       return; // The round diverged. It is counted, but would make the moving average NaN for ever.
     }
-    loss = Double.isNaN(loss) ? meanLoss : (1 - NEWEST) * loss + NEWEST * meanLoss;
+    loss = Double.isNaN(loss) ? meanLoss : (1 - SMOOTHING) * loss + SMOOTHING * meanLoss;
     synchronized (losses) {
       losses.merge(
-          worker.toString(), meanLoss, (before, now) -> (1 - NEWEST) * before + NEWEST * now);
+          worker.toString(), meanLoss, (before, now) -> (1 - SMOOTHING) * before + SMOOTHING * now);
     }
   }
 
@@ -360,11 +361,15 @@ public final class RunMonitor {
    */
   public void graph(double at, long newEpoch, boolean lost) {
     exchanges.graph(newEpoch, lost);
+    beginIfFirst(at);
+    snapshot = takeSnapshot(at);
+  }
+
+  private void beginIfFirst(double at) {
     if (Double.isNaN(beganAt)) {
       beganAt = at;
       throughput.begin(at, tokens);
     }
-    snapshot = take(at);
   }
 
   /** Records the bytes of pushes that the server has received, and of answers that it has sent. */
@@ -388,7 +393,7 @@ public final class RunMonitor {
   /** The consensus distance Ξ was measured. */
   public void consensus(double at, double distance) {
     exchanges.consensus(distance);
-    snapshot = take(at);
+    snapshot = takeSnapshot(at);
   }
 
   /**
@@ -403,7 +408,7 @@ public final class RunMonitor {
   }
 
   /**
-   * A node reports what its process uses.
+   * Records a node's resource usage.
    *
    * @param memoryBytes main memory; negative if unknown
    * @param processors processor seconds per second; NaN if unknown
@@ -420,35 +425,19 @@ public final class RunMonitor {
    */
   public void validated(double at, Score score, @Nullable String sample) {
     validation = score;
-    point(at, score, sample);
-    snapshot = take(at);
+    point(at, true, sample);
+    snapshot = takeSnapshot(at);
   }
 
   private void point(double at) {
-    point(at, null, null);
+    point(at, false, null);
   }
 
-  /** Writes a progress line; {@code measured} is the validation if there is a new one. */
-  private void point(double at, @Nullable Score measured, @Nullable String sample) {
+  /** Writes a progress line, with the latest validation only if {@code validated}. */
+  private void point(double at, boolean validated, @Nullable String sample) {
     double rate = throughput.point(at, tokens);
     nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
-    write(
-        new Metric.ProgressPoint(
-            at,
-            tokens,
-            localSteps,
-            loss,
-            loss(measured),
-            accuracy(measured),
-            rate,
-            version,
-            participants.live(),
-            counts.pushes().with(bytesPerToken()),
-            counts.staleness(),
-            exchanges.exchanges(),
-            telemetry.now(),
-            sample,
-            epsilon()));
+    write(takeSnapshot(at).point(at, validated, rate, sample));
   }
 
   private static @Nullable Double loss(@Nullable Score score) {
@@ -459,7 +448,7 @@ public final class RunMonitor {
     return score == null || !score.classifies() ? null : score.accuracy();
   }
 
-  private Snapshot take(double at) {
+  private Snapshot takeSnapshot(double at) {
     return new Snapshot(
         at,
         beganAt,
@@ -488,9 +477,9 @@ public final class RunMonitor {
   }
 
   /** Also reports the ε spent, as a function of the number of rounds. */
-  public void spending(@Nullable LongToDoubleFunction ofRounds) {
-    privacy = ofRounds;
-    snapshot = take(snapshot.seconds());
+  public void spending(@Nullable LongToDoubleFunction epsilonByRounds) {
+    privacy = epsilonByRounds;
+    snapshot = takeSnapshot(snapshot.seconds());
   }
 
   /** The training loss of each worker; null before the first round. */
@@ -501,14 +490,14 @@ public final class RunMonitor {
   }
 
   /**
-   * Why there is no point in going on; empty while there is. Without an accepted push the model
-   * stays as it is, and all workers repeat their mistake for ever.
+   * Why the run should be aborted because all workers keep diverging; otherwise empty. Without an
+   * accepted push the model never changes, so they would diverge forever.
    */
   public String hopeless() {
     // Workers that have just begun may still do better than the first.
-    boolean soon = latest - divergesSince < HOPELESS_SECONDS;
+    boolean soon = lastDivergedAt - firstDivergedAt < MIN_DIVERGED_SECONDS;
     boolean others = diverged.size() < participants.live();
-    return soon || others || diverged.values().stream().anyMatch(n -> n < HOPELESS)
+    return soon || others || diverged.values().stream().anyMatch(n -> n < MAX_DIVERGED_ROUNDS)
         ? ""
         : "the last "
             + diverged.values().stream().mapToInt(n -> n).sum()

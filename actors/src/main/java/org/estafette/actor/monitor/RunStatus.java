@@ -1,6 +1,7 @@
 package org.estafette.actor.monitor;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.util.List;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param localSteps of all workers
  * @param trainLoss moving average of the training loss, nats; null before the first round
  * @param validationLoss newest; null before the first
- * @param validationAccuracy newest, 0 … 1; null if the model is no classifier
+ * @param validationAccuracy newest, 0 … 1; null if the model is not a classifier
  * @param version updates of the global model
  * @param workers live workers
  * @param workersExpected configured number of workers
@@ -65,7 +66,7 @@ public record RunStatus(
     Staleness staleness,
     @Nullable Exchanges exchanges,
     @Nullable CheckpointStatus checkpoint,
-    java.util.List<String> warnings,
+    List<String> warnings,
     @Nullable Telemetry telemetry,
     @Nullable String folder) {
 

@@ -16,7 +16,7 @@ final class TelemetryCollector {
   private final Map<String, Usage> nodes = new TreeMap<>();
   private @Nullable Telemetry sum;
 
-  /** Whether the sum is out of date: it is asked for with every push, but changes less often. */
+  /** Whether the sum is out of date: it is read on every push, but changes less often. */
   private boolean changed;
 
   private record Training(String node, double learningRate, double gradientNorm) {}
@@ -29,7 +29,7 @@ final class TelemetryCollector {
     changed = true;
   }
 
-  /** What a node's process uses; unknown numbers are negative or NaN. */
+  /** A node's resource usage; unknown numbers are negative or NaN. */
   void used(String node, long memoryBytes, double processors, List<DeviceUse> gpus) {
     nodes.put(node, new Usage(memoryBytes, processors, gpus));
     changed = true;

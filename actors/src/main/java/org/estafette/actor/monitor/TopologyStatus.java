@@ -1,6 +1,10 @@
 package org.estafette.actor.monitor;
 
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
 
 /**
  * Which participants exchange with each other now.
@@ -13,6 +17,8 @@ import java.util.List;
  */
 public record TopologyStatus(
     String kind, long epoch, List<Node> nodes, List<Link> links, boolean directed) {
+  private static final String SERVER = "server";
+
   /**
    * @param id "server" or the worker's slot, "worker-3"
    * @param address of its node, {@code host:port}
@@ -22,4 +28,45 @@ public record TopologyStatus(
 
   /** A link, from an {@code id} to another. */
   public record Link(String from, String to) {}
+
+  /** Derives the current topology from the workers' reports. */
+  static TopologyStatus of(
+      RunIdentity identity,
+      long epoch,
+      String server,
+      Map<String, WorkerStatistics> workers,
+      Map<String, List<String>> neighbours) {
+    List<Node> nodes = new ArrayList<>();
+    SequencedSet<Link> links = new LinkedHashSet<>();
+    boolean star = identity.topology().equals(SERVER);
+    if (star) {
+      nodes.add(new Node(SERVER, server, true));
+    }
+    workers.forEach((worker, statistics) -> {
+      nodes.add(new Node(worker, statistics.node(), statistics.live()));
+      if (star && statistics.live()) {
+        links.add(new Link(worker, SERVER));
+      }
+    });
+    if (!star) {
+      neighbours.forEach((worker, with) ->
+          with.stream()
+              .filter(other -> live(workers, worker) && live(workers, other))
+              .map(other -> link(worker, other, identity.directed()))
+              .forEach(links::add));
+    }
+    return new TopologyStatus(
+        identity.topology(), epoch, nodes, List.copyOf(links), identity.directed());
+  }
+
+  private static boolean live(Map<String, WorkerStatistics> workers, String worker) {
+    WorkerStatistics statistics = workers.get(worker);
+    return statistics != null && statistics.live();
+  }
+
+  /** Both ends report an undirected link; ordering them makes the two reports equal. */
+  private static Link link(String from, String to, boolean directed) {
+    boolean swap = !directed && LiveRun.BY_SLOT.compare(from, to) > 0;
+    return swap ? new Link(to, from) : new Link(from, to);
+  }
 }

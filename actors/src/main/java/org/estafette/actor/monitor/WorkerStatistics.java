@@ -2,19 +2,17 @@ package org.estafette.actor.monitor;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.Pushes;
 import org.jspecify.annotations.Nullable;
 
 /** Adds up one worker's work, its pushes' outcomes and its restarts. */
 final class WorkerStatistics {
   // For a worker that keeps crashing, the newest restarts are enough.
-  private static final int RESTARTS = 100;
+  private static final int MAX_RESTARTS = 100;
 
   private final String worker;
-  private final Map<String, Long> refused = new TreeMap<>();
+  private final PushCounts counts = new PushCounts();
   private final List<WorkerStatus.Restart> restarts = new ArrayList<>();
   private String key = "";
   private String node = "";
@@ -25,50 +23,40 @@ final class WorkerStatistics {
   private long rounds;
   private long localSteps;
   private long tokens;
-  private long accepted;
-  private long merged;
-  private double stalenessSum;
-  private long stalenessMax;
-  private double given;
+  private double weightedSteps;
   private double longestRound;
   private double joinedAt = Double.NaN;
   private @Nullable Double stepsPerSecond;
   private @Nullable Double loss;
-  private @Nullable Double last;
+  private @Nullable Double lastPushAt;
 
   WorkerStatistics(String worker) {
     this.worker = worker;
   }
 
-  void known(String newKey, String newNode, int newIncarnation) {
+  void registered(String newKey, String newNode, int newIncarnation) {
     key = newKey;
     node = newNode;
     incarnation = newIncarnation;
   }
 
   void add(Metric.PushRecord push) {
-    last = push.seconds();
+    lastPushAt = push.seconds();
     if (push.outcome() == Metric.Outcome.REFUSED) {
-      refused.merge(reason(push), 1L, Long::sum);
+      counts.refused(reason(push));
       return;
     }
     rounds++;
     localSteps += push.steps();
     tokens += push.tokens();
-    given += push.weight() * push.steps();
+    weightedSteps += push.weight() * push.steps();
     loss = Double.isNaN(push.loss()) ? null : (Double) push.loss();
     longestRound = Math.max(push.roundSeconds(), longestRound / 2);
     if (push.roundSeconds() > 0) {
       stepsPerSecond = push.steps() / push.roundSeconds();
     }
-    if (push.outcome() == Metric.Outcome.MERGED) {
-      merged++;
-    } else {
-      accepted++;
-    }
-    stalenessSum += push.staleness();
-    stalenessMax = Math.max(stalenessMax, push.staleness());
-    replaced(push.seconds());
+    counts.applied(push.staleness(), push.outcome() == Metric.Outcome.MERGED);
+    completeRestart(push.seconds());
   }
 
   /** The reason in a refusal's text, "reason: detail". */
@@ -79,7 +67,7 @@ final class WorkerStatistics {
   }
 
   /** The first push after a restart has been applied, so the time lost to the restart is known. */
-  private void replaced(double at) {
+  private void completeRestart(double at) {
     if (restarts.isEmpty() || restarts.getLast().secondsLost() != null) {
       return;
     }
@@ -101,7 +89,7 @@ final class WorkerStatistics {
         live = false;
         int ended = event.incarnation() == null ? incarnation : event.incarnation();
         long steps = event.stepsLost() == null ? 0 : event.stepsLost();
-        if (restarts.size() == RESTARTS) {
+        if (restarts.size() == MAX_RESTARTS) {
           restarts.removeFirst();
         }
         restarts.add(
@@ -115,7 +103,7 @@ final class WorkerStatistics {
     }
   }
 
-  /** Removes the cost, which {@link ParticipantTracker} appends to the cause for readers. */
+  /** Strips the count of lost steps that {@link ParticipantTracker} appends to the cause. */
   private static String cause(String reason) {
     int cost = reason.lastIndexOf("local steps lost: ");
     String cause = cost < 0 ? reason : reason.substring(0, cost).strip();
@@ -123,8 +111,8 @@ final class WorkerStatistics {
     return cause.isEmpty() ? "not known" : cause;
   }
 
-  /** The worker belongs to the resumed part of the run: it is no longer live. */
-  void past() {
+  /** A worker from before the resume is no longer live. */
+  void resetAfterResume() {
     live = false;
     longestRound = 0;
     stepsPerSecond = null;
@@ -153,8 +141,8 @@ final class WorkerStatistics {
   }
 
   /** Σ weight·steps of its applied pushes. */
-  double given() {
-    return given;
+  double weightedSteps() {
+    return weightedSteps;
   }
 
   /** Seconds since its last push if that is much longer than its rounds take; else null. */
@@ -162,13 +150,13 @@ final class WorkerStatistics {
     if (!live || longestRound <= 0) {
       return null;
     }
-    double since = Math.max(last == null ? joinedAt : last, joinedAt);
+    double since = Math.max(lastPushAt == null ? joinedAt : lastPushAt, joinedAt);
     double silent = now - since;
     return silent > 3 * longestRound + 10 ? (Double) silent : null;
   }
 
-  WorkerStatus status(double givenByAll) {
-    long applied = accepted + merged;
+  WorkerStatus status(double totalWeightedSteps) {
+    Pushes pushes = counts.pushes();
     return new WorkerStatus(
         worker,
         key,
@@ -179,13 +167,13 @@ final class WorkerStatistics {
         rounds,
         localSteps,
         tokens,
-        accepted,
-        merged,
-        new TreeMap<>(refused),
-        applied == 0 ? Staleness.NONE : new Staleness(stalenessSum / applied, stalenessMax),
-        givenByAll > 0 ? given / givenByAll : 0,
+        pushes.accepted(),
+        pushes.merged(),
+        pushes.refused(),
+        counts.staleness(),
+        totalWeightedSteps > 0 ? weightedSteps / totalWeightedSteps : 0,
         loss,
-        last,
+        lastPushAt,
         List.copyOf(restarts),
         !quarantine().isEmpty(),
         outlier().isEmpty() ? null : outlier());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param contribution its share in the model: Σ weight·steps of its applied pushes over that of all
  *     workers, 0 … 1
  * @param loss mean training loss of its newest round, nats; null before its first
- * @param lastSeconds when its newest push was decided on; null before its first
+ * @param lastSeconds when its newest push was applied or refused; null before its first
  * @param restarts the ends of its earlier incarnations
  * @param quarantined whether its pushes are refused, whatever they contain
  * @param outlier how its pushes deviate from the others', as text; null if they do not

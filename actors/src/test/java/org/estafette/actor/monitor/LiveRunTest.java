@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.assertj.core.data.Offset;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.algorithm.Assignment;
@@ -30,9 +31,10 @@ final class LiveRunTest {
   private final LiveRun live = live("server", false);
 
   private LiveRun live(String topology, boolean directed) {
-    RunIdentity facts =
+    RunIdentity identity =
         new RunIdentity(255, "run-1", "1.2.3", "async sgd", topology, directed, 4, 0.5, "/runs/1");
-    LiveRun made = new LiveRun(facts, monitor::now, () -> at[0], "estafette {}");
+    LiveRun made =
+        new LiveRun(identity, monitor::now, () -> at[0], "estafette {}", () -> PreviousRun.NONE);
     monitor.follow(made);
     return made;
   }
@@ -98,7 +100,7 @@ final class LiveRunTest {
 
   @RepeatedTest(20)
   void shouldNeitherLoseNorDoubleAnEventForFollowersThatComeAndGo() throws Exception {
-    int events = 4000; // As many as are kept, so that nobody can be too late.
+    int events = 4000; // No more than are stored, so that no subscriber can miss any.
     CountDownLatch begin = new CountDownLatch(3);
     Thread writer =
         Thread.ofPlatform()
@@ -128,7 +130,7 @@ final class LiveRunTest {
     assertThat(live.history(10).next()).isEqualTo(events + 1L);
   }
 
-  /** Comes back again and again after the last event that it saw. */
+  /** Resubscribes repeatedly after the last event it saw. */
   private void read(int events, CountDownLatch begin, AtomicReference<Throwable> wrong) {
     try {
       long[] last = {0};
@@ -153,7 +155,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldGoOnWithoutAListenerThatThrows() throws Exception {
+  void shouldContinueWithoutAListenerThatThrows() throws Exception {
     List<Long> heard = new ArrayList<>();
     live.follow(
         -1,
@@ -228,7 +230,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldWarnOfAnOutlierUntilItsPushesLieAmongTheOthers() {
+  void shouldWarnOfAnOutlierUntilItsPushesAreNormalAgain() {
     live.known("worker-2", "process-2", "10.0.0.7:2551", 1);
     joined(monitor, 1, 2, 1);
     assertThat(live.workers().getFirst().outlier()).isNull();
@@ -247,7 +249,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldTellWhatTheEndOfAWorkerCost() {
+  void shouldReportTheCostOfALostWorker() {
     live.known("worker-2", "process-2", "10.0.0.7:2551", 1);
     joined(monitor, 1, 2, 1);
     live.accept(push(4, "worker-2", 10, 1));
@@ -275,7 +277,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldTellTheStateWithItsReason() {
+  void shouldReportTheStateWithItsReason() {
     assertThat(live.status().state()).isEqualTo(RunState.WAITING);
     assertThat(live.status().reason()).isEqualTo("0 of 4 workers are there");
     joined(monitor, 1, 0, 1);
@@ -353,8 +355,8 @@ final class LiveRunTest {
 
     for (boolean directed : new boolean[] {false, true}) {
       RunMonitor other = new RunMonitor(1000, m -> {});
-      RunIdentity facts = new RunIdentity(1, "r", "", "gossip", "ring", directed, 3, 1, null);
-      LiveRun ring = new LiveRun(facts, other::now, () -> 0, "");
+      RunIdentity identity = new RunIdentity(1, "r", "", "gossip", "ring", directed, 3, 1, null);
+      LiveRun ring = new LiveRun(identity, other::now, () -> 0, "", () -> PreviousRun.NONE);
       other.follow(ring);
       for (int i = 0; i < 3; i++) {
         joined(other, 1, i, 1);
@@ -370,7 +372,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldKnowWhatAResumedRunHasBehindItAndTellNobodyOfIt() {
+  void shouldReplayAResumedRunWithoutNotifyingSubscribers() {
     List<Metric> past =
         List.of(
             new Metric.WorkerEvent(1, "worker-0", Metric.Kind.JOINED, "incarnation 1", 1, null),
@@ -389,7 +391,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldMakeNoWorkerOfASlotThatOnlyARefusalNames() {
+  void shouldNotCreateAWorkerForARefusedPush() {
     live.accept(
         new Metric.PushRecord(
             2, "worker-99", 1, 1, 5, 160, 1, 0, 0, Metric.Outcome.REFUSED, "unknown worker", null));

@@ -22,7 +22,7 @@ final class RunMonitorTest {
   }
 
   @Test
-  void shouldTellOfNoWastedStepsWhereNoneWere() {
+  void shouldReportNoWastedStepsByDefault() {
     assertThat(monitor().now().wasted()).isNull();
   }
 
@@ -35,7 +35,7 @@ final class RunMonitorTest {
   }
 
   @Test
-  void shouldGoOnAddingUpInAResumedRun() throws Exception {
+  void shouldContinueAddingUpInAResumedRun() throws Exception {
     RunMonitor first = monitor();
     giveUp(first, 12, 1536);
     JsonMapper json = JsonMapper.builder().build();
