@@ -3,6 +3,7 @@ package org.estafette.actor.manage;
 import akka.http.javadsl.model.AttributeKeys;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.RemoteAddress;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -37,7 +38,7 @@ record AuthorizedRequest(HttpRequest request, String user, List<String> parts) {
     String from =
         request
             .getAttribute(AttributeKeys.remoteAddress)
-            .flatMap(akka.http.javadsl.model.RemoteAddress::getAddress)
+            .flatMap(RemoteAddress::getAddress)
             .map(InetAddress::getHostAddress)
             .orElse("an unknown address");
     boolean own = header("User-Agent").orElse("").startsWith("estafette-cli");

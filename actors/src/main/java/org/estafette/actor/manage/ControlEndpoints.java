@@ -26,7 +26,7 @@ final class ControlEndpoints {
   /** Writing a checkpoint of a large model takes time; after this timeout the answer says so. */
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static final int MOST_BYTES = 64 * 1024;
+  private static final int MAX_BYTES = 64 * 1024;
   private static final String KEYS = "an object of keys, {\"checkpoint.every\": \"30s\"}";
   private static final String FAULT =
       "a fault, {\"kind\": \"kill\", \"who\": \"worker-0\"}, or {\"plan\": \"lossy\"}";
@@ -59,25 +59,26 @@ final class ControlEndpoints {
         c.post("/estafette/faults", c::fault));
   }
 
-  private Endpoint run(String name, Function<AuthorizedRequest, CompletionStage<Outcome>> does) {
-    return command("/estafette/run/" + name, does);
+  private Endpoint run(String name, Function<AuthorizedRequest, CompletionStage<Outcome>> handler) {
+    return command("/estafette/run/" + name, handler);
   }
 
   /** A command without a body. */
   private Endpoint command(
-      String path, Function<AuthorizedRequest, CompletionStage<Outcome>> does) {
+      String path, Function<AuthorizedRequest, CompletionStage<Outcome>> handler) {
     return post(
         path,
         call -> {
           call.request().discardEntityBytes(materializer);
-          return does.apply(call);
+          return handler.apply(call);
         });
   }
 
   /**
-   * @param does handles the request; it must read or discard the body
+   * @param handler handles the request; it must read or discard the body
    */
-  private Endpoint post(String path, Function<AuthorizedRequest, CompletionStage<Outcome>> does) {
+  private Endpoint post(
+      String path, Function<AuthorizedRequest, CompletionStage<Outcome>> handler) {
     return Endpoint.post(
         path,
         call -> {
@@ -85,7 +86,8 @@ final class ControlEndpoints {
             call.request().discardEntityBytes(materializer);
             return CompletableFuture.completedFuture(refused(call));
           }
-          return does.apply(call)
+          return handler
+              .apply(call)
               .toCompletableFuture()
               .copy()
               .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
@@ -141,25 +143,25 @@ final class ControlEndpoints {
     }
     return call.request()
         .entity()
-        .withSizeLimit(MOST_BYTES)
+        .withSizeLimit(MAX_BYTES)
         .toStrict(TIMEOUT.toMillis(), materializer)
         .handle((entity, failure) -> {
           if (failure != null) {
-            throw unread(failure);
+            throw bodyFailure(failure);
           }
           return entity.getData().decodeString(StandardCharsets.UTF_8);
         });
   }
 
-  private static ProblemException unread(Throwable failure) {
+  private static ProblemException bodyFailure(Throwable failure) {
     for (Throwable t = failure; t != null; t = t.getCause()) {
       if (t instanceof EntityStreamSizeException) {
         return new ProblemException(
-            413, "the body is too large (expected at most " + MOST_BYTES + " bytes)");
+            413, "the body is too large (expected at most " + MAX_BYTES + " bytes)");
       }
       if (t instanceof TimeoutException) {
         return new ProblemException(
-            408, "the body did not come within " + TIMEOUT.toSeconds() + " s");
+            408, "the body did not arrive within " + TIMEOUT.toSeconds() + " s");
       }
     }
     return new ProblemException(400, "the body cannot be read: " + failure.getMessage());

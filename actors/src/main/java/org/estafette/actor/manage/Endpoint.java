@@ -23,19 +23,20 @@ record Endpoint(String method, String path, Handler handler) {
   }
 
   /** The parts of a path that match the placeholders; empty if the path does not match. */
-  Optional<List<String>> parts(String asked) {
+  Optional<List<String>> parts(String requested) {
     if (path.indexOf('{') < 0) {
-      return path.equals(asked) ? Optional.of(List.of()) : Optional.empty();
+      return path.equals(requested) ? Optional.of(List.of()) : Optional.empty();
     }
-    String[] form = path.split("/", -1);
-    String[] given = asked.split("/", -1);
+    String[] pattern = path.split("/", -1);
+    String[] given = requested.split("/", -1);
     List<String> parts = new ArrayList<>();
-    for (int i = 0; i < form.length; i++) {
-      boolean open = form[i].startsWith("{");
-      if (form.length != given.length || (open ? given[i].isEmpty() : !form[i].equals(given[i]))) {
+    for (int i = 0; i < pattern.length; i++) {
+      boolean placeholder = pattern[i].startsWith("{");
+      if (pattern.length != given.length
+          || (placeholder ? given[i].isEmpty() : !pattern[i].equals(given[i]))) {
         return Optional.empty();
       }
-      if (open) {
+      if (placeholder) {
         parts.add(given[i]);
       }
     }

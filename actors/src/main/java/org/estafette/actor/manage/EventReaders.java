@@ -9,33 +9,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/** Those who are reading events: they are told of the end before their connections are cut. */
+/** Tracks the clients of the event stream, so that they get a final event before shutdown. */
 final class EventReaders {
-  private static final long TO_READ_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private final SharedKillSwitch end = KillSwitches.shared("estafette-events");
-  private final AtomicInteger reading = new AtomicInteger();
+  private final AtomicInteger count = new AtomicInteger();
 
-  void came() {
-    reading.incrementAndGet();
+  void connected() {
+    count.incrementAndGet();
   }
 
-  void left() {
-    reading.decrementAndGet();
+  void disconnected() {
+    count.decrementAndGet();
   }
 
   /** Passes events on until {@link #end}. */
-  Flow<ByteString, ByteString, NotUsed> untilTheEnd() {
+  Flow<ByteString, ByteString, NotUsed> untilShutdown() {
     return Flow.of(ByteString.class).viaMat(end.flow(), (own, ended) -> own);
   }
 
   /** Ends all streams; returns when their last events have had time to arrive. */
   void end() {
-    boolean any = reading.get() > 0;
+    boolean any = count.get() > 0;
     end.shutdown();
     if (any) {
-      // Akka HTTP would cut the connections at once, and does not say what it has sent.
-      LockSupport.parkNanos(TO_READ_NANOS);
+      // Akka HTTP would close the connections at once, and has no signal for a completed flush.
+      LockSupport.parkNanos(DRAIN_NANOS);
     }
   }
 }

@@ -8,13 +8,12 @@ import akka.stream.BoundedSourceQueue;
 import akka.stream.QueueOfferResult;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import org.estafette.actor.monitor.LiveEvent;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.record.Json;
+import org.estafette.actor.record.Metric;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,15 +21,15 @@ import org.slf4j.LoggerFactory;
  * Streams a run's events as server-sent events: the name is the metric's type, the id the event's
  * id, and the data the line of {@code metrics.jsonl}.
  *
- * <p>A reader for which {@link #WAITING} events are queued is disconnected, and can reconnect with
- * the id of the last event that it saw. Slow readers never delay the run.
+ * <p>A reader for which {@link #MAX_QUEUED} events are queued is disconnected, and can reconnect
+ * with the id of the last event that it saw. Slow readers never delay the run.
  */
 final class EventStream {
   /**
    * Maximum number of events queued for one reader: the 4096 that a run stores, which a reader may
    * request at once, and some new ones. A reader further behind has missed events anyway.
    */
-  static final int WAITING = 4096 + 256;
+  static final int MAX_QUEUED = 4096 + 256;
 
   private static final Logger LOG = LoggerFactory.getLogger(EventStream.class);
   private static final Duration HEARTBEAT = Duration.ofSeconds(10);
@@ -55,11 +54,11 @@ final class EventStream {
     RunStatus status = view.status();
     long last = lastSeen(call, next);
     Source<ByteString, ?> events =
-        Source.<LiveEvent>queue(WAITING)
+        Source.<LiveEvent>queue(MAX_QUEUED)
             .mapMaterializedValue(queue -> follow(queue, last))
-            .watchTermination((following, ended) -> {
-              ended.whenComplete((done, failure) -> close(following));
-              return following;
+            .watchTermination((subscription, ended) -> {
+              ended.whenComplete((done, failure) -> close(subscription));
+              return subscription;
             })
             .map(EventStream::frame);
     return HttpResponse.create()
@@ -69,7 +68,7 @@ final class EventStream {
                 Source.single(hello(status.run(), next))
                     .concat(events)
                     .keepAlive(HEARTBEAT, () -> BEAT)
-                    .via(readers.untilTheEnd())
+                    .via(readers.untilShutdown())
                     .concatLazy(Source.lazySource(() -> Source.single(last())))))
         .addHeader(RawHeader.create("Cache-Control", "no-store"))
         // Proxies that buffer answers would never pass the events on.
@@ -77,25 +76,25 @@ final class EventStream {
   }
 
   private AutoCloseable follow(BoundedSourceQueue<LiveEvent> queue, long last) {
-    readers.came();
+    readers.connected();
     return EventSubscription.follow(
         view,
         last,
-        "a reader of events",
+        "an event stream client",
         event -> {
           if (queue.offer(event) == QueueOfferResult.dropped()) {
-            LOG.info("a reader of events is too slow, and is cut off at event {}", event.id());
+            LOG.info("disconnecting a slow event stream client at event {}", event.id());
             queue.complete();
           }
         });
   }
 
-  private void close(AutoCloseable following) {
-    readers.left();
+  private void close(AutoCloseable subscription) {
+    readers.disconnected();
     try {
-      following.close();
+      subscription.close();
     } catch (Exception e) {
-      LOG.warn("a reader of events could not be let go", e);
+      LOG.warn("could not unsubscribe an event stream client", e);
     }
   }
 
@@ -123,33 +122,25 @@ final class EventStream {
    */
   private static ByteString hello(String run, long next) {
     return ByteString.fromString(
-        "retry: 2000\nevent: hello\ndata: " + json(new Hello(run, next)) + "\n\n");
+        "retry: 2000\nevent: hello\ndata: " + Json.line(new Hello(run, next)) + "\n\n");
   }
 
-  /** The last event says how the run has ended: afterwards there is nobody to ask. */
+  /** The last event carries the final status, since the server is gone afterwards. */
   private ByteString last() {
-    return ByteString.fromString("event: status\ndata: " + json(view.status()) + "\n\n");
+    return ByteString.fromString("event: status\ndata: " + Json.line(view.status()) + "\n\n");
   }
 
   private static ByteString frame(LiveEvent event) {
-    String data = json(event.metric());
+    String data = Json.line(event.metric());
     String type =
         switch (event.metric()) {
-          case org.estafette.actor.record.Metric.ProgressPoint p -> "progress";
-          case org.estafette.actor.record.Metric.PushRecord p -> "push";
-          case org.estafette.actor.record.Metric.WorkerEvent e -> "worker";
-          case org.estafette.actor.record.Metric.RunEvent e -> "run";
-          case org.estafette.actor.record.Metric.FaultRecord e -> "fault";
+          case Metric.ProgressPoint p -> "progress";
+          case Metric.PushRecord p -> "push";
+          case Metric.WorkerEvent e -> "worker";
+          case Metric.RunEvent e -> "run";
+          case Metric.FaultRecord e -> "fault";
         };
     return ByteString.fromString(
         "id: " + event.id() + "\nevent: " + type + "\ndata: " + data + "\n\n");
-  }
-
-  private static String json(Object value) {
-    try {
-      return Json.LINES.writeValueAsString(value);
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

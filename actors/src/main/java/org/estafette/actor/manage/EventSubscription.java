@@ -26,7 +26,7 @@ final class EventSubscription {
           try {
             listener.accept(event);
           } catch (RuntimeException e) {
-            LOG.error("{} failed at event {}, and is told of no more", who, event.id(), e);
+            LOG.error("{} failed at event {} and was unsubscribed", who, event.id(), e);
             throw e;
           }
         });

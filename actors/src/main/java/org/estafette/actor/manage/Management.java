@@ -40,24 +40,24 @@ public final class Management implements AutoCloseable {
   static final int PORT = 8558;
 
   private static final Logger LOG = LoggerFactory.getLogger(Management.class);
-  private static final int SECONDS_TO_BIND = 20;
-  private static final int SECONDS_TO_END = 3;
+  private static final int BIND_TIMEOUT_SECONDS = 20;
+  private static final int SHUTDOWN_TIMEOUT_SECONDS = 3;
 
   private final ServerBinding binding;
-  private final PrometheusExport scrape;
+  private final PrometheusExport metrics;
   private final Router router;
   private final EventReaders readers;
   private final String url;
 
   private Management(
       ServerBinding binding,
-      PrometheusExport scrape,
+      PrometheusExport metrics,
       Router router,
       EventReaders readers,
       String url) {
     this.readers = readers;
     this.binding = binding;
-    this.scrape = scrape;
+    this.metrics = metrics;
     this.router = router;
     this.url = url;
   }
@@ -94,13 +94,13 @@ public final class Management implements AutoCloseable {
     }
     HealthExtension.get(system.classicSystem()).set(managed.health());
     Materializer materializer = Materializer.createMaterializer(system);
-    PrometheusExport scrape = new PrometheusExport(managed);
+    PrometheusExport metrics = new PrometheusExport(managed);
     EventReaders readers = new EventReaders();
     DashboardFiles dashboard = new DashboardFiles();
     Router router =
         new Router(
             new RequestAuthorizer(access.loopback(), access.credentials()),
-            endpoints(managed, config.writes(), scrape, readers, materializer),
+            endpoints(managed, config.writes(), metrics, readers, materializer),
             managed.run() != null
                 ? dashboard::answer
                 : call ->
@@ -113,9 +113,9 @@ public final class Management implements AutoCloseable {
       ServerBinding binding = bind(system, config, access, router);
       String url = url(system, binding, access.tls() != null);
       LOG.info("management at {}, writes {}", url, config.writes() ? "on" : "off");
-      return new Management(binding, scrape, router, readers, url);
+      return new Management(binding, metrics, router, readers, url);
     } catch (RuntimeException e) {
-      scrape.close();
+      metrics.close();
       throw e;
     }
   }
@@ -123,10 +123,10 @@ public final class Management implements AutoCloseable {
   private static List<Endpoint> endpoints(
       ManagedNode managed,
       boolean writes,
-      PrometheusExport scrape,
+      PrometheusExport metrics,
       EventReaders readers,
       Materializer materializer) {
-    List<Endpoint> all = new ArrayList<>(NodeEndpoints.of(managed, scrape));
+    List<Endpoint> all = new ArrayList<>(NodeEndpoints.of(managed, metrics));
     ManagedNode.@Nullable Run run = managed.run();
     if (run == null) {
       all.addAll(NodeEndpoints.elsewhere(managed));
@@ -149,7 +149,7 @@ public final class Management implements AutoCloseable {
     if (config.port().isPresent()) {
       return bind(system, config.host(), config.port().getAsInt(), access, router);
     }
-    if (free(config.host())) {
+    if (isDefaultPortFree(config.host())) {
       try {
         return bind(system, config.host(), PORT, access, router);
       } catch (PortInUseException e) {
@@ -161,9 +161,9 @@ public final class Management implements AutoCloseable {
 
   /**
    * Whether the default port is free. Tested first, because Akka logs an error for a port in use,
-   * which is no error for "auto".
+   * which is not an error for "auto".
    */
-  private static boolean free(String host) {
+  private static boolean isDefaultPortFree(String host) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(host, PORT));
@@ -183,20 +183,26 @@ public final class Management implements AutoCloseable {
       return server
           .bind(router::answer)
           .toCompletableFuture()
-          .get(SECONDS_TO_BIND, TimeUnit.SECONDS);
+          .get(BIND_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | CompletionException e) {
-      throw refusal(e, host, port);
+      throw bindFailure(e, host, port);
     } catch (TimeoutException e) {
       throw new IllegalStateException(
-          "management could not be bound to " + host + ":" + port + " in " + SECONDS_TO_BIND + " s",
+          "management could not be bound to "
+              + host
+              + ":"
+              + port
+              + " in "
+              + BIND_TIMEOUT_SECONDS
+              + " s",
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while management was bound", e);
+      throw new IllegalStateException("interrupted while binding the management port", e);
     }
   }
 
-  private static RuntimeException refusal(Exception e, String host, int port) {
+  private static RuntimeException bindFailure(Exception e, String host, int port) {
     for (Throwable t = e; t != null; t = t.getCause()) {
       String text = String.valueOf(t.getMessage());
       if (text.contains("Address already in use")) {
@@ -253,15 +259,15 @@ public final class Management implements AutoCloseable {
     readers.end();
     try {
       binding
-          .terminate(Duration.ofSeconds(SECONDS_TO_END))
+          .terminate(Duration.ofSeconds(SHUTDOWN_TIMEOUT_SECONDS))
           .toCompletableFuture()
-          .get(2 * SECONDS_TO_END, TimeUnit.SECONDS);
+          .get(2 * SHUTDOWN_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("management did not end in good order", e);
+      LOG.warn("management did not shut down cleanly", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      scrape.close();
+      metrics.close();
     }
   }
 }

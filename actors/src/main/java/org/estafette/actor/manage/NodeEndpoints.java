@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the run is.
  */
 final class NodeEndpoints {
-  private static final List<String> PATHS_OF_A_RUN =
+  private static final List<String> RUN_PATHS =
       List.of(
           "run",
           "workers",
@@ -44,8 +44,8 @@ final class NodeEndpoints {
 
   static List<Endpoint> of(ManagedNode managed, PrometheusExport scrape) {
     return List.of(
-        Endpoint.get("/", call -> Responses.see("/estafette/")),
-        Endpoint.get("/estafette", call -> Responses.see("/estafette/")),
+        Endpoint.get("/", call -> Responses.redirect("/estafette/")),
+        Endpoint.get("/estafette", call -> Responses.redirect("/estafette/")),
         Endpoint.get("/metrics", scrape::answer),
         Endpoint.get("/estafette/health", call -> health(managed.health())),
         Endpoint.get("/estafette/openapi.json", call -> openApi()));
@@ -70,7 +70,7 @@ final class NodeEndpoints {
   /** The run's endpoints on a node without the run's actor; they name the node that has it. */
   static List<Endpoint> elsewhere(ManagedNode managed) {
     List<Endpoint> all = new ArrayList<>();
-    PATHS_OF_A_RUN.forEach(
+    RUN_PATHS.forEach(
         p -> all.add(Endpoint.get("/estafette/" + p, call -> notHere(managed, call))));
     COMMANDS.forEach(c ->
         all.add(
@@ -85,7 +85,7 @@ final class NodeEndpoints {
     ManagedNode.Elsewhere e = managed.elsewhere().get();
     return e == null || !e.reachable()
         ? notHere(managed, call)
-        : Responses.see(e.url() + DashboardFiles.PREFIX);
+        : Responses.redirect(e.url() + DashboardFiles.PREFIX);
   }
 
   private static HttpResponse notHere(ManagedNode managed, AuthorizedRequest call) {

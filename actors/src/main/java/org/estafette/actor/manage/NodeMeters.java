@@ -32,15 +32,15 @@ final class NodeMeters {
     this.registry = registry;
     gauge(
         "estafette.vectors.on.loan",
-        "Vectors outside the heap that updates under way hold",
+        "Off-heap vectors held by updates in flight",
         m -> orNaN(m.managed.gauges().vectorsOnLoan()));
     gauge(
         "estafette.mailbox.depth",
-        "Updates that wait to be decided on",
+        "Updates waiting to be processed",
         m -> orNaN(m.managed.gauges().mailboxDepth()));
     for (String check : List.of("joined", "device", "channel", "model")) {
       Gauge.builder("estafette.node.ready", this, m -> m.checks.getOrDefault(check, false) ? 1 : 0)
-          .description("1 where the check holds")
+          .description("1 if the check passes")
           .tag("check", check)
           .register(registry);
     }

@@ -6,6 +6,7 @@ import akka.http.javadsl.model.HttpEntities;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.MediaTypes;
 import akka.http.javadsl.model.StatusCodes;
+import akka.http.javadsl.model.headers.RawHeader;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,11 @@ record Problem(
 
   static HttpResponse of(String type, String title, int status, String detail, String instance) {
     return new Problem(type, title, status, detail, instance, null).response();
+  }
+
+  static HttpResponse methodNotAllowed(String method, String allowed, String instance) {
+    return of(405, method + " (expected " + allowed + ")", instance)
+        .addHeader(RawHeader.create("Allow", allowed));
   }
 
   HttpResponse response() {

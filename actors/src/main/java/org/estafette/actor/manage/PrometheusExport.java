@@ -1,6 +1,5 @@
 package org.estafette.actor.manage;
 
-import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import io.micrometer.core.instrument.Meter;
@@ -19,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrometheusExport implements AutoCloseable {
   private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
-  private static final String OPEN = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+  private static final String OPEN_METRICS =
+      "application/openmetrics-text; version=1.0.0; charset=utf-8";
 
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -50,7 +50,8 @@ final class PrometheusExport implements AutoCloseable {
 
   HttpResponse answer(AuthorizedRequest call) {
     boolean open = call.header("Accept").orElse("").contains("application/openmetrics-text");
-    return Responses.text(type(open ? OPEN : TEXT), scrape(open ? OPEN : TEXT));
+    String type = open ? OPEN_METRICS : TEXT;
+    return Responses.text(ContentTypes.parse(type), scrape(type));
   }
 
   private String scrape(String type) {
@@ -59,10 +60,6 @@ final class PrometheusExport implements AutoCloseable {
       run.refresh();
     }
     return registry.scrape(type);
-  }
-
-  private static ContentType type(String type) {
-    return ContentTypes.parse(type);
   }
 
   @Override

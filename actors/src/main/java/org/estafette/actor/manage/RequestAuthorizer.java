@@ -2,9 +2,11 @@ package org.estafette.actor.manage;
 
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.model.headers.Authorization;
 import akka.http.javadsl.model.headers.BasicHttpCredentials;
 import akka.http.javadsl.model.headers.RawHeader;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -67,7 +69,7 @@ final class RequestAuthorizer {
               + " (expected localhost or a loopback address, which is all that is bound)",
           path);
     }
-    if (credentials != null && !OPEN.contains(path) && !known(request, credentials)) {
+    if (credentials != null && !OPEN.contains(path) && !isAuthenticated(request, credentials)) {
       return Problem.of(
               Problem.CREDENTIALS,
               "Unauthorized",
@@ -77,7 +79,7 @@ final class RequestAuthorizer {
           .addHeader(
               RawHeader.create("WWW-Authenticate", "Basic realm=\"estafette\", charset=\"UTF-8\""));
     }
-    if (!SAFE.contains(request.method().value()) && foreign(request)) {
+    if (!SAFE.contains(request.method().value()) && isCrossOrigin(request)) {
       return Problem.of(
           Problem.FOREIGN,
           "Foreign origin",
@@ -91,11 +93,11 @@ final class RequestAuthorizer {
   }
 
   /** Takes the same time whatever is wrong: compares digests of equal length, and always both. */
-  private static boolean known(HttpRequest request, Credentials expected) {
+  private static boolean isAuthenticated(HttpRequest request, Credentials expected) {
     BasicHttpCredentials given =
         request
-            .getHeader(akka.http.javadsl.model.headers.Authorization.class)
-            .map(akka.http.javadsl.model.headers.Authorization::credentials)
+            .getHeader(Authorization.class)
+            .map(Authorization::credentials)
             .filter(BasicHttpCredentials.class::isInstance)
             .map(BasicHttpCredentials.class::cast)
             .orElse(null);
@@ -119,7 +121,7 @@ final class RequestAuthorizer {
     }
   }
 
-  private static boolean foreign(HttpRequest request) {
+  private static boolean isCrossOrigin(HttpRequest request) {
     String site = header(request, "Sec-Fetch-Site");
     if (site.equals("cross-site") || site.equals("same-site")) {
       return true;
@@ -135,7 +137,7 @@ final class RequestAuthorizer {
           || !from.getHost().equalsIgnoreCase(bracketed(own.host().address()))
           || port(from) != own.port()
           || !own.getScheme().equalsIgnoreCase(from.getScheme());
-    } catch (java.net.URISyntaxException e) {
+    } catch (URISyntaxException e) {
       return true;
     }
   }

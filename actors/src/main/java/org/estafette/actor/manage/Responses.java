@@ -35,7 +35,7 @@ final class Responses {
   }
 
   /** A temporary redirect. */
-  static HttpResponse see(String location) {
+  static HttpResponse redirect(String location) {
     return HttpResponse.create()
         .withStatus(307)
         .addHeader(RawHeader.create("Location", location))

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Router {
   private static final Logger LOG = LoggerFactory.getLogger(Router.class);
-  private static final List<HttpHeader> ALWAYS =
+  private static final List<HttpHeader> SECURITY_HEADERS =
       List.of(
           RawHeader.create("X-Content-Type-Options", "nosniff"),
           RawHeader.create("X-Frame-Options", "DENY"),
@@ -34,7 +34,7 @@ final class Router {
               "default-src 'self'; img-src 'self' data:; frame-ancestors 'none'; base-uri 'none';"
                   + " form-action 'none'"));
 
-  private final RequestAuthorizer gate;
+  private final RequestAuthorizer authorizer;
   private final List<Endpoint> endpoints;
   private final Function<AuthorizedRequest, @Nullable HttpResponse> files;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> akka;
@@ -46,12 +46,12 @@ final class Router {
    * @param akka Akka Management's routes
    */
   Router(
-      RequestAuthorizer gate,
+      RequestAuthorizer authorizer,
       List<Endpoint> endpoints,
       Function<AuthorizedRequest, @Nullable HttpResponse> files,
       Function<HttpRequest, CompletionStage<HttpResponse>> akka,
       Materializer materializer) {
-    this.gate = gate;
+    this.authorizer = authorizer;
     this.endpoints = endpoints;
     this.files = files;
     this.akka = akka;
@@ -65,31 +65,29 @@ final class Router {
   CompletionStage<HttpResponse> answer(HttpRequest request) {
     CompletionStage<HttpResponse> answer;
     try {
-      HttpResponse refusal = gate.refusal(request);
-      if (refusal != null) {
-        request.discardEntityBytes(materializer);
-        answer = CompletableFuture.completedFuture(refusal);
-      } else {
-        answer = route(new AuthorizedRequest(request, gate.user(), List.of()));
-      }
+      HttpResponse refusal = authorizer.refusal(request);
+      answer =
+          refusal != null
+              ? discardBodyAndReply(request, refusal)
+              : route(new AuthorizedRequest(request, authorizer.user(), List.of()));
     } catch (Exception e) {
       answer = CompletableFuture.failedFuture(e);
     }
     return answer
         .exceptionally(failure -> problem(request, failure))
-        .thenApply(r -> r.addHeaders(ALWAYS));
+        .thenApply(r -> r.addHeaders(SECURITY_HEADERS));
   }
 
   private CompletionStage<HttpResponse> route(AuthorizedRequest call) throws Exception {
     String path = call.path();
     String method = call.request().method().value();
-    String asked = method.equals("HEAD") ? "GET" : method;
+    String effectiveMethod = method.equals("HEAD") ? "GET" : method;
     Set<String> allowed = new TreeSet<>();
     for (Endpoint e : endpoints) {
       Optional<List<String>> parts = e.parts(path);
       if (parts.isPresent()) {
-        if (e.method().equals(asked)) {
-          if (asked.equals("GET")) {
+        if (e.method().equals(effectiveMethod)) {
+          if (effectiveMethod.equals("GET")) {
             call.request().discardEntityBytes(materializer);
           }
           return e.handler().answer(call.with(parts.get()));
@@ -98,23 +96,25 @@ final class Router {
       }
     }
     if (!allowed.isEmpty()) {
-      call.request().discardEntityBytes(materializer);
-      return CompletableFuture.completedFuture(
-          Problem.of(405, method + " (expected " + String.join(", ", allowed) + ")", path)
-              .addHeader(RawHeader.create("Allow", String.join(", ", allowed))));
+      return discardBodyAndReply(
+          call.request(), Problem.methodNotAllowed(method, String.join(", ", allowed), path));
     }
-    if (asked.equals("GET")) {
+    if (effectiveMethod.equals("GET")) {
       HttpResponse file = files.apply(call);
       if (file != null) {
-        call.request().discardEntityBytes(materializer);
-        return CompletableFuture.completedFuture(file);
+        return discardBodyAndReply(call.request(), file);
       }
     }
-    if (!AkkaRoutes.described(asked, path)) {
-      call.request().discardEntityBytes(materializer);
-      return CompletableFuture.completedFuture(AkkaRoutes.refusal(method, path));
+    if (!AkkaRoutes.described(effectiveMethod, path)) {
+      return discardBodyAndReply(call.request(), AkkaRoutes.refusal(method, path));
     }
-    return akka.apply(call.request()).thenCompose(r -> AkkaErrors.asProblem(r, path, materializer));
+    return akka.apply(call.request()).thenCompose(r -> AkkaRoutes.asProblem(r, path, materializer));
+  }
+
+  private CompletionStage<HttpResponse> discardBodyAndReply(
+      HttpRequest request, HttpResponse response) {
+    request.discardEntityBytes(materializer);
+    return CompletableFuture.completedFuture(response);
   }
 
   private static HttpResponse problem(HttpRequest request, Throwable failure) {
@@ -127,8 +127,7 @@ final class Router {
       return Problem.of(p.status(), String.valueOf(p.getMessage()), path);
     }
     if (cause instanceof TimeoutException) {
-      return Problem.of(
-          504, "not done yet; it goes on, GET /estafette/run shows what became of it", path);
+      return Problem.of(504, "still in progress; GET /estafette/run will show the result", path);
     }
     LOG.error("{} {} failed", request.method().value(), path, cause);
     return Problem.of(500, cause + " (the node's log has more)", path);

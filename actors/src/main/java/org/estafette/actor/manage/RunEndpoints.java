@@ -14,7 +14,7 @@ final class RunEndpoints {
   /** Default number of points in the history. */
   private static final int POINTS = 400;
 
-  private static final int MOST_POINTS = 10_000;
+  private static final int MAX_POINTS = 10_000;
 
   private final RunView view;
 
@@ -22,9 +22,6 @@ final class RunEndpoints {
     this.view = view;
   }
 
-  /**
-   * @param readers of events
-   */
   static List<Endpoint> of(RunView view, EventReaders readers) {
     RunEndpoints r = new RunEndpoints(view);
     return List.of(
@@ -35,7 +32,7 @@ final class RunEndpoints {
         Endpoint.get("/estafette/history", r::history),
         Endpoint.get("/estafette/config", r::config),
         Endpoint.get("/estafette/settings", call -> Responses.json(r.settings())),
-        // Reads the files of another run, which no thread of Akka may wait for.
+        // Reads another run's files, so it must not block an Akka thread.
         new Endpoint(
             "GET",
             "/estafette/previous",
@@ -56,15 +53,15 @@ final class RunEndpoints {
     String asked = call.query("points").orElse("");
     if (!asked.isEmpty()) {
       points = asked.matches("[0-9]{1,6}") ? Integer.parseInt(asked) : 0;
-      if (points < 2 || points > MOST_POINTS) {
+      if (points < 2 || points > MAX_POINTS) {
         throw new ProblemException(
-            400, "points=" + asked + " (expected a whole number, 2 … " + MOST_POINTS + ")");
+            400, "points=" + asked + " (expected a whole number, 2 … " + MAX_POINTS + ")");
       }
     }
     return points;
   }
 
-  /** Without secrets: compared is what {@code /estafette/config} shows. */
+  /** Uses the redacted configuration, so that no secret is shown. */
   private List<ChangedSetting> settings() {
     return ChangedSetting.of(
         RedactedConfig.of(view.config()).render(ConfigRenderOptions.concise()));

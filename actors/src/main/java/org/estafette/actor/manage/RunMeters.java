@@ -40,7 +40,7 @@ final class RunMeters implements AutoCloseable {
   private final Counter written;
   private final Counter failed;
   private final Map<String, Double> roundSeconds = new ConcurrentHashMap<>();
-  private final AutoCloseable following;
+  private final AutoCloseable subscription;
   private volatile RunStatus status;
   private volatile boolean withoutServer;
 
@@ -65,7 +65,7 @@ final class RunMeters implements AutoCloseable {
     this.written = checkpoints("written");
     this.failed = checkpoints("failed");
     gauges();
-    this.following = EventSubscription.follow(view, 0, "the metrics of the run", this::on);
+    this.subscription = EventSubscription.follow(view, 0, "the metrics of the run", this::on);
   }
 
   private Counter checkpoints(String outcome) {
@@ -77,7 +77,7 @@ final class RunMeters implements AutoCloseable {
 
   private void gauges() {
     Gauge.builder("estafette.release", () -> 1)
-        .description("What runs here")
+        .description("Release and strategy of this run")
         .tag("release", status.release())
         .tag("strategy", status.strategy())
         .register(registry);
@@ -92,11 +92,11 @@ final class RunMeters implements AutoCloseable {
         "run.eta.seconds",
         "Until the budget is used up at the present throughput",
         s -> orNaN(s.etaSeconds()));
-    gauge("run.warnings", "Things that somebody should look at", s -> s.warnings().size());
-    counter("tokens", "Trained on, all workers together", RunStatus::tokens);
+    gauge("run.warnings", "Active warnings", s -> s.warnings().size());
+    counter("tokens", "Tokens trained on by all workers", RunStatus::tokens);
     gauge("tokens.budget", "Length of the run", RunStatus::budgetTokens);
     gauge("tokens.per.second", "Throughput over the last few points", RunStatus::tokensPerSecond);
-    counter("local.steps", "All workers together", RunStatus::localSteps);
+    counter("local.steps", "Local steps of all workers", RunStatus::localSteps);
     gauge("train.loss", "Mean of the latest rounds, nats", s -> orNaN(s.trainLoss()));
     gauge("validation.loss", "Newest, nats", s -> orNaN(s.validationLoss()));
     gauge("validation.accuracy.ratio", "Newest, 0 to 1", s -> orNaN(s.validationAccuracy()));
@@ -122,7 +122,7 @@ final class RunMeters implements AutoCloseable {
         s -> orNaN(s, Telemetry::gpuMemoryBytes));
     gauge(
         "gpu.busy.ratio",
-        "Share of the time in which the run's GPUs computed, their mean, 0 to 1",
+        "Mean utilization of the run's GPUs, 0 to 1",
         s -> orNaN(s, Telemetry::gpuBusy));
     gauge("model.version", "Updates of the global model", RunStatus::version);
     gauge("outer.gain", "K w lr/(1-beta) of the outer step", RunStatus::gain);
@@ -133,18 +133,17 @@ final class RunMeters implements AutoCloseable {
         s -> s.checkpoint() == null ? Double.NaN : s.checkpoint().version());
     gauge("staleness.mean", "Over all applied pushes", s -> s.staleness().mean());
     gauge("staleness.max", "Largest of all pushes", s -> s.staleness().max());
-    gauge("workers.live", "Workers that take part now", RunStatus::workers);
-    gauge("workers.expected", "Workers that were asked for", RunStatus::workersExpected);
-    counter("restarts", "Workers that came back after a loss", RunStatus::restarts);
+    gauge("workers.live", "Live workers", RunStatus::workers);
+    gauge("workers.expected", "Configured number of workers", RunStatus::workersExpected);
+    counter("restarts", "Workers that rejoined after being lost", RunStatus::restarts);
     pushes("accepted", "", s -> s.pushes().accepted());
     pushes("merged", "", s -> s.pushes().merged());
   }
 
   private void exchanges() {
     gauge("consensus.distance", "As last measured", s -> orNaN(of(s).consensus()));
-    gauge("graph.epoch", "One higher with each change of who is live", s -> of(s).epoch());
-    counter(
-        "graph.repairs", "Times that the graph closed around a lost worker", s -> of(s).repairs());
+    gauge("graph.epoch", "Increases with each membership change", s -> of(s).epoch());
+    counter("graph.repairs", "Graph repairs after a worker was lost", s -> of(s).repairs());
     message("fresh", s -> of(s).fresh());
     message("held", s -> of(s).held());
     message("superseded", s -> of(s).superseded());
@@ -156,7 +155,7 @@ final class RunMeters implements AutoCloseable {
 
   private void message(String use, ToDoubleFunction<RunStatus> value) {
     FunctionCounter.builder("estafette.exchanges", this, m -> value.applyAsDouble(m.status))
-        .description("Neighbours' messages, by what became of them")
+        .description("Neighbours' messages, by outcome")
         .tag("message", use)
         .register(registry);
   }
@@ -188,7 +187,7 @@ final class RunMeters implements AutoCloseable {
 
   private void pushes(String outcome, String reason, ToDoubleFunction<RunStatus> value) {
     FunctionCounter.builder("estafette.pushes", this, m -> value.applyAsDouble(m.status))
-        .description("Rounds that arrived, and what became of them")
+        .description("Pushes received, by outcome")
         .tags(Tags.of("outcome", outcome, "reason", reason))
         .register(registry);
   }
@@ -241,9 +240,9 @@ final class RunMeters implements AutoCloseable {
   @Override
   public void close() {
     try {
-      following.close();
+      subscription.close();
     } catch (Exception e) {
-      throw new IllegalStateException("a run's events could not be let go", e);
+      throw new IllegalStateException("could not unsubscribe from the run's events", e);
     }
   }
 }

@@ -44,15 +44,19 @@ final class WorkerMeters {
     gauge(
         worker,
         "outlier",
-        "1 while its pushes lie apart from the others'",
+        "1 while its pushes deviate from the others'",
         w -> w.outlier() == null ? 0 : 1);
     counter(worker, "restarts", "Times it was restarted", w -> w.restarts().size());
     counter(worker, "rounds", "Rounds that it finished", WorkerStatus::rounds);
     counter(worker, "local.steps", "Local steps of its rounds", WorkerStatus::localSteps);
     counter(worker, "tokens", "Tokens of its rounds", WorkerStatus::tokens);
-    gauge(worker, "steps.per.second", "Of its newest round", w -> orNaN(w.stepsPerSecond()));
-    gauge(worker, "loss", "Of its newest round, nats", w -> orNaN(w.loss()));
-    gauge(worker, "staleness.mean", "Of its applied pushes", w -> w.staleness().mean());
+    gauge(worker, "steps.per.second", "Speed in its latest round", w -> orNaN(w.stepsPerSecond()));
+    gauge(worker, "loss", "Loss in its latest round, nats", w -> orNaN(w.loss()));
+    gauge(
+        worker,
+        "staleness.mean",
+        "Mean staleness of its applied pushes",
+        w -> w.staleness().mean());
     gauge(
         worker,
         "contribution.ratio",
@@ -61,7 +65,7 @@ final class WorkerMeters {
     gauge(
         worker,
         "silence.seconds",
-        "Since its newest push was decided on",
+        "Time since its latest push was processed",
         w -> w.lastSeconds() == null ? Double.NaN : Math.max(0, now - w.lastSeconds()));
     gauge(
         worker,
@@ -100,7 +104,7 @@ final class WorkerMeters {
 
   private void pushes(String worker, String outcome, ToDoubleFunction<WorkerStatus> value) {
     FunctionCounter.builder("estafette.worker.pushes", this, m -> m.of(worker, value))
-        .description("What became of its pushes")
+        .description("Its pushes, by outcome")
         .tags(Tags.of("worker", worker, "outcome", outcome))
         .register(registry);
   }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.Test;
 
-/** Akka Management's own routes behind the gate, and a node without the run. */
+/** Akka Management's own routes behind authorization, and a node without the run. */
 final class ClusterRoutesTest {
   @Test
   void shouldListMembersAndBeReadyOnceAllChecksHold() throws Exception {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What can be asked of a run, over real HTTP. */
+/** Commands to a run, over real HTTP. */
 final class ControlTest {
   private static FakeRun run;
   private static FakeNode node;
@@ -36,7 +36,7 @@ final class ControlTest {
   }
 
   @Test
-  void shouldPassEachCommandOnAndSayWhatBecameOfIt() throws Exception {
+  void shouldPassEachCommandOnAndReportItsOutcome() throws Exception {
     run.state = RunState.PAUSED;
     for (String command : new String[] {"pause", "resume", "checkpoint", "stop"}) {
       HttpResponse<String> answer = node.post("/estafette/run/" + command, "");
@@ -84,7 +84,7 @@ final class ControlTest {
   }
 
   @Test
-  void shouldTellConflictsFaultsAndWhatCannotBeApart() throws Exception {
+  void shouldDistinguishConflictsFailuresAndInvalidCommands() throws Exception {
     run.outcome = new Outcome.Conflict("the run is over");
     assertThat(problem(node.post("/estafette/run/pause", ""), 409).path("type").asText())
         .isEqualTo(Problem.CONFLICT);
@@ -100,7 +100,7 @@ final class ControlTest {
   }
 
   @Test
-  void shouldRefuseBodiesThatAreNoObjectOfKeys() throws Exception {
+  void shouldRefuseBodiesThatAreNotAnObjectOfKeys() throws Exception {
     for (String body : new String[] {"", "{", "[]", "3", "{}", "{} {}", "null"}) {
       problem(node.post("/estafette/run/config", body), 400);
     }
@@ -116,7 +116,7 @@ final class ControlTest {
   }
 
   @Test
-  void shouldRefuseEveryCommandWhereWritesAreOff() throws Exception {
+  void shouldRefuseEveryCommandIfWritesAreOff() throws Exception {
     FakeRun other = new FakeRun();
     try (FakeNode readOnly = FakeNode.withRun(other, false)) {
       for (Endpoint e : readOnly.management.endpoints()) {

@@ -52,7 +52,7 @@ class DashboardServedTest {
   }
 
   @Test
-  void shouldLiveThroughARestartOfARealNodeAndObey() throws Exception {
+  void shouldSurviveANodeRestartAndSendCommands() throws Exception {
     ScriptedRun run = new ScriptedRun("e5", 4, true).go(100).withWrites();
     FakeRun control = new FakeRun();
     try (Browser browser = Browser.start(profile)) {

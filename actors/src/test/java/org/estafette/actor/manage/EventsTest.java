@@ -38,7 +38,7 @@ final class EventsTest {
   }
 
   @Test
-  void shouldGoOnAfterTheLastEventThatTheReaderSaw() throws Exception {
+  void shouldContinueAfterTheLastEventThatTheReaderSaw() throws Exception {
     FakeRun run = new FakeRun();
     try (FakeNode node = FakeNode.withRun(run, false)) {
       try (BufferedReader events = open(node, "/estafette/events", "5")) {
@@ -67,7 +67,7 @@ final class EventsTest {
     }
   }
 
-  /** Afterwards nobody answers, and the page could only guess. */
+  /** Afterwards the server is gone, and the page could only guess. */
   @Test
   void shouldSayAtTheEndHowTheRunEnded() throws Exception {
     try (FakeNode node = FakeNode.withRun(new FakeRun(), false);
@@ -81,7 +81,7 @@ final class EventsTest {
   }
 
   @Test
-  void shouldLetGoOfAReaderThatLeaves() throws Exception {
+  void shouldUnsubscribeAReaderThatLeaves() throws Exception {
     FakeRun run = new FakeRun();
     try (FakeNode node = FakeNode.withRun(run, false)) {
       try (Socket reader = request(node)) {
@@ -98,17 +98,17 @@ final class EventsTest {
 
   @Test
   @Timeout(120)
-  void shouldCutOffAReaderThatIsTooSlowAndNeverWaitForIt() throws Exception {
+  void shouldDisconnectAReaderThatIsTooSlowAndNeverWaitForIt() throws Exception {
     FakeRun run = new FakeRun();
     try (FakeNode node = FakeNode.withRun(run, false);
         Socket reader = request(node)) {
       await().until(() -> run.subscribers.size() == 2);
-      // Nobody reads: the sockets' buffers fill first, then what waits.
-      long published = 8L * EventStream.WAITING;
+      // Nobody reads: the sockets' buffers fill first, then the queue.
+      long published = 8L * EventStream.MAX_QUEUED;
       for (long i = 0; i < published; i++) {
         run.publish(FakeRun.push(20, "worker-0", i, 1, Metric.Outcome.ACCEPTED, null));
       }
-      // Whoever reads on now gets what had been kept for it, and then the end.
+      // Reading now yields the queued events, then the end of the stream.
       InputStream in = reader.getInputStream();
       reader.setSoTimeout(30_000);
       long bytes = 0;

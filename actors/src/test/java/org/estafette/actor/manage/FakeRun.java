@@ -23,7 +23,7 @@ import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.Telemetry;
 
-/** A run of two workers that only remembers what it was told. */
+/** A run of two workers that only records the commands it receives. */
 public final class FakeRun implements RunView, RunControl {
   public final List<String> asked = new CopyOnWriteArrayList<>();
   final List<Consumer<LiveEvent>> subscribers = new CopyOnWriteArrayList<>();

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dashboard and the alerts of {@code conf/grafana} ask for what there is. */
+/** The dashboard and the alerts of {@code conf/grafana} query only metrics that exist. */
 final class GrafanaTest {
   private static final Path ROOT = root();
   private static final Path CONF = ROOT.resolve("conf/grafana");
@@ -98,7 +98,7 @@ final class GrafanaTest {
         .contains("SUCCESS");
   }
 
-  /** As rules, for promtool reads those; Grafana's variables become what they stand for. */
+  /** Written as rules, which promtool can check, with Grafana's variables substituted. */
   @Test
   void shouldHaveQueriesThatPrometheusReads() throws Exception {
     StringBuilder rules = new StringBuilder("groups:\n  - name: panels\n    rules:\n");

@@ -14,7 +14,7 @@ import org.estafette.actor.config.ConfigReader;
 
 /**
  * Requests to the management: a path with a query, an Origin and the body of a change, a line each.
- * Who must not ask is refused, a body is keys or a problem that is not the node's.
+ * Unauthorized requests are refused; a body yields keys or a client error.
  */
 public final class HttpFuzz {
   private static final RequestAuthorizer OPEN = new RequestAuthorizer(true, null);
@@ -58,7 +58,7 @@ public final class HttpFuzz {
     }
   }
 
-  /** Requests that are in order, and some that are not. */
+  /** Valid and invalid requests. */
   public static List<byte[]> seeds() {
     return List.of(
         bytes("http://localhost:8558/estafette/run?points=20", "", "{\"tokens\": 5000}"),

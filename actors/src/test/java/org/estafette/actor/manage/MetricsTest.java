@@ -35,7 +35,7 @@ final class MetricsTest {
   }
 
   @Test
-  void shouldTellTheRunsFigures() throws Exception {
+  void shouldReportTheRunsFigures() throws Exception {
     Map<String, Double> samples = samples(node);
     assertThat(samples)
         .containsEntry("estafette_tokens_total", 7680.0)
@@ -118,7 +118,7 @@ final class MetricsTest {
   }
 
   @Test
-  void shouldListTheFiguresOfTheJavaMachineThatItServes() throws Exception {
+  void shouldListTheJvmMetricsThatItServes() throws Exception {
     String page = Files.readString(Path.of("../docs/metrics.md"));
     String section = page.substring(page.indexOf("## Java"));
     Matcher m = Pattern.compile("`((jvm|process|system)_[a-z_]+)`").matcher(section);

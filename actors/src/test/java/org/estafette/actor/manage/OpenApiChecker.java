@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.actor.record.Json;
 
-/** Holds answers against {@code openapi.json}, and remembers which of it was seen. */
+/** Validates responses against {@code openapi.json} and records which parts were covered. */
 final class OpenApiChecker {
   final JsonNode document;
   final Set<String> seen = new TreeSet<>();

@@ -23,7 +23,7 @@ import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holds {@code openapi.json} and the server together, both ways. */
+/** Checks that {@code openapi.json} and the server agree, in both directions. */
 final class OpenApiTest {
   private static final List<String> COMMANDS =
       List.of(
@@ -90,7 +90,7 @@ final class OpenApiTest {
     unauthorized(d);
     foreign(d);
     Set<String> promised = d.promised();
-    // Of a node that hangs, and of a reader's minute.
+    // These would need a hanging node or a one-minute timeout.
     promised.removeAll(
         Set.of("GET /alive 503", "POST /estafette/run/config 408", "POST /estafette/faults 408"));
     if (DashboardFiles.class.getResource("dashboard/index.html") == null) {
@@ -230,7 +230,7 @@ final class OpenApiTest {
         String path = FakeNode.one(words[1]);
         var nothing = HttpRequest.BodyPublishers.noBody();
         if (words[2].equals("421")) {
-          // Leads to the loopback address by a name that is none of its own.
+          // Reaches the loopback address under a foreign host name.
           String url = node.management.url().replace("127.0.0.1", "[::ffff:127.0.0.1]");
           d.check(
               words[1],
@@ -250,7 +250,7 @@ final class OpenApiTest {
   }
 
   @Test
-  void shouldLetNothingOfAkkaThroughThatIsNotDescribed() throws Exception {
+  void shouldBlockUndocumentedAkkaRoutes() throws Exception {
     try (FakeNode node = FakeNode.withRun(new FakeRun(), true)) {
       var nothing = HttpRequest.BodyPublishers.noBody();
       for (String other : List.of("PUT /cluster", "GET /cluster/shards/x", "GET /cluster/shards")) {
@@ -271,7 +271,7 @@ final class OpenApiTest {
     return all;
   }
 
-  /** A stream has no end: its head is looked at, and it is let go. */
+  /** A stream never ends: check its headers, then close it. */
   private static HttpResponse<String> opened(FakeNode node, String path) throws Exception {
     HttpResponse<java.io.InputStream> answer =
         node.client.send(node.request(path).build(), HttpResponse.BodyHandlers.ofInputStream());

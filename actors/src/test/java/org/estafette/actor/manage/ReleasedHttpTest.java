@@ -15,8 +15,9 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 
 /**
- * Programs that ask commit d8cf15c over HTTP find all paths, statuses and fields here. {@link
- * OpenApiTest} holds the server to today's description; this test holds that one to the former.
+ * HTTP clients of commit d8cf15c still find all paths, statuses and fields. {@link OpenApiTest}
+ * checks the server against the current description; this test checks that against the released
+ * one.
  */
 final class ReleasedHttpTest {
   private final List<String> missing = new ArrayList<>();
@@ -103,8 +104,8 @@ final class ReleasedHttpTest {
   }
 
   /**
-   * @param answered whether the server writes it: then a field that was always there must be, and
-   *     otherwise none may be needed that was not
+   * @param answered true for a response, whose required fields must stay required; a request must
+   *     not require new ones
    */
   private void schema(String where, JsonNode former, JsonNode latter, boolean answered) {
     JsonNode before = of(then, former);
@@ -140,7 +141,7 @@ final class ReleasedHttpTest {
       }
     }
     for (JsonNode kind : before.path("oneOf")) {
-      // Which of today's it is shows by what it lacks.
+      // Identify the matching current schema by what it lacks.
       List<String> least = null;
       for (JsonNode one : after.path("oneOf")) {
         List<String> others = List.copyOf(missing);

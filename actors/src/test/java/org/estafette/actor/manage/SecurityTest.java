@@ -24,7 +24,7 @@ import org.estafette.actor.security.KeyFolderGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who is let in. */
+/** Authentication, TLS and cross-origin protection. */
 final class SecurityTest {
   @TempDir Path folder;
 
@@ -100,7 +100,7 @@ final class SecurityTest {
   }
 
   @Test
-  void shouldRefuseToListenToOthersWithoutKeys() {
+  void shouldRefuseANonLoopbackAddressWithoutKeys() {
     for (String host : new String[] {"0.0.0.0", "::", "192.0.2.7"}) {
       RunConfig.Management config =
           new RunConfig.Management(true, host, OptionalInt.of(0), false, "estafette", "");
@@ -153,7 +153,7 @@ final class SecurityTest {
   }
 
   @Test
-  void shouldRefuseWhatAPageFromElsewherePosts() throws Exception {
+  void shouldRefuseCrossOriginPosts() throws Exception {
     FakeRun run = new FakeRun();
     try (FakeNode node = FakeNode.withRun(run, true)) {
       String own = node.management.url();
@@ -171,7 +171,7 @@ final class SecurityTest {
   }
 
   @Test
-  void shouldRefuseANameThatOnlyLeadsHere() throws Exception {
+  void shouldRefuseAForeignHostHeader() throws Exception {
     try (FakeNode node = FakeNode.withRun(new FakeRun(), false)) {
       assertThat(raw(node, "evil.example.com")).startsWith("HTTP/1.1 421 ");
       assertThat(raw(node, "localhost.evil.example.com")).startsWith("HTTP/1.1 421 ");

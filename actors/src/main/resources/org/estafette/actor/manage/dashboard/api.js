@@ -16,7 +16,7 @@ async function ask(path, options = {}) {
   try {
     problem = await response.json();
   } catch {
-    // A proxy's page, perhaps: the status has to do.
+    // Perhaps a proxy's error page: use the status alone.
   }
   throw new Problem(response.status, problem.title || response.statusText, problem.detail);
 }
@@ -39,7 +39,7 @@ export async function health() {
   return body;
 }
 
-/** Pause, resume, checkpoint or stop; answers with what was done, in words. */
+/** Pause, resume, checkpoint or stop; returns a description of what was done. */
 export async function command(name) {
   const response = await ask('run/' + name, {
     method: 'POST',

@@ -34,20 +34,20 @@ const line = (label, stroke, format, extra) => ({
   value: (u, v, s, i) => format(upTo(u.data[s], i ?? u.data[0].length - 1)), ...extra,
 });
 
-/** A chart that is made again when its form changes, and else only gets new data. */
+/** A chart that is rebuilt when its layout changes, and otherwise only gets new data. */
 export class Chart {
   /**
-   * @param id of its place
+   * @param id of its element
    * @param form () => options of uPlot
-   * @param data () => its columns, or null where there is nothing to draw yet
-   * @param words () => what it shows, in words, for who cannot see it
+   * @param data () => its columns, or null if there is nothing to draw yet
+   * @param words () => a description for screen readers
    */
   constructor(id, form, data, words, empty) {
     Object.assign(this, { host: $(id), form, data, words, empty, plot: null, key: '' });
     new ResizeObserver(() => this.fit()).observe(this.host);
   }
 
-  /** The height in the style sheet, which knows the width of the screen. */
+  /** The height from the style sheet, which depends on the screen's width. */
   get height() {
     return parseInt(getComputedStyle(this.host).getPropertyValue('--height'), 10) || 240;
   }
@@ -58,7 +58,7 @@ export class Chart {
     }
   }
 
-  /** @param key the form; another one makes the chart anew */
+  /** @param key identifies the layout; a new key rebuilds the chart */
   draw(key = '') {
     const columns = this.data();
     if (!columns) {
@@ -104,12 +104,12 @@ const shared = (store, view) => {
   const format = time ? clock : count;
   return {
     axis: time ? timeAxis() : tokenAxis(),
-    // Without a pointer on the chart, the legend tells the newest values.
+    // Without a pointer on the chart, the legend shows the newest values.
     series: { label: time ? 'time' : 'tokens', value: (u, v) => format(v ?? store.points.at(-1)?.[view.curveX]) },
   };
 };
 
-/** Loss, with that of the run before behind it. */
+/** Loss, with the previous run as a baseline. */
 export function lossChart(store, view) {
   const before = () => (view.before ? store.lossBefore(view.curveX) : []);
   const form = () => {

@@ -1,4 +1,4 @@
-// Buttons, only where the server obeys them.
+// Command buttons, shown only if the server accepts writes.
 
 import { $, el, say } from './dom.js';
 import * as api from './api.js';

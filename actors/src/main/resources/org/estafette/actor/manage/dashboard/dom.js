@@ -1,4 +1,4 @@
-// Elements are made with text, never from markup: names and reasons come from anywhere.
+// Elements are made with text, never from markup: names and reasons are untrusted.
 
 export const $ = (id) => document.getElementById(id);
 
@@ -12,7 +12,7 @@ export function el(tag, attributes = {}, ...children) {
   return node;
 }
 
-/** Writes only what is new: a screen reader would read the same again. */
+/** Writes only changes, so that a screen reader does not repeat itself. */
 export function say(node, text) {
   if (node.textContent !== text) node.textContent = text;
 }

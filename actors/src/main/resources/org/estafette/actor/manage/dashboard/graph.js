@@ -71,7 +71,7 @@ function layout(topology, ids) {
   if (ids.includes('server')) {
     return new Map([['server', [MIDDLE, MIDDLE]], ...circle(ids.filter((id) => id !== 'server'), 118)]);
   }
-  // Those that are down hang in no graph; they stand apart, below.
+  // Nodes that are down have no links and are drawn below the graph.
   const up = topology.nodes.filter((n) => n.up).map((n) => n.id).filter((id) => ids.includes(id)).sort(naturally);
   const down = ids.filter((id) => !up.includes(id));
   const map = neighbours(topology.links);

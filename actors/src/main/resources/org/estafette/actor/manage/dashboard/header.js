@@ -1,4 +1,4 @@
-// State with its reason, progress, and the figures that one looks for first.
+// State with its reason, progress, and the headline figures.
 
 import { $, el, say } from './dom.js';
 import { count, duration, loss, number, percent, small } from './format.js';
@@ -18,7 +18,7 @@ function tile(label, value, hint, main = false) {
   say(parts.hint, hint);
 }
 
-/** What the connection is like, beside the brand. */
+/** The connection status, next to the brand. */
 export function showLink(state, words, ended) {
   const text = {
     live: 'live',
@@ -71,7 +71,7 @@ function showTiles(status, store) {
   tile('Checkpoint', status.checkpoint ? 'v' + count(status.checkpoint.version) : '–', saved(status));
 }
 
-/** How old the newest checkpoint is; once the run has ended, it only gets older for others. */
+/** The age of the newest checkpoint; not shown once the run has ended. */
 function saved({ checkpoint, state, seconds }) {
   if (!checkpoint) return 'none yet';
   return state === 'ended' ? 'saved at the end' : duration(Math.max(0, seconds - checkpoint.seconds)) + ' ago';

@@ -1,4 +1,4 @@
-// Reads the effective configuration as the server writes it: HOCON, a setting a line, comments above.
+// Reads the effective configuration as the server writes it: HOCON, one setting per line, comments above.
 // Not a parser of all of HOCON.
 
 const KEY = /^((?:"(?:[^"\\]|\\.)*"|[^\s"={}:[\]]+)+)\s*(=|:|(?=\{))\s*(.*)$/;

@@ -1,5 +1,5 @@
-// The way to the server: reads the history, follows the events, asks now and then for what events do
-// not say, and begins again when the server was away.
+// The connection to the server: loads the history, follows the events, polls for what events do not
+// carry, and reconnects.
 
 import * as api from './api.js';
 import { events } from './stream.js';
@@ -12,7 +12,7 @@ const LONGEST_WAIT_MS = 10000;
 const pause = (ms, signal) => new Promise((done) => {
   const end = () => {
     clearTimeout(timer);
-    signal?.removeEventListener('abort', end); // A page stays open for days: none may be left behind.
+    signal?.removeEventListener('abort', end); // A page stays open for days, so these must not leak.
     done();
   };
   const timer = setTimeout(end, ms);
@@ -21,19 +21,19 @@ const pause = (ms, signal) => new Promise((done) => {
 
 export class Link {
   /**
-   * @param store takes what is heard
-   * @param changed called after each thing heard
-   * @param told called with a state (live, reconnecting, none, denied) and words about it
+   * @param store receives the data
+   * @param changed called after each update
+   * @param onState called with a state (live, reconnecting, none, denied) and a description
    */
-  constructor(store, changed, told) {
+  constructor(store, changed, onState) {
     this.store = store;
     this.changed = changed;
-    this.told = told;
+    this.onState = onState;
     this.slowDue = true;
     this.poke = () => {};
   }
 
-  /** Asks for everything soon, as after a command. */
+  /** Schedules a full refresh, for example after a command. */
   refresh() {
     this.slowDue = true;
     this.poke();
@@ -47,11 +47,11 @@ export class Link {
         const [status, history] = await Promise.all([api.run(), api.history(POINTS)]);
         this.store.load(status, history);
         this.slowDue = true;
-        this.told('live', '');
+        this.onState('live', '');
         this.changed();
         wait = 500;
         await Promise.race([this.follow(attempt.signal), this.poll(attempt.signal)]);
-        this.told('reconnecting', 'the server ended the connection');
+        this.onState('reconnecting', 'the server ended the connection');
       } catch (error) {
         this.explain(error);
       } finally {
@@ -63,9 +63,9 @@ export class Link {
   }
 
   explain(error) {
-    if (error.status === 401 || error.status === 403) this.told('denied', error.message);
-    else if (error.status === 404 || error.status === 503) this.told('none', error.message);
-    else this.told('reconnecting', error.message);
+    if (error.status === 401 || error.status === 403) this.onState('denied', error.message);
+    else if (error.status === 404 || error.status === 503) this.onState('none', error.message);
+    else this.onState('reconnecting', error.message);
   }
 
   async follow(signal) {
@@ -74,7 +74,7 @@ export class Link {
         this.store.status = JSON.parse(message.data);
         this.changed();
       }
-      if (!METRICS.has(message.event)) continue; // A greeting, or of a later release.
+      if (!METRICS.has(message.event)) continue; // The hello event, or a type from a later release.
       const metric = JSON.parse(message.data);
       this.store.hear(message.id, metric);
       if (metric.type === 'worker' || metric.type === 'run') this.refresh();
@@ -89,7 +89,7 @@ export class Link {
       this.slowDue = false;
       const status = await api.run();
       if (signal.aborted) return;
-      if (status.run !== this.store.run) return; // Another run has begun: all begins anew.
+      if (status.run !== this.store.run) return; // Another run has begun: start over.
       this.store.status = status;
       if (slow) {
         const [workers, topology, health] = await Promise.all([api.workers(), api.topology(), api.health()]);

@@ -44,7 +44,7 @@ function drawCurves() {
   timeline.draw([theme, view.timeline].join());
 }
 
-/** Some runs never know some numbers: a process of the user's own keeps its learning rate to itself. */
+/** Some runs lack some metrics: a user's own process may not report its learning rate. */
 function hideWhatIsUnknown() {
   $('card-consensus').hidden = !store.withoutServer;
   $('card-staleness').hidden = store.withoutServer;
@@ -53,7 +53,7 @@ function hideWhatIsUnknown() {
   $('card-gradient-norm').hidden = !known('gradientNorm');
   $('card-memory').hidden = !known('memory');
   $('card-processors').hidden = !known('processors');
-  // Few runs have a GPU: no empty place is kept for it.
+  // Few runs have a GPU, so no space is reserved for its charts.
   $('card-gpu-memory').hidden = store.points.every((p) => p.gpuMemory == null);
   $('card-gpu-busy').hidden = store.points.every((p) => p.gpuBusy == null);
 }
@@ -77,7 +77,7 @@ function draw() {
   showFiles(store.status);
   say($('ramp-from'), without ? 'all neighbours in step' : 'fresh');
   say($('ramp-to'), without ? 'all late' : 'staleness ' + number(view.oldest) + (view.oldest > 1 ? ' or more' : ''));
-  say($('timeline-text'), 'A lane for each worker, a bar for each round; a bar ends with its push.' + (view.lanesLeftOut > 0 ? ' ' + view.lanesLeftOut + ' workers more are not shown.' : ''));
+  say($('timeline-text'), 'A lane for each worker, a bar for each round; a bar ends with its push.' + (view.lanesLeftOut > 0 ? ' ' + view.lanesLeftOut + ' more workers are not shown.' : ''));
   say($('staleness-text'), 'Updates between a worker’s pull and its push; the newest ' + store.pushes.length.toLocaleString('en-US') + '.');
   if (store.topology) graph.draw(store.topology);
   store.takeBeats().forEach((id) => graph.beat(id));
@@ -87,11 +87,11 @@ function draw() {
   }
   if (fresh('pushes', JSON.stringify(store.status.pushes))) showPushes(store.status.pushes, without);
   if (fresh('events', store.events.at(-1), store.events.length)) showEvents(store.events);
-  // At the end a node closes what it was ready with: that is no failure.
+  // A node releases its resources at the end, so failed checks are expected then.
   $('card-node').hidden = ['stopping', 'ended'].includes(store.status.state);
   if (store.health && fresh('health', store.health)) showHealth(store.health);
   if (fresh('before', store.run)) {
-    // Of a run that has ended, nobody can be asked any more: it is an extra.
+    // Optional, and unavailable once the run has ended.
     api.previous().then((run) => { store.takeBefore(run); changed(); }, () => {});
   }
   if (fresh('before-text', store.before)) showBefore();

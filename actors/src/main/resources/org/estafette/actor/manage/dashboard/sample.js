@@ -4,7 +4,7 @@ import { $, say } from './dom.js';
 import { count, loss } from './format.js';
 
 let samples = [];
-let chosen = null; // Tokens of the one that is held; null follows the newest.
+let chosen = null; // Token count of the pinned sample; null follows the newest.
 
 function show() {
   const at = chosen == null ? samples.length - 1 : Math.max(0, samples.findIndex((s) => s.tokens >= chosen));

@@ -1,4 +1,4 @@
-// The settings that were changed; all of them where one looks for more.
+// The changed settings, and all others on request.
 
 import { $, el, none, say, table } from './dom.js';
 import * as api from './api.js';
@@ -45,7 +45,7 @@ $('config-search').addEventListener('input', () => {
   showAll();
 });
 
-/** Asks for them again: keys may be changed while a run goes on. Answers with their values by key. */
+/** Reloads the settings, which can change during a run. Returns their values by key. */
 export async function loadSettings() {
   try {
     const [text, changed] = await Promise.all([api.config(), api.settings()]);

@@ -1,4 +1,4 @@
-// What is known of the run. Bounded: a page that is open for days stays as small as a new one.
+// The run's state. Bounded, so that a page can stay open for days.
 
 const MOST_POINTS = 3000;
 const MOST_PUSHES = 5000;
@@ -8,7 +8,7 @@ const NEWEST = 0.1;
 
 const mean = (a, b) => (a == null ? b : b == null ? a : (a + b) / 2);
 
-/** Two neighbouring points as one: where it ends, the means of what varies, the newest measurement. */
+/** Merges two adjacent points: the later position, mean values, the newest measurement. */
 const together = (a, b) => ({
   seconds: b.seconds,
   tokens: b.tokens,
@@ -64,7 +64,7 @@ export class Store {
     this.before = null;
   }
 
-  /** Takes the run before this one, as the server has it. */
+  /** Stores the previous run. */
   takeBefore({ name, progress }) {
     const points = progress.map(point);
     const measured = points.filter((p) => p.validation != null);
@@ -74,7 +74,7 @@ export class Store {
   }
 
   /**
-   * The loss of the run before, as far as this one has come: more would leave this one no room.
+   * The previous run's loss, cut at this run's progress so that it does not dominate the chart.
    * @param x tokens or seconds
    */
   lossBefore(x) {
@@ -87,8 +87,7 @@ export class Store {
   }
 
   /**
-   * Takes the history. Of the same run, what is older than the history is kept: a server that was
-   * started again may remember less than this page.
+   * Loads the history. Older data of the same run is kept: a restarted server may remember less than this page.
    */
   load(status, history) {
     if (status.run !== this.run) {
@@ -137,7 +136,7 @@ export class Store {
     }
   }
 
-  /** Progress lines are far apart in a long run; between them the curve grows by what rounds say. */
+  /** Progress lines are far apart in a long run; between them the curve is extended from pushes. */
   trained(push) {
     const { ahead } = this;
     ahead.tokens += push.tokens;
@@ -151,7 +150,7 @@ export class Store {
     }
   }
 
-  /** A progress line is news of the status too. */
+  /** A progress line also updates the status. */
   note(p) {
     const { status } = this;
     for (const key of ['seconds', 'tokens', 'local_steps', 'train_loss', 'tokens_per_second', 'version', 'workers', 'pushes', 'staleness', 'exchanges', 'telemetry', 'validation_loss', 'validation_accuracy']) {
@@ -160,7 +159,7 @@ export class Store {
   }
 
   addPoint(p) {
-    // What a resumed run does again takes the place of what it did before.
+    // Points that a resumed run repeats replace the earlier ones.
     while (this.points.length && (this.points.at(-1).tokens > p.tokens || this.points.at(-1).seconds > p.seconds)) {
       this.points.pop();
     }
@@ -178,7 +177,7 @@ export class Store {
     return this.points.map((p) => p[name]);
   }
 
-  /** Tokens by the newest of what was heard and what was asked. */
+  /** The latest token count, from events or polling. */
   get tokens() {
     return Math.max(this.status.tokens, this.ahead.tokens);
   }

@@ -3,7 +3,7 @@
 
 import { Problem } from './api.js';
 
-/** Yields { id, event, data } until the server ends the stream; throws where the network does. */
+/** Yields { id, event, data } until the server ends the stream; throws on network errors. */
 export async function* events(path, lastSeen, signal) {
   const response = await fetch(path, {
     cache: 'no-store',
@@ -28,7 +28,7 @@ export async function* events(path, lastSeen, signal) {
         continue;
       }
       const colon = line.indexOf(':');
-      if (colon === 0) continue; // A comment: the server shows that it is there.
+      if (colon === 0) continue; // A comment is the server's heartbeat.
       const field = colon < 0 ? line : line.slice(0, colon);
       const text = colon < 0 ? '' : line.slice(colon + 1).replace(/^ /, '');
       if (field === 'data') message.data.push(text);

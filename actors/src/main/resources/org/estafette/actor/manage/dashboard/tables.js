@@ -1,4 +1,4 @@
-// What became of workers, pushes and the run, in tables.
+// Tables of workers, pushes and events.
 
 import { $, el, none, say, table } from './dom.js';
 import { clock, count, duration, loss, naturally, number, percent } from './format.js';
@@ -31,7 +31,7 @@ export function showWorkers(workers, now) {
   }
   const rows = [...workers].sort((a, b) => naturally(a.worker, b.worker)).map((w) => [
     el('span', { class: 'who' }, el('i', { class: 'node ' + (w.live ? 'up' : 'down') }), w.worker,
-      el('span', { class: 'hidden' }, w.live ? ' up' : ' down'), w.quarantined ? el('small', { title: 'its pushes are refused whatever they hold' }, ' in quarantine') : '', w.outlier ? el('small', { title: w.outlier }, ' outlier') : '', w.incarnation > 1 ? el('small', { title: 'incarnation' }, ' #' + w.incarnation) : ''),
+      el('span', { class: 'hidden' }, w.live ? ' up' : ' down'), w.quarantined ? el('small', { title: 'all its pushes are refused' }, ' in quarantine') : '', w.outlier ? el('small', { title: w.outlier }, ' outlier') : '', w.incarnation > 1 ? el('small', { title: 'incarnation' }, ' #' + w.incarnation) : ''),
     el('code', {}, w.node),
     number(w.steps_per_second),
     count(w.rounds), count(w.local_steps), count(w.tokens), count(w.accepted), count(w.merged),
@@ -76,7 +76,7 @@ export function showRestarts(workers) {
 
 const MOST_EVENTS = 100;
 
-/** A fault is told by its kind and by where it stands: whom it meets is in its text. */
+/** A fault is labelled with its kind and phase; its target is in its text. */
 const title = (e) => (e.type === 'fault'
   ? 'fault: ' + e.kind.replaceAll('-', ' ') + ' ' + e.phase.replaceAll('-', ' ')
   : (e.worker ? e.worker + ' ' : '') + e.kind.replaceAll('-', ' '));

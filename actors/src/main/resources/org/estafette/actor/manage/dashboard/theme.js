@@ -1,6 +1,6 @@
 'use strict';
-// Runs before the first paint, so that a dark page never flashes white. The resolved theme stands in
-// data-theme; the choice, where one was made, in the browser's storage.
+// Runs before the first paint, so that a dark page never flashes white. The resolved theme is in
+// data-theme; the choice, if one was made, in the browser's storage.
 (() => {
   const root = document.documentElement;
   const system = matchMedia('(prefers-color-scheme: dark)');

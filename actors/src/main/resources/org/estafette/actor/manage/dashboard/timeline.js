@@ -1,4 +1,4 @@
-// Who trained when: a lane a worker, a bar a round, ending with its push.
+// Timeline: one lane per worker, one bar per round, ending with its push.
 
 import { el } from './dom.js';
 import { clock, duration, loss, naturally } from './format.js';
@@ -6,7 +6,7 @@ import { axis, Chart, css, timeAxis } from './charts.js';
 
 const MOST_LANES = 64;
 const SHADES = 9;
-// Rounds in a lane where only the latest are shown.
+// Rounds per lane if only the latest are shown.
 const LATEST_ROUNDS = 24;
 
 const hex = (text) => [1, 3, 5].map((i) => parseInt(text.slice(i, i + 2), 16));
@@ -21,7 +21,7 @@ const ramp = () => Array.from({ length: SHADES }, (_, i) => {
 
 const median = (values) => values.sort((a, b) => a - b)[Math.floor(values.length / 2)];
 
-/** How old what a round rests on is: its push's staleness, or the share of late neighbours. */
+/** A round's staleness: that of its push, or the share of late neighbours. */
 const age = (push) => (push.mix ? push.mix.held / Math.max(1, push.mix.fresh + push.mix.held) : push.staleness);
 
 const SIGNS = { joined: ['--good', 1], restarted: ['--good', 1], left: ['--soft', -1], lost: ['--bad', -1], quarantined: ['--bad', -1], released: ['--good', 1], outlier: ['--bad', -1], ordinary: ['--good', 1], note: ['--soft', 1] };
@@ -55,7 +55,7 @@ export function timelineChart(store, view) {
     }
     const faults = store.events.filter((e) => e.type === 'fault' && e.phase === 'began');
     marks = workers.concat(faults).filter((e) => e.seconds >= range[0] && lane.has(e.worker)).map((e) => ({ lane: lane.get(e.worker), event: e }));
-    // A few pushes of a returning worker are far staler than all others: they must not take the scale.
+    // A few pushes of a returning worker are far staler than all others: they must not dominate the scale.
     const ages = store.pushes.map(age).sort((a, b) => a - b);
     oldest = store.withoutServer ? 1 : Math.max(1, ages[Math.floor(0.97 * (ages.length - 1))]);
     view.oldest = oldest;
@@ -79,7 +79,7 @@ export function timelineChart(store, view) {
         const wide = x(bar.to) - from;
         const gap = wide > 5 * dpr ? 1.5 * dpr : 0;
         if (bar.push.outcome === 'refused') {
-          // Hollow, so that it is told apart without its colour; a refused push has no length of its own.
+          // Hollow, so that it is recognisable without its colour; a refused push has no length of its own.
           ctx.strokeStyle = css('--bad');
           ctx.lineWidth = 1.5 * dpr;
           ctx.strokeRect(x(bar.to) - 3 * dpr, y(i) - half, 5 * dpr, 2 * half);
@@ -147,7 +147,7 @@ export function timelineChart(store, view) {
   let columns = null;
   const chart = new Chart('chart-timeline', form, () => columns, said, 'Waiting for the first push.');
   return {
-    /** @param key as of {@link Chart}; other lanes are another form too */
+    /** @param key as for {@link Chart}; a change of lanes also rebuilds the chart */
     draw: (key) => {
       columns = prepare();
       chart.draw(key + '/' + names.join());

@@ -26,7 +26,7 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 import org.openqa.selenium.logging.LoggingPreferences;
 
-/** Chromium without a window, where this machine has one; its own profile, nothing downloaded. */
+/** Headless Chromium with its own profile, if it is installed. Nothing is downloaded. */
 public final class Browser implements AutoCloseable {
   private static final Path CHROMIUM = Path.of("/usr/bin/chromium");
   private static final Path DRIVER = Path.of("/usr/bin/chromedriver");
@@ -86,7 +86,7 @@ public final class Browser implements AutoCloseable {
     driver.get(url);
   }
 
-  /** Leaves the page, which would go on asking for its server. */
+  /** Leaves the page, which would keep polling its server. */
   public void leave() {
     driver.get("about:blank");
   }
@@ -115,7 +115,7 @@ public final class Browser implements AutoCloseable {
     return driver.executeScript("return (" + expression + ")");
   }
 
-  /** What an expression over a module of the page gives; {@code argument} is handed to it. */
+  /** Evaluates an expression against a module of the page, passing it {@code argument}. */
   public Object module(String file, String expression, String argument) {
     return driver.executeAsyncScript(
         "const [file, argument, done] = arguments;"
@@ -146,7 +146,7 @@ public final class Browser implements AutoCloseable {
     find(css).sendKeys(text);
   }
 
-  /** What the console has to complain about since the last call. */
+  /** Console problems since the last call. */
   public List<String> complaints() {
     List<String> lines = new ArrayList<>();
     for (LogEntry entry : driver.manage().logs().get(LogType.BROWSER)) {
@@ -173,7 +173,7 @@ public final class Browser implements AutoCloseable {
     return urls;
   }
 
-  /** A picture of what is to be seen, or of the whole page. */
+  /** A screenshot of the viewport or of the whole page. */
   public void picture(Path file, boolean whole) throws IOException {
     if (!whole) {
       Files.write(file, driver.getScreenshotAs(OutputType.BYTES));

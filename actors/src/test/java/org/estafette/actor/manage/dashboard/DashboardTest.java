@@ -116,7 +116,7 @@ class DashboardTest {
   }
 
   @Test
-  void shouldShowTheConsensusDistanceWhereThereIsNoServer() throws IOException {
+  void shouldShowTheConsensusDistanceIfThereIsNoServer() throws IOException {
     server.close();
     server = new ScriptedServer(0, new ScriptedRun("b2", 8, false).go(150));
     open();
@@ -141,7 +141,7 @@ class DashboardTest {
             + " r.dispatchEvent(new Event('input')); })()");
     String first = browser.text("#sample");
     assertThat(first).isNotEqualTo(newest);
-    run.go(40); // Who looks at an earlier text keeps it.
+    run.go(40); // A selected earlier sample stays selected.
     browser.await(
         "document.getElementById('tiles').textContent.includes('Version"
             + run.status().version()
@@ -172,7 +172,7 @@ class DashboardTest {
   }
 
   @Test
-  void shouldGoOnAsTheRunDoes() {
+  void shouldUpdateAsTheRunProgresses() {
     open();
     String loss = label("loss");
     String timeline = label("timeline");
@@ -242,7 +242,7 @@ class DashboardTest {
   }
 
   @Test
-  void shouldBeginAnewWhereAnotherRunIsThere() throws IOException {
+  void shouldStartOverForADifferentRun() throws IOException {
     open();
     int port = server.port();
     server.close();
@@ -296,7 +296,7 @@ class DashboardTest {
   }
 
   @Test
-  void shouldOfferCommandsOnlyWhereTheyAreObeyed() {
+  void shouldOfferCommandsOnlyIfWritesAreOn() {
     open();
     assertThat(browser.evaluate("document.getElementById('controls').hidden")).isEqualTo(true);
     run.withWrites();

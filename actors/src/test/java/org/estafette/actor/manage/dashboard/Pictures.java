@@ -34,7 +34,7 @@ final class Pictures {
     }
   }
 
-  /** Curves of a run that has just begun are no sight. */
+  /** A run that has just started has no curves worth showing. */
   private static void awaitProgress(Browser browser, String url) throws InterruptedException {
     browser.open(url, 1280, 900, false);
     for (int i = 0; i < 900; i++) {
@@ -61,7 +61,7 @@ final class Pictures {
     browser.await("document.querySelectorAll('.u-over').length >= 3");
     browser.await("document.querySelector('#workers table') !== null");
     browser.await("document.querySelector('#config table') !== null");
-    Thread.sleep(1500); // Until what moves has come to rest.
+    Thread.sleep(1500); // Wait for animations to finish.
     browser.picture(file, whole);
     System.out.println(file);
     browser.complaints().forEach(System.err::println);

@@ -25,8 +25,8 @@ import org.estafette.actor.record.Telemetry;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * A made-up run that goes on when it is told to, the same each time: workers of unequal speed, one
- * of which is lost and comes back, with a server or on a ring.
+ * A deterministic fake run that advances on request: workers of unequal speed, one of which is lost
+ * and comes back, with a server or on a ring.
  */
 public final class ScriptedRun implements RunView {
   static final long BUDGET = 6_000_000;
@@ -101,7 +101,7 @@ public final class ScriptedRun implements RunView {
     }
   }
 
-  /** So many pushes happen. */
+  /** Advances the run by that many pushes. */
   public synchronized ScriptedRun go(int more) {
     for (int i = 0; i < more; i++) {
       pushes++;
@@ -268,7 +268,7 @@ public final class ScriptedRun implements RunView {
     String text =
         "First Citizen:\nWhat say you to the <b>king</b>, that he should come\nTo this & all our"
             + " gentle Rome again?\n\nMENENIUS:\nI will not speak of it, my lord: the people\nAre";
-    // The earlier, the more of it is wrong.
+    // Earlier samples have more errors.
     StringBuilder written = new StringBuilder(text);
     for (int i = 0; i < text.length(); i++) {
       if (Character.isLetter(text.charAt(i))

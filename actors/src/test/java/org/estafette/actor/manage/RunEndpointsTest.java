@@ -9,8 +9,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What can be read of a run, over real HTTP. */
-final class ReadingTest {
+/** The endpoints that show a run, over real HTTP. */
+final class RunEndpointsTest {
   private static FakeNode node;
 
   @BeforeAll
@@ -24,7 +24,7 @@ final class ReadingTest {
   }
 
   @Test
-  void shouldTellWhereTheRunStandsInSnakeCase() throws Exception {
+  void shouldReportTheStatusInSnakeCase() throws Exception {
     JsonNode run = json("/estafette/run");
     assertThat(run.path("state").asText()).isEqualTo("training");
     assertThat(run.path("budget_tokens").asLong()).isEqualTo(100_000);
@@ -34,7 +34,7 @@ final class ReadingTest {
   }
 
   @Test
-  void shouldTellEachWorkersStatistics() throws Exception {
+  void shouldReportEachWorkersStatistics() throws Exception {
     JsonNode workers = json("/estafette/workers");
     assertThat(workers).hasSize(2);
     JsonNode second = workers.get(1);
@@ -45,14 +45,14 @@ final class ReadingTest {
   }
 
   @Test
-  void shouldTellTheGraph() throws Exception {
+  void shouldReportTheGraph() throws Exception {
     JsonNode topology = json("/estafette/topology");
     assertThat(topology.path("kind").asText()).isEqualTo("server");
     assertThat(topology.path("links").get(0).path("to").asText()).isEqualTo("worker-0");
   }
 
   @Test
-  void shouldTellTheHistoryAsLinesOfTheMetricsFile() throws Exception {
+  void shouldReportTheHistoryAsLinesOfTheMetricsFile() throws Exception {
     JsonNode history = json("/estafette/history?points=50");
     assertThat(history.path("next").asLong()).isEqualTo(8);
     assertThat(history.path("progress").get(0).path("type").asText()).isEqualTo("progress");
@@ -82,7 +82,7 @@ final class ReadingTest {
   }
 
   @Test
-  void shouldTellItsHealthCheckByCheck() throws Exception {
+  void shouldReportItsHealthCheckByCheck() throws Exception {
     JsonNode health = json("/estafette/health");
     assertThat(health.path("ready").asBoolean()).isTrue();
     assertThat(health.path("checks").findValuesAsText("name"))
@@ -103,7 +103,7 @@ final class ReadingTest {
   }
 
   @Test
-  void shouldLeadToTheDashboardWithASlash() throws Exception {
+  void shouldRedirectToTheDashboardWithASlash() throws Exception {
     for (String path : new String[] {"/", "/estafette"}) {
       HttpResponse<String> answer = node.get(path);
       assertThat(answer.statusCode()).as(path).isEqualTo(307);
