@@ -99,7 +99,7 @@ public final class ArteryTls implements SSLEngineProvider {
                     + ours
                     + ", as all nodes of a cluster share)"));
       }
-      return Option.apply(new SSLException("the " + who + " showed no X.509 certificate"));
+      return Option.apply(new SSLException("the " + who + " presented no X.509 certificate"));
     } catch (SSLPeerUnverifiedException e) {
       return Option.apply(e);
     }

@@ -1,6 +1,7 @@
 package org.estafette.actor.security;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
@@ -17,8 +18,7 @@ final class BadKeyFileException extends Exception {
         file,
         switch (e) {
           case NoSuchFileException n -> "is missing";
-          case java.nio.file.AccessDeniedException d ->
-              "cannot be read by " + System.getProperty("user.name");
+          case AccessDeniedException d -> "cannot be read by " + System.getProperty("user.name");
           default -> "cannot be read: " + e.getMessage();
         });
   }

@@ -45,7 +45,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
    * Minimum validity: an authority that expired with its first nodes would have to be replaced on
    * all nodes at once.
    */
-  private static final int LEAST_DAYS = 3650;
+  private static final int MIN_DAYS = 3650;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -64,13 +64,13 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         new X500Principal("CN=Estafette cluster authority " + Long.toHexString(RANDOM.nextLong()));
     try {
       JcaX509v3CertificateBuilder builder =
-          builder(name, name, pair, Math.max(days, LEAST_DAYS), now);
+          builder(name, name, pair, Math.max(days, MIN_DAYS), now);
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
       builder.addExtension(
           Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
       return new CertificateAuthority(sign(builder, pair.getPrivate()), pair.getPrivate());
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-      throw new IllegalStateException("no certificate can be made in this JDK", e);
+      throw new IllegalStateException("cannot create a certificate with this JDK", e);
     }
   }
 
@@ -107,7 +107,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
       builder.addExtension(Extension.subjectAlternativeName, false, names(hosts));
       return new Issued(sign(builder, key), pair.getPrivate());
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
-      throw new IllegalStateException("no certificate can be made in this JDK", e);
+      throw new IllegalStateException("cannot create a certificate with this JDK", e);
     }
   }
 

@@ -1,6 +1,7 @@
 package org.estafette.actor.security;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ record KeyContents(
   private static String line(Path file) throws BadKeyFileException {
     try {
       return Files.readString(file, StandardCharsets.UTF_8).strip();
-    } catch (java.nio.charset.CharacterCodingException e) {
+    } catch (CharacterCodingException e) {
       throw new BadKeyFileException(file, "is not text");
     } catch (IOException e) {
       throw BadKeyFileException.unreadable(file, e);

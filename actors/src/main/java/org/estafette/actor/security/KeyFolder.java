@@ -1,5 +1,6 @@
 package org.estafette.actor.security;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -169,8 +170,8 @@ public final class KeyFolder {
     KeyStore store = KeyStore.getInstance("PKCS12");
     try {
       store.load(null, null);
-    } catch (java.io.IOException e) {
-      throw new IllegalStateException("nothing was read", e);
+    } catch (IOException e) {
+      throw new IllegalStateException("cannot create an empty key store", e);
     }
     return store;
   }

@@ -50,7 +50,7 @@ public final class KeyFolderGenerator {
         folder,
         files,
         force,
-        "replaces the keys in it, and every node that has the former ones is shut out");
+        "replaces the keys in it, and every node with the old keys is locked out");
   }
 
   /**

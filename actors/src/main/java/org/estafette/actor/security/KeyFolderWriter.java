@@ -6,12 +6,14 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -32,56 +34,57 @@ final class KeyFolderWriter {
 
   /**
    * @param files contents by name inside the folder, replaced in this order
-   * @param forced effect of {@code force}, for the message
+   * @param forceEffect effect of {@code force}, for the message
    * @throws ConfigException if the folder exists and {@code force} is not set
    */
-  static void write(Path folder, Map<String, String> files, boolean force, String forced)
+  static void write(Path folder, Map<String, String> files, boolean force, String forceEffect)
       throws IOException {
     Path target = folder.toAbsolutePath().normalize();
     Path parent = target.getParent();
     if (parent == null) {
-      throw new ConfigException(folder + " is no place for keys (expected a folder of their own)");
+      throw new ConfigException(folder + " cannot hold keys (expected a dedicated folder)");
     }
     if (!force && !isFree(target)) {
-      throw there(folder, forced, null);
+      throw alreadyExists(folder, forceEffect, null);
     }
     Files.createDirectories(parent);
-    Path fresh = Files.createTempDirectory(parent, ".keys-", FOLDER);
+    Path staging = Files.createTempDirectory(parent, ".keys-", FOLDER);
     try {
       for (Map.Entry<String, String> file : files.entrySet()) {
-        write(fresh.resolve(file.getKey()), file.getValue());
+        write(staging.resolve(file.getKey()), file.getValue());
       }
       if (isFree(target)) {
         try {
           // Can replace an empty folder, but never one with files.
-          Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+          Files.move(staging, target, StandardCopyOption.ATOMIC_MOVE);
         } catch (FileSystemException e) {
           if (isFree(target)) {
             throw e;
           }
-          throw there(folder, forced, e);
+          throw alreadyExists(folder, forceEffect, e);
         }
       } else {
-        replace(fresh, target, files.keySet());
+        replace(staging, target, files.keySet());
       }
       sync(parent);
     } finally {
-      delete(fresh);
+      delete(staging);
     }
   }
 
-  private static ConfigException there(Path folder, String forced, @Nullable Throwable e) {
-    ConfigException there =
+  private static ConfigException alreadyExists(
+      Path folder, String forceEffect, @Nullable Throwable e) {
+    ConfigException alreadyExists =
         new ConfigException(
-            folder + " is there already (expected a new folder; --force " + forced + ")");
+            folder + " already exists (expected a new folder; --force " + forceEffect + ")");
     if (e != null) {
-      there.addSuppressed(e);
+      alreadyExists.addSuppressed(e);
     }
-    return there;
+    return alreadyExists;
   }
 
   private static boolean isFree(Path target) throws IOException {
-    if (!Files.exists(target, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {
+    if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       return true;
     }
     if (!Files.isDirectory(target)) {
@@ -109,18 +112,18 @@ final class KeyFolderWriter {
   }
 
   /** Replaces each file atomically; other files in the folder are kept. */
-  private static void replace(Path fresh, Path target, Set<String> names) throws IOException {
+  private static void replace(Path staging, Path target, Set<String> names) throws IOException {
     if (!Files.isDirectory(target)) {
       throw new ConfigException(target + " is not a folder (expected one, or nothing)");
     }
     Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rwx------"));
     for (String name : names) {
-      Path place = target.resolve(name);
-      Path parent = place.getParent();
+      Path destination = target.resolve(name);
+      Path parent = destination.getParent();
       if (parent != null && !Files.exists(parent)) {
         Files.createDirectory(parent, FOLDER);
       }
-      Files.move(fresh.resolve(name), place, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(staging.resolve(name), destination, StandardCopyOption.ATOMIC_MOVE);
     }
     sync(target);
   }
@@ -133,12 +136,12 @@ final class KeyFolderWriter {
     }
   }
 
-  private static void delete(Path fresh) throws IOException {
-    if (!Files.exists(fresh)) {
+  private static void delete(Path staging) throws IOException {
+    if (!Files.exists(staging)) {
       return;
     }
-    try (Stream<Path> all = Files.walk(fresh)) {
-      for (Path p : all.sorted(java.util.Comparator.reverseOrder()).toList()) {
+    try (Stream<Path> all = Files.walk(staging)) {
+      for (Path p : all.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(p);
       }
     }

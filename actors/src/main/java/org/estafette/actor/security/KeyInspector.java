@@ -29,14 +29,14 @@ final class KeyInspector {
   }
 
   static KeyInspection inspect(Path folder, Instant now) {
-    return new KeyInspector(folder, now).look();
+    return new KeyInspector(folder, now).run();
   }
 
-  private interface Reading<T> {
+  private interface Parser<T> {
     T read(Path file) throws BadKeyFileException;
   }
 
-  private KeyInspection look() {
+  private KeyInspection run() {
     boolean authority = Files.exists(KeyFiles.caKey(folder));
     if (!Files.isDirectory(folder)) {
       problems.add(
@@ -51,25 +51,25 @@ final class KeyInspector {
     String fingerprint =
         read(KeyFiles.CHANNEL_KEY, "", f -> FrameKey.of(KeyContents.channelKey(f)).fingerprint());
     read(KeyFiles.PASSWORD, "", KeyContents::password);
-    authorities.forEach(c -> judge(KeyFiles.CA_CERTIFICATE, c));
+    authorities.forEach(c -> checkValidity(KeyFiles.CA_CERTIFICATE, c));
     if (!chain.isEmpty()) {
-      judge(KeyFiles.CERTIFICATE, chain.getFirst());
-      belongTogether(authorities, chain, key);
+      checkValidity(KeyFiles.CERTIFICATE, chain.getFirst());
+      checkConsistency(authorities, chain, key);
     }
-    permissions();
+    checkPermissions();
     return new KeyInspection(folder, certificates, fingerprint, authority, problems, warnings);
   }
 
-  private <T> T read(String file, T nothing, Reading<T> reading) {
+  private <T> T read(String file, T fallback, Parser<T> parser) {
     try {
-      return reading.read(folder.resolve(file));
+      return parser.read(folder.resolve(file));
     } catch (BadKeyFileException e) {
       problems.add(e.text());
-      return nothing;
+      return fallback;
     }
   }
 
-  private void judge(String file, X509Certificate certificate) {
+  private void checkValidity(String file, X509Certificate certificate) {
     CertificateInfo c = CertificateInfo.of(file, certificate);
     certificates.add(c);
     String what = folder.resolve(file) + ": the certificate of " + c.subject();
@@ -80,11 +80,11 @@ final class KeyInspector {
     if (now.isBefore(c.from())) {
       problems.add(what + " is valid from " + c.from() + " only (now " + now + ")");
     } else if (now.isAfter(c.until())) {
-      problems.add(what + " ended on " + c.until() + " (now " + now + ")" + remedy);
+      problems.add(what + " expired on " + c.until() + " (now " + now + ")" + remedy);
     } else if (now.plus(SOON).isAfter(c.until())) {
       warnings.add(
           what
-              + " ends on "
+              + " expires on "
               + c.until()
               + ", in "
               + Duration.between(now, c.until()).toDays()
@@ -93,7 +93,7 @@ final class KeyInspector {
     }
   }
 
-  private void belongTogether(
+  private void checkConsistency(
       List<X509Certificate> authorities, List<X509Certificate> chain, List<PrivateKey> key) {
     X509Certificate own = chain.getFirst();
     for (PrivateKey k : key) {
@@ -150,7 +150,7 @@ final class KeyInspector {
     }
   }
 
-  private void permissions() {
+  private void checkPermissions() {
     for (String name : KeyFiles.SECRET) {
       String warning = SecretFilePermissions.warning(folder.resolve(name));
       if (warning != null) {

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -56,7 +57,7 @@ final class Pem {
           return key(pair.getPrivateKeyInfo());
         }
       }
-    } catch (java.nio.file.FileSystemException e) {
+    } catch (FileSystemException e) {
       throw BadKeyFileException.unreadable(file, e);
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       // The cause is omitted because it may quote the file.

@@ -32,15 +32,15 @@ final class ReloadingKeyFolder {
    */
   ReloadingKeyFolder(Path path) {
     this.path = path;
-    this.seen = look(path);
+    this.seen = fileStamps(path);
     this.loaded = Loaded.of(path);
   }
 
   /** The current keys; the previous ones while the folder cannot be used. */
   synchronized Loaded now() {
-    List<Object> there = look(path);
-    if (!there.equals(seen)) {
-      seen = there;
+    List<Object> current = fileStamps(path);
+    if (!current.equals(seen)) {
+      seen = current;
       try {
         loaded = Loaded.of(path);
         LOG.info(
@@ -49,14 +49,16 @@ final class ReloadingKeyFolder {
             loaded.folder().certificate().fingerprint());
       } catch (ConfigException e) {
         LOG.error(
-            "{} has changed and cannot be used; the former keys stay: {}", path, e.getMessage());
+            "{} has changed and cannot be used; keeping the previous keys: {}",
+            path,
+            e.getMessage());
       }
     }
     return loaded;
   }
 
   /** Attributes that change when a file is replaced. */
-  private static List<Object> look(Path path) {
+  private static List<Object> fileStamps(Path path) {
     List<Object> found = new ArrayList<>();
     for (String file : List.of(KeyFiles.CA_CERTIFICATE, KeyFiles.CERTIFICATE, KeyFiles.KEY)) {
       try {

@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
@@ -33,7 +34,7 @@ public final class TlsProbe {
    */
   public static Optional<String> probe(
       @Nullable KeyFolder keys, InetSocketAddress at, int timeout) {
-    String there = Endpoint.at(at.getHostString(), at.getPort());
+    String peer = Endpoint.at(at.getHostString(), at.getPort());
     try {
       X509Certificate theirs = certificate(at, timeout);
       if (theirs == null) {
@@ -43,12 +44,12 @@ public final class TlsProbe {
                 "this node speaks TLS (security.keys = "
                     + keys.path()
                     + "), "
-                    + there
+                    + peer
                     + " does not; start both with keys of the same authority, or both without");
       }
       if (keys == null) {
         return Optional.of(
-            there
+            peer
                 + " speaks TLS, this node has no keys; make some for it with `estafette keys add"
                 + " --host HOST` where that cluster's keys were made, copy the folder here, and"
                 + " name it with --keys DIR or security.keys");
@@ -56,16 +57,16 @@ public final class TlsProbe {
       return mutual(keys, at, timeout)
           .map(why ->
               "TLS with "
-                  + there
+                  + peer
                   + " fails: "
                   + why
-                  + ". Its certificate is of "
+                  + ". Its certificate was issued by "
                   + theirs.getIssuerX500Principal()
-                  + ", this node's of "
+                  + ", this node's by "
                   + keys.own().getIssuerX500Principal()
                   + (theirs.getIssuerX500Principal().equals(keys.own().getIssuerX500Principal())
                       ? "; look at `estafette keys show` on both machines"
-                      : "; both must be of one authority: `estafette keys add` makes the folder"
+                      : "; both need the same authority: `estafette keys add` makes the folder"
                           + " for this node"));
     } catch (IOException e) {
       return Optional.empty();
@@ -75,13 +76,13 @@ public final class TlsProbe {
   /** The certificate of the server there; null if it does not use TLS. */
   private static @Nullable X509Certificate certificate(InetSocketAddress at, int timeout)
       throws IOException {
-    AtomicReference<X509Certificate> shown = new AtomicReference<>();
-    try (SSLSocket socket = connect(RecordingTrustManager.keeping(shown), at, timeout)) {
+    AtomicReference<X509Certificate> presented = new AtomicReference<>();
+    try (SSLSocket socket = connect(RecordingTrustManager.context(presented), at, timeout)) {
       socket.startHandshake();
     } catch (SSLException | SocketException | SocketTimeoutException e) {
       // Either the certificate was received and then rejected, or the server does not use TLS.
     }
-    return shown.get();
+    return presented.get();
   }
 
   private static Optional<String> mutual(KeyFolder keys, InetSocketAddress at, int timeout)
@@ -92,7 +93,9 @@ public final class TlsProbe {
       // the handshake.
       socket.getOutputStream().write('A');
       int answer = socket.getInputStream().read();
-      return answer < 0 ? Optional.of("the connection was ended without a word") : Optional.empty();
+      return answer < 0
+          ? Optional.of("the connection was closed without a reply")
+          : Optional.empty();
     } catch (SocketTimeoutException e) {
       return Optional.empty(); // The server waits for data: it has accepted the certificate.
     } catch (SSLException | SocketException e) {
@@ -128,57 +131,55 @@ public final class TlsProbe {
    * server.
    */
   private static final class RecordingTrustManager extends X509ExtendedTrustManager {
-    private final AtomicReference<X509Certificate> shown;
+    private final AtomicReference<X509Certificate> presented;
 
-    private RecordingTrustManager(AtomicReference<X509Certificate> shown) {
-      this.shown = shown;
+    private RecordingTrustManager(AtomicReference<X509Certificate> presented) {
+      this.presented = presented;
     }
 
-    static SSLContext keeping(AtomicReference<X509Certificate> shown) {
-      return KeyFolder.context(null, new TrustManager[] {new RecordingTrustManager(shown)});
+    static SSLContext context(AtomicReference<X509Certificate> presented) {
+      return KeyFolder.context(null, new TrustManager[] {new RecordingTrustManager(presented)});
     }
 
-    private void keep(X509Certificate[] chain) throws CertificateException {
-      shown.set(chain[0]);
-      throw new CertificateException("only looked at");
+    private void recordAndReject(X509Certificate[] chain) throws CertificateException {
+      presented.set(chain[0]);
+      throw new CertificateException("rejected after inspection");
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      keep(chain);
+      recordAndReject(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
         throws CertificateException {
-      keep(chain);
+      recordAndReject(chain);
     }
 
     @Override
-    public void checkServerTrusted(
-        X509Certificate[] chain, String type, javax.net.ssl.SSLEngine engine)
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
-      keep(chain);
+      recordAndReject(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      keep(chain);
+      recordAndReject(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
         throws CertificateException {
-      keep(chain);
+      recordAndReject(chain);
     }
 
     @Override
-    public void checkClientTrusted(
-        X509Certificate[] chain, String type, javax.net.ssl.SSLEngine engine)
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
         throws CertificateException {
-      keep(chain);
+      recordAndReject(chain);
     }
 
     @Override

@@ -32,9 +32,9 @@ final class ArteryTlsTest {
   }
 
   /** The two sessions of a handshake: the client's and the server's. */
-  private record Shaken(SSLSession client, SSLSession server) {}
+  private record Sessions(SSLSession client, SSLSession server) {}
 
-  private static Shaken shake(SSLEngine client, SSLEngine server) throws SSLException {
+  private static Sessions shake(SSLEngine client, SSLEngine server) throws SSLException {
     ByteBuffer toServer = ByteBuffer.allocate(1 << 16);
     ByteBuffer toClient = ByteBuffer.allocate(1 << 16);
     client.beginHandshake();
@@ -44,7 +44,7 @@ final class ArteryTlsTest {
       step(server, toServer, toClient);
       if (client.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING
           && server.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
-        return new Shaken(client.getSession(), server.getSession());
+        return new Sessions(client.getSession(), server.getSession());
       }
     }
     throw new AssertionError(
@@ -72,24 +72,24 @@ final class ArteryTlsTest {
     }
   }
 
-  private static Shaken between(ArteryTls client, ArteryTls server) throws SSLException {
+  private static Sessions between(ArteryTls client, ArteryTls server) throws SSLException {
     return shake(client.createClientSSLEngine("b", 1), server.createServerSSLEngine("a", 2));
   }
 
   @Test
-  void shouldLetInWhoIsOfTheSameAuthority() throws Exception {
+  void shouldAcceptAPeerOfTheSameAuthority() throws Exception {
     Path other = dir.resolve("other");
     KeyFolderGenerator.add(keys, other, List.of("beta"), 90, false);
     ArteryTls a = new ArteryTls(keys);
     ArteryTls b = new ArteryTls(other);
-    Shaken shaken = between(a, b);
+    Sessions shaken = between(a, b);
     assertThat(shaken.client().getProtocol()).isEqualTo("TLSv1.3");
     assertThat(a.verifyClientSession("b", shaken.client()).isEmpty()).isTrue();
     assertThat(b.verifyServerSession("a", shaken.server()).isEmpty()).isTrue();
   }
 
   @Test
-  void shouldRefuseWhoIsOfAnotherAuthorityOnBothSides() throws Exception {
+  void shouldRefuseAPeerOfAnotherAuthorityOnBothSides() throws Exception {
     Path foreign = dir.resolve("foreign");
     KeyFolderGenerator.create(foreign, List.of(), 90, false);
     ArteryTls ours = new ArteryTls(keys);
@@ -104,7 +104,7 @@ final class ArteryTlsTest {
   }
 
   @Test
-  void shouldRefuseAServiceOfTheSameAuthorityThatIsNoNode() throws Exception {
+  void shouldRefuseAServiceOfTheSameAuthorityThatIsNotANode() throws Exception {
     Path service = dir.resolve("service");
     KeyFolderGenerator.add(keys, service, List.of("web"), 90, false);
     X509Certificate ca = Pem.certificates(keys.resolve("ca.crt")).getFirst();
@@ -115,7 +115,7 @@ final class ArteryTlsTest {
     Files.writeString(service.resolve("tls.crt"), Pem.write(issued.certificate()));
     Files.writeString(service.resolve("tls.key"), Pem.write(issued.key()));
     ArteryTls node = new ArteryTls(keys);
-    Shaken shaken = between(node, new ArteryTls(service));
+    Sessions shaken = between(node, new ArteryTls(service));
     assertThat(node.verifyClientSession("web", shaken.client()).get())
         .isInstanceOf(SSLException.class)
         .hasMessageContaining("has a certificate for [")

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is made can be used; what cannot be used is refused by name. */
+/** Generated keys are usable; unusable files are rejected by name. */
 @Timeout(60)
 final class KeyFolderTest {
   @TempDir Path dir;
@@ -89,7 +89,7 @@ final class KeyFolderTest {
     Files.writeString(keys.resolve("notes.txt"), "mine");
     assertThatThrownBy(() -> KeyFolderGenerator.create(keys, List.of(), 90, false))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining(keys + " is there already")
+        .hasMessageContaining(keys + " already exists")
         .hasMessageContaining("--force");
     assertThat(Files.readAllBytes(keys.resolve("tls.key"))).isEqualTo(before);
     KeyFolderGenerator.create(keys, List.of(), 90, true);
@@ -116,7 +116,7 @@ final class KeyFolderTest {
   }
 
   @Test
-  void shouldRefuseAHostThatIsNone() {
+  void shouldRefuseAnInvalidHost() {
     for (String host : List.of("alpha:25520", "1.2.3", "a b", "-a", "", "http://alpha")) {
       assertThatThrownBy(() -> KeyFolderGenerator.create(dir.resolve("k"), List.of(host), 9, false))
           .as(host)
@@ -127,7 +127,7 @@ final class KeyFolderTest {
   }
 
   @Test
-  void shouldWarnBeforeTheCertificateEndsAndRefuseAfterwards() {
+  void shouldWarnBeforeTheCertificateExpiresAndRefuseAfterwards() {
     Instant until = KeyFolder.open(keys).certificate().until();
     assertThat(KeyFolder.open(keys, until.minus(Duration.ofDays(31))).warnings()).isEmpty();
     assertThat(KeyFolder.open(keys, until.minus(Duration.ofDays(9))).warnings())
@@ -136,7 +136,7 @@ final class KeyFolderTest {
         .contains("tls.crt", "in 9 days", "keys add");
     assertThatThrownBy(() -> KeyFolder.open(keys, until.plusSeconds(1)))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("ended on " + until);
+        .hasMessageContaining("expired on " + until);
     assertThatThrownBy(() -> KeyFolder.open(keys, Instant.now().minus(Duration.ofDays(2))))
         .hasMessageContaining("is valid from");
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 final class SecretFilePermissionsTest {
   @Test
-  void shouldLetTheGroupReadOnlyWhereTheFolderIsNotOurs() {
+  void shouldLetTheGroupReadOnlyIfTheFolderIsNotOurs() {
     assertThat(exposed("rw-------", true)).isFalse();
     assertThat(exposed("r--r-----", true)).isTrue();
     assertThat(exposed("r--r-----", false)).isFalse();
