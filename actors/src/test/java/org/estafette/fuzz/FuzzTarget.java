@@ -6,7 +6,7 @@ import org.estafette.actor.checkpoint.SafetensorsFuzz;
 import org.estafette.actor.manage.HttpFuzz;
 import org.estafette.channel.FrameFuzz;
 
-/** What is fuzzed: {@code dev/fuzz TARGET}, by these names in lower case. */
+/** The fuzz targets; {@code dev/fuzz TARGET} takes these names in lower case. */
 public enum FuzzTarget {
   FRAME(FrameFuzz.class, FrameFuzz::fuzzerTestOneInput, FrameFuzz::seeds),
   UPDATE(UpdateFuzz.class, UpdateFuzz::fuzzerTestOneInput, UpdateFuzz::seeds),
@@ -15,7 +15,7 @@ public enum FuzzTarget {
   CONFIG(ConfigFuzz.class, ConfigFuzz::fuzzerTestOneInput, ConfigFuzz::seeds),
   HTTP(HttpFuzz.class, HttpFuzz::fuzzerTestOneInput, HttpFuzz::seeds);
 
-  /** Takes any bytes; throws only where something is wrong with the program. */
+  /** Accepts any bytes; throws only if it finds a bug. */
   @FunctionalInterface
   interface Input {
     void accept(byte[] data) throws Exception;
@@ -31,7 +31,7 @@ public enum FuzzTarget {
     this.seeds = seeds;
   }
 
-  /** Sound inputs, and some that were found to be of interest. */
+  /** Valid inputs, and interesting ones found by fuzzing. */
   List<byte[]> seeds() {
     return seeds.get();
   }

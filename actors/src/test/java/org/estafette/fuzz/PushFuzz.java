@@ -8,8 +8,8 @@ import java.util.List;
 import org.estafette.kernel.BlockQuantizer;
 
 /**
- * Packed pushes: the bytes of one are unpacked to numbers that are packed and unpacked to the same,
- * or they are refused; nothing is written beside the vector.
+ * A packed push either decodes to values that survive a round trip or is rejected. Nothing is
+ * written outside the vector.
  */
 public final class PushFuzz {
   private static final long GUARD = 0x5AFEC0DE5AFEC0DEL;

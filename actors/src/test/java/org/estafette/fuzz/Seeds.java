@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes a target's seeds into a folder and prints its class: what dev/fuzz begins with. */
+/** Writes a target's seeds into a folder and prints its class, for dev/fuzz. */
 public final class Seeds {
   private Seeds() {}
 

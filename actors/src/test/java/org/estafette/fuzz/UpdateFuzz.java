@@ -19,11 +19,11 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 
-/** Heads of updates: what is read is what was written, or it is refused. */
+/** An update's header either survives a round trip or is rejected. */
 public final class UpdateFuzz {
   private UpdateFuzz() {}
 
-  /** A head. */
+  /** A header. */
   public static void fuzzerTestOneInput(byte[] data) {
     Lease lease = Lease.unpooled(Float64Vector.zeros(1));
     Update update;
