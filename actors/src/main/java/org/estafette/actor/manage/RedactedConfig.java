@@ -1,6 +1,7 @@
 package org.estafette.actor.manage;
 
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
@@ -23,19 +24,25 @@ final class RedactedConfig {
 
   static ConfigObject of(String hocon) {
     ConfigObject all = ConfigFactory.parseString(hocon).root();
-    return hidden(all.containsKey(ROOT) ? all.withOnlyKey(ROOT) : all.withoutKey("akka"));
+    return redactObject(all.containsKey(ROOT) ? all.withOnlyKey(ROOT) : all.withoutKey("akka"));
   }
 
-  private static ConfigObject hidden(ConfigObject object) {
+  private static ConfigObject redactObject(ConfigObject object) {
     ConfigObject shown = object;
     for (Map.Entry<String, ConfigValue> e : object.entrySet()) {
-      if (secret(e.getKey())) {
-        shown = shown.withValue(e.getKey(), HIDDEN);
-      } else if (e.getValue() instanceof ConfigObject inner) {
-        shown = shown.withValue(e.getKey(), hidden(inner));
-      }
+      shown = shown.withValue(e.getKey(), secret(e.getKey()) ? HIDDEN : redact(e.getValue()));
     }
     return shown;
+  }
+
+  private static ConfigValue redact(ConfigValue value) {
+    return switch (value) {
+      case ConfigObject object -> redactObject(object);
+      case ConfigList list ->
+          ConfigValueFactory.fromIterable(list.stream().map(RedactedConfig::redact).toList())
+              .withOrigin(list.origin());
+      default -> value;
+    };
   }
 
   /**

@@ -29,4 +29,12 @@ final class RedactedConfigTest {
         .doesNotContainPattern("a[1-7]\\b");
     assertThat(shown.split("\\(hidden\\)", -1)).hasSize(6);
   }
+
+  @Test
+  void shouldHideSecretsInsideLists() {
+    String hocon = "estafette.sources = [{ name = first, token = a1 }, [{ password = a2 }]]";
+    assertThat(RedactedConfig.of(hocon).render(ConfigRenderOptions.concise()))
+        .contains("first", "(hidden)")
+        .doesNotContain("a1", "a2");
+  }
 }
