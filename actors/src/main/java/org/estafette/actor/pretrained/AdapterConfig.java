@@ -42,7 +42,7 @@ public record AdapterConfig(Path base, LoraConfig lora) {
           targets.isTextual() ? List.of(targets.asText()) : c.strings("target_modules");
       Path base = Path.of(c.string("base_model_name_or_path", ""));
       Path found = base.isAbsolute() ? base : folder.toAbsolutePath().resolve(base).normalize();
-      if (!Files.isDirectory(found)) {
+      if (!Files.isDirectory(found) || Files.isSameFile(found, folder)) {
         throw c.unsupported("base_model_name_or_path", "the folder of the model that was adapted");
       }
       return new AdapterConfig(
