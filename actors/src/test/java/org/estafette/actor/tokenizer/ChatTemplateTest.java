@@ -55,11 +55,17 @@ class ChatTemplateTest {
         "{% include 'b' %}    ^ unknown: include",
         "{{ messages() }}     ^ cannot be called",
         "{{ messages + 1 }}   ^ expects a number",
+        "{{ 'ab'[::0] }}      ^ a slice step other than 0",
       })
   void shouldSayWhatIsWrong(String template, String message) {
     assertThatThrownBy(() -> write(template, List.of()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void shouldKeepTheTypeOfAnAbsoluteValue() {
+    assertThat(write("{{ (1 - 4) | abs }} {{ (1 - 2.5) | abs }}", List.of())).isEqualTo("3 1.5");
   }
 
   private static String write(String template, List<ChatMessage> conversation) {

@@ -33,7 +33,8 @@ final class Filters {
           value instanceof String s ? Long.parseLong(s.strip()) : (long) Values.number(value);
       case "float" ->
           value instanceof String s ? Double.parseDouble(s.strip()) : Values.number(value);
-      case "abs" -> value instanceof Long n ? Math.abs(n) : Math.abs(Values.number(value));
+      case "abs" ->
+          value instanceof Long n ? (Object) Math.abs(n) : (Object) Math.abs(Values.number(value));
       case "list" -> Values.elements(value);
       case "first" -> Members.item(Values.elements(value), 0L);
       case "last" -> Members.item(Values.elements(value), -1L);

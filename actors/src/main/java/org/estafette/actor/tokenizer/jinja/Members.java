@@ -48,6 +48,9 @@ final class Members {
     List<@Nullable Object> all = Values.elements(value);
     Object given = bounds.size() > 2 ? bounds.get(2) : null;
     int step = given == null ? 1 : (int) Values.integer(given);
+    if (step == 0) {
+      throw Values.typeError("a slice step other than 0", given);
+    }
     int size = all.size();
     int from = bound(bounds.get(0), size, step > 0 ? 0 : size - 1, step);
     int to = bound(bounds.get(1), size, step > 0 ? size : -1, step);
