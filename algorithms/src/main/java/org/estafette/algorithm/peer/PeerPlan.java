@@ -67,6 +67,32 @@ public record PeerPlan(
     return new PeerPlan(run, steps, rounds, pace, seconds, askAgain, ordered, scheduleStride);
   }
 
+  /** This plan for links that do or do not preserve the order of messages. */
+  public PeerPlan withOrdered(boolean inOrder) {
+    return new PeerPlan(run, steps, rounds, pace, timeout, askAgain, inOrder, scheduleStride);
+  }
+
+  /** This plan with another interval between requests for parameters, in seconds. */
+  public PeerPlan withAskAgain(double seconds) {
+    return new PeerPlan(run, steps, rounds, pace, timeout, seconds, ordered, scheduleStride);
+  }
+
+  /**
+   * @deprecated use {@link #withTimeout}
+   */
+  @Deprecated
+  public PeerPlan withPatience(double seconds) {
+    return withTimeout(seconds);
+  }
+
+  /**
+   * @deprecated use {@link #timeout}
+   */
+  @Deprecated
+  public double patience() {
+    return timeout;
+  }
+
   /** A worker's initial pace. */
   RoundPace firstPace() {
     return new RoundPace(steps, 1, scheduleStride);
