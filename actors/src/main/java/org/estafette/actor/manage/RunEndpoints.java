@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigRenderOptions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.config.ChangedSetting;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunView;
 
 /** The endpoints that show a run. */
@@ -68,7 +69,7 @@ final class RunEndpoints {
   }
 
   private HttpResponse config(AuthorizedRequest call) {
-    ConfigObject shown = RedactedConfig.of(view.config());
+    ConfigObject shown = ConfigReader.withFormerNames(RedactedConfig.of(view.config()));
     if (!call.header("Accept").orElse("").contains("application/json")) {
       return Responses.text(
           ContentTypes.TEXT_PLAIN_UTF8,

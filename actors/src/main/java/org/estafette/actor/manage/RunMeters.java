@@ -198,8 +198,11 @@ final class RunMeters implements AutoCloseable {
         if (p.outcome() != Metric.Outcome.REFUSED) {
           staleness.record(p.staleness());
         }
-        rounds.record(Math.round(p.roundSeconds() * 1e9), TimeUnit.NANOSECONDS);
-        roundSeconds.put(p.worker(), p.roundSeconds());
+        // The round time of a refused push is unknown, and recorded as 0.
+        if (p.outcome() != Metric.Outcome.REFUSED || p.roundSeconds() > 0) {
+          rounds.record(Math.round(p.roundSeconds() * 1e9), TimeUnit.NANOSECONDS);
+          roundSeconds.put(p.worker(), p.roundSeconds());
+        }
       }
       case Metric.RunEvent r when r.kind() == Metric.RunKind.CHECKPOINT -> written.increment();
       case Metric.RunEvent r when r.kind() == Metric.RunKind.CHECKPOINT_FAILED ->

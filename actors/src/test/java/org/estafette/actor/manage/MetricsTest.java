@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.actor.monitor.RunState;
+import org.estafette.actor.record.Metric;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -66,6 +67,16 @@ final class MetricsTest {
         .containsEntry("estafette_round_seconds_count", 3.0)
         .containsEntry("estafette_round_seconds_bucket{le=\"1.0\"}", 0.0)
         .containsEntry("estafette_round_seconds_bucket{le=\"3.0\"}", 3.0);
+  }
+
+  @Test
+  void aRefusedPushShouldNotCountAsARoundOfNoTime() throws Exception {
+    withServer.publish(
+        new Metric.PushRecord(
+            5, "worker-0", 1, 0, 0, 0, Double.NaN, 0, 0, Metric.Outcome.REFUSED, "duplicate"));
+    assertThat(samples(node))
+        .containsEntry("estafette_round_seconds_bucket{le=\"1.0\"}", 0.0)
+        .containsEntry("estafette_worker_round_seconds{worker=\"worker-0\"}", 1.5);
   }
 
   @Test

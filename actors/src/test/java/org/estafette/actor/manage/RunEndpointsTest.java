@@ -79,6 +79,9 @@ final class RunEndpointsTest {
     assertThat(type(json)).isEqualTo("application/json");
     assertThat(Json.LINES.readTree(json.body()).at("/estafette/outer/rate").asDouble())
         .isEqualTo(0.7);
+    assertThat(Json.LINES.readTree(json.body()).at("/estafette/workers/patience").asText())
+        .as("the former name of workers.timeout")
+        .isEqualTo("60s");
   }
 
   @Test
