@@ -66,7 +66,6 @@
     <archunit.version>1.5.0</archunit.version>
     <jgrapht.version>1.5.3</jgrapht.version>
     <hipparchus.version>4.0.2</hipparchus.version>
-    <jmh.version>1.37</jmh.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <auto-service.version>1.1.1</auto-service.version>
@@ -304,11 +303,6 @@
         <groupId>org.hipparchus</groupId>
         <artifactId>hipparchus-core</artifactId>
         <version>${hipparchus.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>ai.djl.huggingface</groupId>
