@@ -45,4 +45,38 @@ public record AdamStep(
   public double correction2() {
     return 1 - Math.pow(beta2, step);
   }
+
+  /**
+   * An {@link AdamStep} in float32, with the bias corrections folded in.
+   *
+   * @param decayFactor 1 − rate·weightDecay
+   * @param oneMinusBeta1 1 − β₁
+   * @param oneMinusBeta2 1 − β₂
+   * @param rate rate / (1 − β₁ᵗ)
+   * @param inverseCorrection2 1 / (1 − β₂ᵗ)
+   */
+  record Float32(
+      float gradientScale,
+      float decayFactor,
+      float beta1,
+      float oneMinusBeta1,
+      float beta2,
+      float oneMinusBeta2,
+      float rate,
+      float inverseCorrection2,
+      float epsilon) {
+
+    static Float32 of(AdamStep s) {
+      return new Float32(
+          (float) s.gradientScale(),
+          (float) (1 - s.rate() * s.weightDecay()),
+          (float) s.beta1(),
+          (float) (1 - s.beta1()),
+          (float) s.beta2(),
+          (float) (1 - s.beta2()),
+          (float) (s.rate() / s.correction1()),
+          (float) (1 / s.correction2()),
+          (float) s.epsilon());
+    }
+  }
 }

@@ -10,12 +10,12 @@ package org.estafette.kernel;
 public interface DecoderKernels {
   /** The fastest implementation available in this JVM; see {@link RowKernels#best}. */
   static DecoderKernels best() {
-    return DecoderKernelsProvider.BEST;
+    return LayerKernelsProvider.BEST_DECODER;
   }
 
   /** The scalar reference implementation. */
   static DecoderKernels scalar() {
-    return DecoderKernelsProvider.SCALAR;
+    return LayerKernelsProvider.SCALAR_DECODER;
   }
 
   /** Name, for logs and benchmarks. */

@@ -5,7 +5,7 @@ import jdk.incubator.vector.VectorMask;
 
 /**
  * {@link DecoderKernels} with the Vector API. The loops are small static methods, and those with an
- * exponential or a masked tail are apart, as in {@link RowKernelsVectorActivation}.
+ * exponential or a masked tail are separate, as in {@link RowKernelsVector}.
  */
 final class DecoderKernelsVector implements DecoderKernels {
   @Override

@@ -28,14 +28,7 @@ final class GemmOpenBlas implements Gemm {
 
   /** Extracts the library from the class path and loads it. */
   static Gemm open() throws GemmUnavailableException {
-    if (!NativeLibraries.isLinuxX64()) {
-      throw new GemmUnavailableException(
-          "OpenBLAS is bundled for Linux x86-64 only, and this is "
-              + System.getProperty("os.name")
-              + " "
-              + System.getProperty("os.arch")
-              + ".");
-    }
+    NativeLibraries.requireLinuxX64("OpenBLAS");
     try (NativeLibraries.Folder folder =
         NativeLibraries.extract(
             FOLDER,

@@ -11,12 +11,12 @@ package org.estafette.kernel;
 public interface ImageKernels {
   /** The fastest implementation available in this JVM; see {@link RowKernels#best}. */
   static ImageKernels best() {
-    return ImageKernelsProvider.BEST;
+    return LayerKernelsProvider.BEST_IMAGE;
   }
 
   /** The scalar reference implementation. */
   static ImageKernels scalar() {
-    return ImageKernelsProvider.SCALAR;
+    return LayerKernelsProvider.SCALAR_IMAGE;
   }
 
   /** Name, for logs and benchmarks. */

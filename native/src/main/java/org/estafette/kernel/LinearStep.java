@@ -90,4 +90,23 @@ public record LinearStep(
   public boolean movesParameters() {
     return fromMomentum != 0 || fromGradient != 0 || fromBuffer != 0;
   }
+
+  /** Whether the step writes m. */
+  boolean writesMomentum() {
+    return switch (kind) {
+      case PLAIN, ACCUMULATE -> false;
+      case MOMENTUM -> true;
+      case REFRESH -> usesMomentum();
+    };
+  }
+
+  /** Whether m contributes to x. */
+  boolean readsMomentum() {
+    return kind != Kind.PLAIN && fromMomentum != 0;
+  }
+
+  /** Whether T contributes to x. */
+  boolean readsBuffer() {
+    return kind == Kind.REFRESH && fromBuffer != 0;
+  }
 }

@@ -35,6 +35,14 @@ final class NativeLibraries {
         && (arch.equals("amd64") || arch.equals("x86_64"));
   }
 
+  static void requireLinuxX64(String library) throws GemmUnavailableException {
+    if (!isLinuxX64()) {
+      String platform = System.getProperty("os.name") + " " + System.getProperty("os.arch");
+      throw new GemmUnavailableException(
+          library + " is bundled for Linux x86-64 only, and this is " + platform + ".");
+    }
+  }
+
   /**
    * Where libraries are to be loaded from. Close it as soon as they are: the system keeps a loaded
    * library whose file has gone.

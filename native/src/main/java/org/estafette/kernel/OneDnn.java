@@ -26,14 +26,7 @@ final class OneDnn {
     if (loaded) {
       return;
     }
-    if (!NativeLibraries.isLinuxX64()) {
-      throw new GemmUnavailableException(
-          "oneDNN is bundled for Linux x86-64 only, and this is "
-              + System.getProperty("os.name")
-              + " "
-              + System.getProperty("os.arch")
-              + ".");
-    }
+    NativeLibraries.requireLinuxX64("oneDNN");
     try (NativeLibraries.Folder folder =
         NativeLibraries.extract(FOLDER, RESOURCES + "libgomp.so.1", RESOURCES + "libdnnl.so.3")) {
       libraries = folder.path();

@@ -110,17 +110,17 @@ final class OuterKernelsScalar implements OuterKernels {
           set(b + o, 0);
         }
       }
-      if (OuterKernelsSteps.writesMomentum(s)) {
+      if (s.writesMomentum()) {
         float scaled = (float) s.intoMomentum() * intoMomentum;
         set(m + o, Math.fma((float) s.decay(), get(m + o), scaled));
       }
-      if (OuterKernelsSteps.readsMomentum(s)) {
+      if (s.readsMomentum()) {
         set(x + o, Math.fma(-(float) s.fromMomentum(), get(m + o), get(x + o)));
       }
       if (s.fromGradient() != 0) {
         set(x + o, Math.fma(-(float) s.fromGradient(), gi, get(x + o)));
       }
-      if (OuterKernelsSteps.readsBuffer(s)) {
+      if (s.readsBuffer()) {
         set(x + o, Math.fma(-(float) s.fromBuffer(), t, get(x + o)));
       }
     }
@@ -128,10 +128,10 @@ final class OuterKernelsScalar implements OuterKernels {
 
   @Override
   public void adamStep(long x, long m, long v, long gradient, AdamStep s, long length) {
-    adam(x, m, v, gradient, OuterKernelsSteps.Adam.of(s), length);
+    adam(x, m, v, gradient, AdamStep.Float32.of(s), length);
   }
 
-  static void adam(long x, long m, long v, long gradient, OuterKernelsSteps.Adam c, long length) {
+  static void adam(long x, long m, long v, long gradient, AdamStep.Float32 c, long length) {
     for (long i = 0, o = 0; i < length; i++, o += 4) {
       float g = c.gradientScale() * get(gradient + o);
       float mi = Math.fma(c.beta1(), get(m + o), c.oneMinusBeta1() * g);

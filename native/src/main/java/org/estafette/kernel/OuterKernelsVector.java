@@ -102,7 +102,7 @@ final class OuterKernelsVector implements OuterKernels {
 
   @Override
   public void adamStep(long x, long m, long v, long gradient, AdamStep step, long length) {
-    OuterKernelsSteps.Adam c = OuterKernelsSteps.Adam.of(step);
+    AdamStep.Float32 c = AdamStep.Float32.of(step);
     for (long done = 0; done < length; done += CHUNK) {
       long o = 4 * done;
       OuterKernelsVectorSteps.adam(x + o, m + o, v + o, gradient + o, chunk(length - done), c);

@@ -27,13 +27,13 @@ final class OuterKernelsVectorRuns {
     if (from + RUN > count) {
       return false;
     }
-    boolean momentum = OuterKernelsSteps.readsMomentum(steps[from]);
+    boolean momentum = steps[from].readsMomentum();
     for (int j = from; j < from + RUN; j++) {
       LinearStep s = steps[j];
       boolean fits =
           s.kind() == LinearStep.Kind.ACCUMULATE
               || (j == from + RUN - 1 && momentum && refreshes(s));
-      if (!fits || s.fromGradient() == 0 || OuterKernelsSteps.readsMomentum(s) != momentum) {
+      if (!fits || s.fromGradient() == 0 || s.readsMomentum() != momentum) {
         return false;
       }
     }
@@ -41,9 +41,7 @@ final class OuterKernelsVectorRuns {
   }
 
   private static boolean refreshes(LinearStep s) {
-    return s.kind() == LinearStep.Kind.REFRESH
-        && OuterKernelsSteps.writesMomentum(s)
-        && !OuterKernelsSteps.readsBuffer(s);
+    return s.kind() == LinearStep.Kind.REFRESH && s.writesMomentum() && !s.readsBuffer();
   }
 
   static void run(
@@ -53,7 +51,7 @@ final class OuterKernelsVectorRuns {
     long g2 = pushes[from + 2] + o;
     long g3 = pushes[from + 3] + o;
     int full = n - n % WIDTH;
-    if (OuterKernelsSteps.readsMomentum(steps[from])) {
+    if (steps[from].readsMomentum()) {
       withMomentum(x, m, b, g0, g1, g2, g3, steps, from, full);
     } else {
       withoutMomentum(x, b, g0, g1, g2, g3, steps, from, full);

@@ -18,9 +18,9 @@ final class OuterKernelsVectorSteps {
 
   static void step(long x, long m, long b, long g, int n, LinearStep s) {
     int full = n - n % WIDTH;
-    boolean fromMomentum = OuterKernelsSteps.readsMomentum(s);
+    boolean fromMomentum = s.readsMomentum();
     boolean fromGradient = s.fromGradient() != 0;
-    boolean fromBuffer = OuterKernelsSteps.readsBuffer(s);
+    boolean fromBuffer = s.readsBuffer();
     float decay = (float) s.decay();
     float gm = (float) s.intoMomentum();
     float gb = (float) s.intoBuffer();
@@ -58,7 +58,7 @@ final class OuterKernelsVectorSteps {
         }
       }
       case REFRESH -> {
-        boolean momentum = OuterKernelsSteps.writesMomentum(s);
+        boolean momentum = s.writesMomentum();
         if (momentum && fromMomentum && fromGradient && !fromBuffer) {
           refreshBoth(x, m, b, g, full, decay, gm, gb, mx, gx);
         } else if (momentum && fromMomentum && !fromGradient && !fromBuffer) {
@@ -208,7 +208,7 @@ final class OuterKernelsVectorSteps {
     }
   }
 
-  static void adam(long x, long m, long v, long gradient, int n, OuterKernelsSteps.Adam c) {
+  static void adam(long x, long m, long v, long gradient, int n, AdamStep.Float32 c) {
     FloatVector beta1 = broadcast(c.beta1());
     FloatVector oneMinusBeta1 = broadcast(c.oneMinusBeta1());
     FloatVector beta2 = broadcast(c.beta2());

@@ -12,17 +12,17 @@ package org.estafette.kernel;
 public interface RowKernels {
   /** The fastest implementation available in this JVM. */
   static RowKernels best() {
-    return RowKernelsProvider.BEST;
+    return LayerKernelsProvider.BEST_ROW;
   }
 
   /** The scalar reference implementation. */
   static RowKernels scalar() {
-    return RowKernelsProvider.SCALAR;
+    return LayerKernelsProvider.SCALAR_ROW;
   }
 
   /** Which implementation {@link #best} is and why, in one sentence. */
   static String reason() {
-    return RowKernelsProvider.REASON;
+    return LayerKernelsProvider.REASON;
   }
 
   /** Name, for logs and benchmarks. */
