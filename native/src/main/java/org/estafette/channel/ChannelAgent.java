@@ -114,11 +114,6 @@ final class ChannelAgent implements Runnable, ErrorHandler {
             .errorHandler(this)
             .subscriberErrorHandler(this);
     if (config.driver() != ChannelConfig.Driver.ELSEWHERE) {
-      StaleDirectories.sweep();
-      ShmCheck room = ShmCheck.of(config);
-      if (!room.enough()) {
-        throw new ChannelException(room.message(), null);
-      }
       EmbeddedDriver embedded = EmbeddedDriver.launch(config, hooks, this);
       driver = embedded;
       driverInvoker = embedded.invoker();
@@ -433,7 +428,9 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     if (known == null) {
       throw new IllegalStateException("image available before the subscription was added");
     }
-    assemblers.add(new FrameAssembler(image, config, listener, counters, known));
+    assemblers.add(
+        new FrameAssembler(
+            image, image.sessionId(), image.sourceIdentity(), config, listener, counters, known));
   }
 
   private void onUnavailableImage(Image image) {

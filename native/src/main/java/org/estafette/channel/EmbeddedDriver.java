@@ -31,9 +31,14 @@ final class EmbeddedDriver implements AutoCloseable {
   /**
    * Starts a driver in {@code config.directory()}.
    *
-   * @throws ChannelException if the directory is in use or the driver cannot start
+   * @throws ChannelException if the directory is in use or too small, or the driver cannot start
    */
   static EmbeddedDriver launch(ChannelConfig config, ChannelHooks hooks, ErrorHandler onError) {
+    StaleDirectories.sweep();
+    ShmCheck space = ShmCheck.of(config);
+    if (!space.enough()) {
+      throw new ChannelException(space.message(), null);
+    }
     DirectoryLock lock = DirectoryLock.acquire(config.directory());
     boolean launched = false;
     try {

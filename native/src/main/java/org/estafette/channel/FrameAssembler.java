@@ -48,23 +48,9 @@ final class FrameAssembler implements ControlledFragmentHandler {
   private @Nullable FrameHeader header;
   private @Nullable PayloadMemory payload;
 
-  FrameAssembler(
-      Image image,
-      ChannelConfig config,
-      ChannelListener listener,
-      ChannelCounters counters,
-      StreamAuthentication authentication) {
-    this(
-        image,
-        image.sessionId(),
-        image.sourceIdentity(),
-        config,
-        listener,
-        counters,
-        authentication);
-  }
-
-  /** For tests, which pass fragments directly instead of through an image. */
+  /**
+   * @param image null in tests, which pass fragments directly
+   */
   FrameAssembler(
       @Nullable Image image,
       int session,

@@ -23,11 +23,6 @@ public final class SharedDriver implements AutoCloseable {
   }
 
   private static EmbeddedDriver launch(ChannelConfig config) {
-    StaleDirectories.sweep();
-    ShmCheck room = ShmCheck.of(config);
-    if (!room.enough()) {
-      throw new ChannelException(room.message(), null);
-    }
     return EmbeddedDriver.launch(
         config,
         ChannelHooks.NONE,
