@@ -1,6 +1,7 @@
 package org.estafette.device;
 
-import static org.estafette.device.CpuDevice.need;
+import static org.estafette.device.OperandChecks.headSpan;
+import static org.estafette.device.OperandChecks.need;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -113,11 +114,6 @@ final class CpuDecoderOps implements DecoderOps {
         accumulate);
   }
 
-  /** Elements from the first row's first head to the last row's last one. */
-  private static long reach(int rows, int rowWidth, int heads, int headWidth) {
-    return (rows - 1L) * rowWidth + (long) heads * headWidth;
-  }
-
   @Override
   public void headNorm(
       DeviceVector x,
@@ -130,7 +126,7 @@ final class CpuDecoderOps implements DecoderOps {
       int headWidth,
       float epsilon) {
     long bytes = 4L * heads * headWidth;
-    long at = need("x", x, reach(rows, rowWidth, heads, headWidth));
+    long at = need("x", x, headSpan(rows, rowWidth, heads, headWidth));
     long copy = need("kept", kept, (long) rows * heads * headWidth);
     long scale = need("rstd", rstd, (long) rows * heads);
     long factor = need("gamma", gamma, headWidth);
@@ -152,7 +148,7 @@ final class CpuDecoderOps implements DecoderOps {
       int rowWidth,
       int heads,
       int headWidth) {
-    long at = need("d", d, reach(rows, rowWidth, heads, headWidth));
+    long at = need("d", d, headSpan(rows, rowWidth, heads, headWidth));
     long in = need("kept", kept, (long) rows * heads * headWidth);
     long scale = need("rstd", rstd, (long) rows * heads);
     long factor = need("gamma", gamma, headWidth);
@@ -182,7 +178,7 @@ final class CpuDecoderOps implements DecoderOps {
       int heads,
       int headWidth,
       boolean back) {
-    long at = need("x", x, reach(rows, rowWidth, heads, headWidth));
+    long at = need("x", x, headSpan(rows, rowWidth, heads, headWidth));
     long table = need("angles", angles, (long) Math.min(rows, period) * headWidth);
     for (int r = 0; r < rows; r++) {
       long position = table + 4L * headWidth * (r % period);

@@ -1,5 +1,7 @@
 package org.estafette.device;
 
+import static org.estafette.device.OperandChecks.need;
+
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
@@ -83,19 +85,6 @@ public final class CpuDevice implements Device {
   @Override
   public DeviceArena allocate(String purpose, long elements) {
     return CpuMemory.allocate(purpose, elements);
-  }
-
-  /** Checks the vector's length and returns its address. */
-  static long need(String name, DeviceVector v, long elements) {
-    if (v.length() < elements) {
-      throw tooShort(name, v, elements);
-    }
-    return v.address();
-  }
-
-  private static IllegalArgumentException tooShort(String name, DeviceVector v, long elements) {
-    return new IllegalArgumentException(
-        name + ": length=" + v.length() + " (expected >= " + elements + ")");
   }
 
   @Override

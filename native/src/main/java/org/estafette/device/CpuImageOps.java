@@ -1,5 +1,10 @@
 package org.estafette.device;
 
+import static org.estafette.device.OperandChecks.inSize;
+import static org.estafette.device.OperandChecks.need;
+import static org.estafette.device.OperandChecks.outSize;
+import static org.estafette.device.OperandChecks.requireUnpadded;
+
 import org.estafette.kernel.Gemm;
 import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.OuterKernels;
@@ -40,10 +45,10 @@ final class CpuImageOps implements ImageOps {
       DeviceVector weight,
       DeviceVector scratch,
       ConvolutionShape shape) {
-    long to = CpuDevice.need("out", out, shape.outSize());
-    long from = CpuDevice.need("in", in, shape.inSize());
-    long filters = CpuDevice.need("weight", weight, shape.weightSize());
-    long patches = CpuDevice.need("scratch", scratch, convolutionScratch(shape));
+    long to = need("out", out, shape.outSize());
+    long from = need("in", in, shape.inSize());
+    long filters = need("weight", weight, shape.weightSize());
+    long patches = need("scratch", scratch, convolutionScratch(shape));
     Windows w = shape.windows();
     int size = w.windowSize();
     int block = block(shape);
@@ -84,10 +89,10 @@ final class CpuImageOps implements ImageOps {
       DeviceVector in,
       DeviceVector scratch,
       ConvolutionShape shape) {
-    long to = CpuDevice.need("dWeight", dWeight, shape.weightSize());
-    long d = CpuDevice.need("dOut", dOut, shape.outSize());
-    long from = CpuDevice.need("in", in, shape.inSize());
-    long patches = CpuDevice.need("scratch", scratch, convolutionScratch(shape));
+    long to = need("dWeight", dWeight, shape.weightSize());
+    long d = need("dOut", dOut, shape.outSize());
+    long from = need("in", in, shape.inSize());
+    long patches = need("scratch", scratch, convolutionScratch(shape));
     Windows w = shape.windows();
     int size = w.windowSize();
     int block = block(shape);
@@ -119,10 +124,10 @@ final class CpuImageOps implements ImageOps {
       DeviceVector weight,
       DeviceVector scratch,
       ConvolutionShape shape) {
-    long to = CpuDevice.need("dIn", dIn, shape.inSize());
-    long d = CpuDevice.need("dOut", dOut, shape.outSize());
-    long filters = CpuDevice.need("weight", weight, shape.weightSize());
-    long patches = CpuDevice.need("scratch", scratch, convolutionScratch(shape));
+    long to = need("dIn", dIn, shape.inSize());
+    long d = need("dOut", dOut, shape.outSize());
+    long filters = need("weight", weight, shape.weightSize());
+    long patches = need("scratch", scratch, convolutionScratch(shape));
     Windows w = shape.windows();
     int size = w.windowSize();
     int block = block(shape);
@@ -163,12 +168,12 @@ final class CpuImageOps implements ImageOps {
       DeviceVector beta,
       GroupShape shape) {
     kernels.groupNorm(
-        CpuDevice.need("out", out, shape.size()),
-        CpuDevice.need("mean", mean, shape.kept()),
-        CpuDevice.need("rstd", rstd, shape.kept()),
-        CpuDevice.need("in", in, shape.size()),
-        CpuDevice.need("gamma", gamma, shape.channels()),
-        CpuDevice.need("beta", beta, shape.channels()),
+        need("out", out, shape.size()),
+        need("mean", mean, shape.kept()),
+        need("rstd", rstd, shape.kept()),
+        need("in", in, shape.size()),
+        need("gamma", gamma, shape.channels()),
+        need("beta", beta, shape.channels()),
         shape.images(),
         shape.pixels(),
         shape.channels(),
@@ -188,15 +193,15 @@ final class CpuImageOps implements ImageOps {
       DeviceVector scratch,
       GroupShape shape) {
     kernels.groupNormBackward(
-        CpuDevice.need("dIn", dIn, shape.size()),
-        CpuDevice.need("dGamma", dGamma, shape.channels()),
-        CpuDevice.need("dBeta", dBeta, shape.channels()),
-        CpuDevice.need("dOut", dOut, shape.size()),
-        CpuDevice.need("in", in, shape.size()),
-        CpuDevice.need("mean", mean, shape.kept()),
-        CpuDevice.need("rstd", rstd, shape.kept()),
-        CpuDevice.need("gamma", gamma, shape.channels()),
-        CpuDevice.need("scratch", scratch, 2L * shape.channels()),
+        need("dIn", dIn, shape.size()),
+        need("dGamma", dGamma, shape.channels()),
+        need("dBeta", dBeta, shape.channels()),
+        need("dOut", dOut, shape.size()),
+        need("in", in, shape.size()),
+        need("mean", mean, shape.kept()),
+        need("rstd", rstd, shape.kept()),
+        need("gamma", gamma, shape.channels()),
+        need("scratch", scratch, 2L * shape.channels()),
         shape.images(),
         shape.pixels(),
         shape.channels(),
@@ -205,15 +210,15 @@ final class CpuImageOps implements ImageOps {
 
   @Override
   public void relu(DeviceVector x, long count) {
-    kernels.relu(CpuDevice.need("x", x, count), count);
+    kernels.relu(need("x", x, count), count);
   }
 
   @Override
   public void maxPool(DeviceVector out, DeviceVector in, Windows windows, int images) {
-    unpadded(windows);
+    requireUnpadded(windows);
     kernels.maxPool(
-        CpuDevice.need("out", out, outSize(windows, images)),
-        CpuDevice.need("in", in, inSize(windows, images)),
+        need("out", out, outSize(windows, images)),
+        need("in", in, inSize(windows, images)),
         windows,
         images);
   }
@@ -226,22 +231,22 @@ final class CpuImageOps implements ImageOps {
       DeviceVector in,
       Windows windows,
       int images) {
-    unpadded(windows);
+    requireUnpadded(windows);
     kernels.maxPoolBackward(
-        CpuDevice.need("dIn", dIn, inSize(windows, images)),
-        CpuDevice.need("dOut", dOut, outSize(windows, images)),
-        CpuDevice.need("out", out, outSize(windows, images)),
-        CpuDevice.need("in", in, inSize(windows, images)),
+        need("dIn", dIn, inSize(windows, images)),
+        need("dOut", dOut, outSize(windows, images)),
+        need("out", out, outSize(windows, images)),
+        need("in", in, inSize(windows, images)),
         windows,
         images);
   }
 
   @Override
   public void averagePool(DeviceVector out, DeviceVector in, Windows windows, int images) {
-    unpadded(windows);
+    requireUnpadded(windows);
     kernels.averagePool(
-        CpuDevice.need("out", out, outSize(windows, images)),
-        CpuDevice.need("in", in, inSize(windows, images)),
+        need("out", out, outSize(windows, images)),
+        need("in", in, inSize(windows, images)),
         windows,
         images);
   }
@@ -249,26 +254,11 @@ final class CpuImageOps implements ImageOps {
   @Override
   public void averagePoolBackward(
       DeviceVector dIn, DeviceVector dOut, Windows windows, int images) {
-    unpadded(windows);
+    requireUnpadded(windows);
     kernels.averagePoolBackward(
-        CpuDevice.need("dIn", dIn, inSize(windows, images)),
-        CpuDevice.need("dOut", dOut, outSize(windows, images)),
+        need("dIn", dIn, inSize(windows, images)),
+        need("dOut", dOut, outSize(windows, images)),
         windows,
         images);
-  }
-
-  private static long inSize(Windows windows, int images) {
-    return (long) images * windows.imageSize();
-  }
-
-  private static long outSize(Windows windows, int images) {
-    return (long) images * windows.count() * windows.channels();
-  }
-
-  private static void unpadded(Windows windows) {
-    if (windows.padding() != 0) {
-      throw new IllegalArgumentException(
-          "pooling with padding=" + windows.padding() + " (expected 0)");
-    }
   }
 }

@@ -12,6 +12,9 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.SymbolLookup;
 import java.lang.invoke.MethodHandle;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Links the functions of a native library. Addresses are passed as longs, which avoids an
@@ -23,6 +26,7 @@ final class Binding {
 
   private final SymbolLookup symbols;
   private final String library;
+  private final Map<String, MethodHandle> declared = new HashMap<>();
 
   /**
    * @param library the library's name in error messages
@@ -44,6 +48,44 @@ final class Binding {
                         + name
                         + ": it is too old or the wrong library."));
     return Linker.nativeLinker().downcallHandle(symbol, FunctionDescriptor.of(JAVA_INT, arguments));
+  }
+
+  /**
+   * Links a function for {@link #invoke}, where its name has no version suffix. Call it only before
+   * the binding is shared between threads.
+   */
+  void declare(String name, MemoryLayout... arguments) throws CudaUnavailableException {
+    declared.put(name.replace("_v2", ""), link(name, arguments));
+  }
+
+  /**
+   * Calls a declared function and returns its status. For infrequent calls: boxes the arguments.
+   */
+  int invoke(String function, Object... arguments) {
+    try {
+      return (int)
+          Objects.requireNonNull(declared.get(function), "not declared")
+              .invokeWithArguments(arguments);
+    } catch (Throwable e) {
+      throw notCalled(function, e);
+    }
+  }
+
+  /**
+   * Throws unless the status code is 0.
+   *
+   * @param errorText describes a code; from {@link #linkText}
+   */
+  static void check(MethodHandle errorText, int code, String function, String doing) {
+    if (code != 0) {
+      String text;
+      try {
+        text = text(((MemorySegment) errorText.invokeExact(code)).address());
+      } catch (Throwable e) {
+        text = "unknown";
+      }
+      throw new CudaException(function, code, text, doing);
+    }
   }
 
   /** Links a function that takes an int and returns a string. */

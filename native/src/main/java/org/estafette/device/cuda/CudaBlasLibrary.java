@@ -20,24 +20,20 @@ final class CudaBlasLibrary implements CudaBlas {
   private static final MemorySegment ZERO = Arena.global().allocateFrom(JAVA_FLOAT, 0f);
   private static final MemorySegment ONE = Arena.global().allocateFrom(JAVA_FLOAT, 1f);
 
+  private final Binding binding;
   private final String where;
-  private final MethodHandle create;
-  private final MethodHandle destroy;
-  private final MethodHandle setStream;
-  private final MethodHandle setWorkspace;
-  private final MethodHandle setMathMode;
-  private final MethodHandle version;
   private final MethodHandle gemm;
   private final MethodHandle errorText;
 
   private CudaBlasLibrary(Binding b, String where) throws CudaUnavailableException {
+    this.binding = b;
     this.where = where;
-    create = b.link("cublasCreate_v2", JAVA_LONG);
-    destroy = b.link("cublasDestroy_v2", JAVA_LONG);
-    setStream = b.link("cublasSetStream_v2", JAVA_LONG, JAVA_LONG);
-    setWorkspace = b.link("cublasSetWorkspace_v2", JAVA_LONG, JAVA_LONG, JAVA_LONG);
-    setMathMode = b.link("cublasSetMathMode", JAVA_LONG, JAVA_INT);
-    version = b.link("cublasGetProperty", JAVA_INT, JAVA_LONG);
+    b.declare("cublasCreate_v2", JAVA_LONG);
+    b.declare("cublasDestroy_v2", JAVA_LONG);
+    b.declare("cublasSetStream_v2", JAVA_LONG, JAVA_LONG);
+    b.declare("cublasSetWorkspace_v2", JAVA_LONG, JAVA_LONG, JAVA_LONG);
+    b.declare("cublasSetMathMode", JAVA_LONG, JAVA_INT);
+    b.declare("cublasGetProperty", JAVA_INT, JAVA_LONG);
     errorText = b.linkText("cublasGetStatusString");
     gemm =
         b.link(
@@ -81,52 +77,34 @@ final class CudaBlasLibrary implements CudaBlas {
   private int property(int which) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment slot = Binding.slot(arena);
-      call(version, "cublasGetProperty", "querying the version", which, slot.address());
+      call("cublasGetProperty", "querying the version", which, slot.address());
       return slot.get(JAVA_INT, 0);
     }
   }
 
-  private void call(MethodHandle handle, String function, String doing, Object... arguments) {
-    int code;
-    try {
-      code = (int) handle.invokeWithArguments(arguments);
-    } catch (Throwable e) {
-      throw Binding.notCalled(function, e);
-    }
-    check(code, function, doing);
-  }
-
-  private void check(int code, String function, String doing) {
-    if (code != 0) {
-      String text;
-      try {
-        text = Binding.text(((MemorySegment) errorText.invokeExact(code)).address());
-      } catch (Throwable e) {
-        text = "unknown";
-      }
-      throw new CudaException(function, code, text, doing);
-    }
+  private void call(String function, String doing, Object... arguments) {
+    Binding.check(errorText, binding.invoke(function, arguments), function, doing);
   }
 
   @Override
   public long create(long stream, long workspace, long bytes) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment slot = Binding.slot(arena);
-      call(create, "cublasCreate", "starting cuBLAS", slot.address());
+      call("cublasCreate", "starting cuBLAS", slot.address());
       long handle = slot.get(JAVA_LONG, 0);
-      call(setStream, "cublasSetStream", "setting the stream", handle, stream);
+      call("cublasSetStream", "setting the stream", handle, stream);
       // After cublasSetStream, which resets the workspace to cuBLAS's default.
       String setting = "setting a workspace of " + bytes + " bytes";
-      call(setWorkspace, "cublasSetWorkspace", setting, handle, workspace, bytes);
+      call("cublasSetWorkspace", setting, handle, workspace, bytes);
       String doing = "setting the math mode";
-      call(setMathMode, "cublasSetMathMode", doing, handle, NO_REDUCED_PRECISION);
+      call("cublasSetMathMode", doing, handle, NO_REDUCED_PRECISION);
       return handle;
     }
   }
 
   @Override
   public void destroy(long handle) {
-    call(destroy, "cublasDestroy", "destroying the handle", handle);
+    call("cublasDestroy", "destroying the handle", handle);
   }
 
   /** cuBLAS is column-major, so this computes Cᵀ = op(B)ᵀ·op(A)ᵀ. */
@@ -172,7 +150,8 @@ final class CudaBlasLibrary implements CudaBlas {
       throw Binding.notCalled("cublasGemmEx", e);
     }
     if (code != 0) {
-      check(
+      Binding.check(
+          errorText,
           code,
           "cublasGemmEx",
           String.format(

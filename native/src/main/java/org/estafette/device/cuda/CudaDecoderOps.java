@@ -1,5 +1,7 @@
 package org.estafette.device.cuda;
 
+import static org.estafette.device.OperandChecks.headSpan;
+
 import org.estafette.device.AttentionShape;
 import org.estafette.device.DecoderOps;
 import org.estafette.device.DeviceVector;
@@ -15,12 +17,10 @@ final class CudaDecoderOps implements DecoderOps {
   private static final int ATTEND_THREADS = 256;
 
   private final GpuContext gpu;
-  private final RowOps rows;
   private final boolean mixed;
 
-  CudaDecoderOps(GpuContext gpu, RowOps rows) {
+  CudaDecoderOps(GpuContext gpu) {
     this.gpu = gpu;
-    this.rows = rows;
     this.mixed = gpu.mixed;
   }
 
@@ -65,7 +65,7 @@ final class CudaDecoderOps implements DecoderOps {
   @Override
   public void lookupBackward(
       DeviceVector dTable, DeviceVector tokens, DeviceVector dOut, int rows, int width) {
-    this.rows.addByToken(dTable, tokens, dOut, rows, width);
+    Reductions.addByToken(gpu, dTable, tokens, dOut, rows, width);
   }
 
   @Override
@@ -170,14 +170,9 @@ final class CudaDecoderOps implements DecoderOps {
         .and(accumulate)
         .and(wide)
         .run(kernel("rms_norm_backward"), blocks, 1, 1, 32 * warps, warps * each);
-    this.rows.finish(sums, 0, partial, blocks, width);
+    Reductions.finish(gpu, sums, 0, partial, blocks, width);
     gpu.wrote(dIn, n, mixed ? ArenaFormats.FLOAT32 | ArenaFormats.BFLOAT16 : ArenaFormats.FLOAT32);
     gpu.wroteFloat(dGamma, width);
-  }
-
-  /** Elements from the first row's first head to the last row's last one. */
-  private static long reach(int rows, int rowWidth, int heads, int headWidth) {
-    return (rows - 1L) * rowWidth + (long) heads * headWidth;
   }
 
   @Override
@@ -191,9 +186,9 @@ final class CudaDecoderOps implements DecoderOps {
       int heads,
       int headWidth,
       float epsilon) {
-    long reach = reach(rows, rowWidth, heads, headWidth);
+    long span = headSpan(rows, rowWidth, heads, headWidth);
     long n = (long) rows * heads;
-    long p = gpu.input(mixed, "x", x, reach);
+    long p = gpu.input(mixed, "x", x, span);
     long copy = gpu.output(mixed, "kept", kept, n * headWidth);
     long scale = gpu.floatOutput("rstd", rstd, n);
     long g = gpu.floatInput("gamma", gamma, headWidth);
@@ -208,7 +203,7 @@ final class CudaDecoderOps implements DecoderOps {
         .and(headWidth)
         .and(epsilon)
         .run(kernel("head_norm"), blocks(n, MAX_WARPS, 16), 1, 1, 32 * MAX_WARPS, 0);
-    gpu.wrote(mixed, x, reach);
+    gpu.wrote(mixed, x, span);
     gpu.wrote(mixed, kept, n * headWidth);
     gpu.wroteFloat(rstd, n);
   }
@@ -224,9 +219,9 @@ final class CudaDecoderOps implements DecoderOps {
       int rowWidth,
       int heads,
       int headWidth) {
-    long reach = reach(rows, rowWidth, heads, headWidth);
+    long span = headSpan(rows, rowWidth, heads, headWidth);
     long n = (long) rows * heads;
-    long p = gpu.input(mixed, "d", d, reach);
+    long p = gpu.input(mixed, "d", d, span);
     long x = gpu.input(mixed, "kept", kept, n * headWidth);
     long scale = gpu.floatInput("rstd", rstd, n);
     long g = gpu.floatInput("gamma", gamma, headWidth);
@@ -246,8 +241,8 @@ final class CudaDecoderOps implements DecoderOps {
         .and(heads)
         .and(headWidth)
         .run(kernel("head_norm_backward"), blocks, 1, 1, 32 * warps, 4 * warps * headWidth);
-    this.rows.finish(sums, 0, partial, blocks, headWidth);
-    gpu.wrote(mixed, d, reach);
+    Reductions.finish(gpu, sums, 0, partial, blocks, headWidth);
+    gpu.wrote(mixed, d, span);
     gpu.wroteFloat(dGamma, headWidth);
   }
 
@@ -261,9 +256,9 @@ final class CudaDecoderOps implements DecoderOps {
       int heads,
       int headWidth,
       boolean back) {
-    long reach = reach(rows, rowWidth, heads, headWidth);
+    long span = headSpan(rows, rowWidth, heads, headWidth);
     long pairs = (long) rows * heads * (headWidth / 2);
-    long p = gpu.input(mixed, "x", x, reach);
+    long p = gpu.input(mixed, "x", x, span);
     long table = gpu.floatInput("angles", angles, (long) Math.min(rows, period) * headWidth);
     gpu.threadStream()
         .with(p)
@@ -275,7 +270,7 @@ final class CudaDecoderOps implements DecoderOps {
         .and(headWidth)
         .and(back ? -1f : 1f)
         .runOver(kernel("rotate"), pairs, false);
-    gpu.wrote(mixed, x, reach);
+    gpu.wrote(mixed, x, span);
   }
 
   @Override

@@ -12,6 +12,7 @@ import org.estafette.device.DeviceUse;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.ImageOps;
 import org.estafette.device.PendingCopy;
+import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
@@ -23,10 +24,12 @@ final class CudaDevice implements Device {
   /** Estimated bytes of activations per row and element of width. */
   private static final long BYTES_PER_ROW = 1600;
 
+  private static final int COLUMN_WARPS = 8;
+  private static final int MAX_NORM_WARPS = 4;
+  private static final int SHARED_BYTES = 48 << 10;
+
   private final GpuContext gpu;
-  private final VectorOps vectors;
-  private final RowOps rows;
-  private final NormOps norms;
+  private final boolean mixed;
   private final CudaAttention attention;
   private final CudaImageOps images;
   private final CudaDecoderOps decoder;
@@ -34,12 +37,10 @@ final class CudaDevice implements Device {
 
   CudaDevice(CudaRuntime runtime, int ordinal, ComputePrecision precision) {
     this.gpu = new GpuContext(runtime, ordinal, precision);
-    this.vectors = new VectorOps(gpu);
-    this.rows = new RowOps(gpu);
-    this.norms = new NormOps(gpu, rows);
+    this.mixed = gpu.mixed;
     this.attention = new CudaAttention(gpu);
-    this.images = new CudaImageOps(gpu, rows);
-    this.decoder = new CudaDecoderOps(gpu, rows);
+    this.images = new CudaImageOps(gpu);
+    this.decoder = new CudaDecoderOps(gpu);
     this.codecs = new CudaCodecOps(gpu);
   }
 
@@ -189,37 +190,65 @@ final class CudaDevice implements Device {
 
   @Override
   public void scale(DeviceVector x, float factor) {
-    vectors.scale(x, factor);
+    long n = x.length();
+    long p = gpu.floatInput("x", x, n);
+    boolean wide = GpuContext.wide(p);
+    gpu.threadStream().with(p).and(factor).and(n).and(wide).runOver("scale_f", n, wide);
+    gpu.wroteFloat(x, n);
   }
 
   @Override
   public void add(DeviceVector out, DeviceVector a, DeviceVector b) {
-    vectors.combine("add_f", out, a, b);
+    combine("add_f", out, a, b);
+  }
+
+  private void combine(String kernel, DeviceVector out, DeviceVector a, DeviceVector b) {
+    long n = out.length();
+    long p = gpu.floatInput("a", a, n);
+    long q = gpu.floatInput("b", b, n);
+    long to = gpu.floatOutput("out", out, n);
+    boolean wide = GpuContext.wide(p, q, to);
+    gpu.threadStream().with(to).and(p).and(q).and(n).and(wide).runOver(kernel, n, wide);
+    gpu.wroteFloat(out, n);
   }
 
   @Override
   public void subtract(DeviceVector out, DeviceVector a, DeviceVector b) {
-    vectors.combine("subtract_f", out, a, b);
+    combine("subtract_f", out, a, b);
   }
 
   @Override
   public void axpy(float a, DeviceVector x, DeviceVector y) {
-    vectors.axpy(a, x, y);
+    long n = y.length();
+    long p = gpu.floatInput("x", x, n);
+    long to = gpu.floatInput("y", y, n);
+    boolean wide = GpuContext.wide(p, to);
+    gpu.threadStream().with(to).and(p).and(a).and(n).and(wide).runOver("axpy_f", n, wide);
+    gpu.wroteFloat(y, n);
   }
 
   @Override
   public void quantize(DeviceVector x, int bits, long key) {
-    vectors.quantize(x, bits, key);
+    int checked = BlockQuantizer.of(bits).bits();
+    long n = x.length();
+    long p = gpu.floatInput("x", x, n);
+    boolean wide = GpuContext.wide(p);
+    gpu.threadStream().with(p).and(checked).and(key).and(n).and(wide).runOver("quantize", n, true);
+    gpu.wroteFloat(x, n);
   }
 
   @Override
   public double squaredNorm(DeviceVector x) {
-    return vectors.dot(x, x);
+    return dot(x, x);
   }
 
   @Override
   public double dot(DeviceVector a, DeviceVector b) {
-    return vectors.dot(a, b);
+    long n = a.length();
+    long p = gpu.floatInput("a", a, n);
+    long q = gpu.floatInput("b", b, n);
+    ThreadStream stream = gpu.threadStream();
+    return Reductions.fetch(stream, Reductions.sumOfProducts(stream, p, q, n));
   }
 
   /**
@@ -237,7 +266,6 @@ final class CudaDevice implements Device {
       DeviceVector b,
       boolean accumulate,
       DeviceVector c) {
-    boolean mixed = gpu.mixed;
     boolean bfloatResult = mixed && !accumulate && !(transA && !transB);
     long size = (long) m * n;
     long left = gpu.input(mixed, "a", a, (long) m * k);
@@ -268,53 +296,154 @@ final class CudaDevice implements Device {
   @Override
   public void copyBlock(
       DeviceVector from, int fromWidth, DeviceVector to, int toWidth, int rows, int columns) {
-    vectors.copyBlock(from, fromWidth, to, toWidth, rows, columns);
+    long n = (long) rows * columns;
+    long span = (rows - 1L) * toWidth + columns;
+    long p = gpu.floatInput("from", from, (rows - 1L) * fromWidth + columns);
+    // The elements between the block's rows stay as they are, so they must be in float32 too.
+    long target =
+        columns == toWidth ? gpu.floatOutput("to", to, span) : gpu.floatInput("to", to, span);
+    gpu.threadStream()
+        .with(target)
+        .and(toWidth)
+        .and(p)
+        .and(fromWidth)
+        .and(columns)
+        .and(n)
+        .runOver("copy_block_f", n, false);
+    gpu.wroteFloat(to, span);
   }
 
+  /** Leaves the norm on the GPU, so that the host need not wait for it. */
   @Override
   public void normalize(DeviceVector x, float epsilon) {
-    vectors.normalize(x, epsilon);
+    long n = x.length();
+    long p = gpu.floatInput("x", x, n);
+    ThreadStream stream = gpu.threadStream();
+    long square = Reductions.sumOfProducts(stream, p, p, n);
+    boolean wide = GpuContext.wide(p);
+    stream.with(p).and(square).and(epsilon).and(n).and(wide).runOver("normalize_f", n, wide);
+    gpu.wroteFloat(x, n);
   }
 
   @Override
   public void addBias(DeviceVector x, DeviceVector bias, int rows, int width) {
-    this.rows.biased("add_bias_f", "add_bias_b", x, bias, rows, width);
+    biased("add_bias_f", "add_bias_b", x, bias, rows, width);
+  }
+
+  private void biased(
+      String floats, String bfloats, DeviceVector x, DeviceVector bias, int rows, int width) {
+    long n = (long) rows * width;
+    long b = gpu.floatInput("bias", bias, width);
+    long p = gpu.input(mixed, "x", x, n);
+    boolean wide = wide(width, p, b);
+    gpu.threadStream()
+        .with(p)
+        .and(b)
+        .and(n)
+        .and(width)
+        .and(wide)
+        .runOver(kernel(floats, bfloats), n, wide);
+    gpu.wrote(mixed, x, n);
+  }
+
+  private boolean wide(int width, long x, long bias) {
+    return width % 4 == 0 && GpuContext.wide(GpuContext.wideAddress(mixed, x), bias);
+  }
+
+  private String kernel(String floats, String bfloats) {
+    return mixed ? bfloats : floats;
   }
 
   @Override
   public void biasGradient(DeviceVector dBias, DeviceVector dOut, int rows, int width) {
-    this.rows.biasGradient(dBias, dOut, rows, width);
+    long n = (long) rows * width;
+    long sums = gpu.floatInput("dBias", dBias, width);
+    long d = gpu.input(mixed, "dOut", dOut, n);
+    columnSums(sums, d, 0, rows, width);
+    gpu.wroteFloat(dBias, width);
+  }
+
+  private void columnSums(long sums, long d, long slope, int rows, int width) {
+    boolean wide = wide(width, d, GpuContext.wideAddress(mixed, slope));
+    int columns = 32 * (wide ? 4 : 1);
+    int across = (width + columns - 1) / columns;
+    int most = Math.max(1, rows / (4 * COLUMN_WARPS));
+    int chunks = Math.clamp(4L * gpu.multiprocessors / across, 1, most);
+    int chunk = (rows + chunks - 1) / chunks;
+    ThreadStream stream = gpu.threadStream();
+    long partial = stream.scratch(4L * chunks * width);
+    stream
+        .with(partial)
+        .and(d)
+        .and(slope)
+        .and(rows)
+        .and(width)
+        .and(chunk)
+        .and(wide)
+        .run(kernel("column_sums_f", "column_sums_b"), across, chunks, 1, 32 * COLUMN_WARPS, 0);
+    Reductions.finish(gpu, sums, 0, partial, chunks, width);
   }
 
   @Override
   public void biasGelu(DeviceVector out, DeviceVector x, DeviceVector bias, int rows, int width) {
-    this.rows.biasGelu(out, x, bias, rows, width);
+    long n = (long) rows * width;
+    long b = gpu.floatInput("bias", bias, width);
+    long to = gpu.output(mixed, "out", out, n);
+    long p = gpu.input(mixed, "x", x, n);
+    boolean wide = wide(width, p, b) && GpuContext.wide(GpuContext.wideAddress(mixed, to));
+    gpu.threadStream()
+        .with(to)
+        .and(p)
+        .and(b)
+        .and(n)
+        .and(width)
+        .and(wide)
+        .runOver(kernel("bias_gelu_f", "bias_gelu_b"), n, wide);
+    gpu.wrote(mixed, out, n);
+    gpu.wrote(mixed, x, n);
   }
 
   @Override
   public void biasGeluBackward(
       DeviceVector d, DeviceVector dBias, DeviceVector slope, int rows, int width) {
-    this.rows.biasGeluBackward(d, dBias, slope, rows, width);
+    long n = (long) rows * width;
+    long sums = gpu.floatInput("dBias", dBias, width);
+    long s = gpu.input(mixed, "slope", slope, n);
+    long p = gpu.input(mixed, "d", d, n);
+    columnSums(sums, p, s, rows, width);
+    gpu.wroteFloat(dBias, width);
+    gpu.wrote(mixed, d, n);
   }
 
   @Override
   public void biasRelu(DeviceVector x, DeviceVector bias, int rows, int width) {
-    this.rows.biased("bias_relu_f", "bias_relu_b", x, bias, rows, width);
+    biased("bias_relu_f", "bias_relu_b", x, bias, rows, width);
   }
 
   @Override
   public void reluBackward(DeviceVector d, DeviceVector out, long count) {
-    rows.backward("relu_backward_f", "relu_backward_b", d, out, count);
+    activationBackward("relu_backward_f", "relu_backward_b", d, out, count);
+  }
+
+  /** d ← f(d, out). */
+  private void activationBackward(
+      String floats, String bfloats, DeviceVector d, DeviceVector out, long n) {
+    long y = gpu.input(mixed, "out", out, n);
+    long p = gpu.input(mixed, "d", d, n);
+    boolean wide =
+        GpuContext.wide(GpuContext.wideAddress(mixed, y), GpuContext.wideAddress(mixed, p));
+    gpu.threadStream().with(p).and(y).and(n).and(wide).runOver(kernel(floats, bfloats), n, wide);
+    gpu.wrote(mixed, d, n);
   }
 
   @Override
   public void biasTanh(DeviceVector x, DeviceVector bias, int rows, int width) {
-    this.rows.biased("bias_tanh_f", "bias_tanh_b", x, bias, rows, width);
+    biased("bias_tanh_f", "bias_tanh_b", x, bias, rows, width);
   }
 
   @Override
   public void tanhBackward(DeviceVector d, DeviceVector out, long count) {
-    rows.backward("tanh_backward_f", "tanh_backward_b", d, out, count);
+    activationBackward("tanh_backward_f", "tanh_backward_b", d, out, count);
   }
 
   @Override
@@ -327,7 +456,70 @@ final class CudaDevice implements Device {
       DeviceVector beta,
       int rows,
       int width) {
-    norms.forward(out, null, mean, rstd, in, null, null, gamma, beta, rows, width);
+    norm(out, null, mean, rstd, in, null, null, gamma, beta, rows, width);
+  }
+
+  /** The input is float32; the output is in the format for matrix products. */
+  private void norm(
+      DeviceVector out,
+      @Nullable DeviceVector sum,
+      DeviceVector mean,
+      DeviceVector rstd,
+      DeviceVector in,
+      @Nullable DeviceVector branch,
+      @Nullable DeviceVector bias,
+      DeviceVector gamma,
+      DeviceVector beta,
+      int count,
+      int width) {
+    long n = (long) count * width;
+    long x = gpu.floatInput("in", in, n);
+    long y = branch == null ? 0 : gpu.input(mixed, "branch", branch, n);
+    long b = bias == null ? 0 : gpu.floatInput("bias", bias, width);
+    long g = gpu.floatInput("gamma", gamma, width);
+    long shift = gpu.floatInput("beta", beta, width);
+    long to = gpu.output(mixed, "out", out, n);
+    long total = sum == null ? 0 : gpu.floatOutput("sum", sum, n);
+    long mu = gpu.floatOutput("mean", mean, count);
+    long scale = gpu.floatOutput("rstd", rstd, count);
+    boolean wide =
+        width % 4 == 0
+            && GpuContext.wide(
+                x,
+                b,
+                g,
+                shift,
+                total,
+                GpuContext.wideAddress(mixed, y),
+                GpuContext.wideAddress(mixed, to));
+    int row = 4 * ((width + 3) / 4 * 4);
+    int warps = normWarps(row);
+    int blocks = Math.clamp((count + warps - 1L) / warps, 1, 16 * gpu.multiprocessors);
+    gpu.threadStream()
+        .with(to)
+        .and(total)
+        .and(mu)
+        .and(scale)
+        .and(x)
+        .and(y)
+        .and(b)
+        .and(g)
+        .and(shift)
+        .and(count)
+        .and(width)
+        .and(wide)
+        .run(mixed ? "layer_norm_b" : "layer_norm_f", blocks, 1, 1, 32 * warps, warps * row);
+    gpu.wrote(mixed, out, n);
+    gpu.wroteFloat(mean, count);
+    gpu.wroteFloat(rstd, count);
+    if (sum != null) {
+      gpu.wroteFloat(sum, n);
+    }
+  }
+
+  /** Warps per block, where each needs {@code bytes} of shared memory. */
+  private static int normWarps(int bytes) {
+    return Math.clamp(SHARED_BYTES / bytes, 1, MAX_NORM_WARPS);
   }
 
   @Override
@@ -343,7 +535,7 @@ final class CudaDevice implements Device {
       DeviceVector beta,
       int rows,
       int width) {
-    norms.forward(out, sum, mean, rstd, in, branch, bias, gamma, beta, rows, width);
+    norm(out, sum, mean, rstd, in, branch, bias, gamma, beta, rows, width);
   }
 
   @Override
@@ -359,7 +551,51 @@ final class CudaDevice implements Device {
       int rows,
       int width,
       boolean accumulate) {
-    norms.backward(dIn, dGamma, dBeta, dOut, in, mean, rstd, gamma, rows, width, accumulate);
+    long n = (long) rows * width;
+    long d = gpu.input(mixed, "dOut", dOut, n);
+    long x = gpu.floatInput("in", in, n);
+    long mu = gpu.floatInput("mean", mean, rows);
+    long scale = gpu.floatInput("rstd", rstd, rows);
+    long g = gpu.floatInput("gamma", gamma, width);
+    long sumGamma = gpu.floatInput("dGamma", dGamma, width);
+    long sumBeta = gpu.floatInput("dBeta", dBeta, width);
+    long to = accumulate ? gpu.floatInput("dIn", dIn, n) : gpu.floatOutput("dIn", dIn, n);
+    long copy = mixed ? gpu.bfloatOutput("dIn", dIn, n) : 0;
+    boolean wide =
+        width % 4 == 0
+            && GpuContext.wide(
+                x, g, to, GpuContext.wideAddress(mixed, d), GpuContext.wideAddress(true, copy));
+    int each = 8 * ((width + 3) / 4 * 4);
+    int warps = normWarps(each);
+    // Each block has sums of its own in the working space of the thread.
+    int most = (int) Math.clamp(ThreadStream.SCRATCH / (8L * width), 1, 12L * gpu.multiprocessors);
+    int blocks = Math.clamp((rows + warps - 1L) / warps, 1, most);
+    ThreadStream stream = gpu.threadStream();
+    long partial = stream.scratch(8L * blocks * width);
+    stream
+        .with(to)
+        .and(copy)
+        .and(partial)
+        .and(d)
+        .and(x)
+        .and(mu)
+        .and(scale)
+        .and(g)
+        .and(rows)
+        .and(width)
+        .and(accumulate)
+        .and(wide)
+        .run(
+            mixed ? "layer_norm_backward_b" : "layer_norm_backward_f",
+            blocks,
+            1,
+            1,
+            32 * warps,
+            warps * each);
+    Reductions.finish(gpu, sumGamma, sumBeta, partial, blocks, width);
+    gpu.wrote(dIn, n, mixed ? ArenaFormats.FLOAT32 | ArenaFormats.BFLOAT16 : ArenaFormats.FLOAT32);
+    gpu.wroteFloat(dGamma, width);
+    gpu.wroteFloat(dBeta, width);
   }
 
   @Override
@@ -371,7 +607,24 @@ final class CudaDevice implements Device {
       int rows,
       int period,
       int width) {
-    this.rows.embedding(out, tokens, tokenTable, positionTable, rows, period, width);
+    long n = (long) rows * width;
+    long t = gpu.floatInput("tokens", tokens, rows);
+    long table = gpu.floatInput("tokenTable", tokenTable, tokenTable.length());
+    long positions =
+        gpu.floatInput("positionTable", positionTable, (long) Math.min(rows, period) * width);
+    long to = gpu.floatOutput("out", out, n);
+    boolean wide = width % 4 == 0 && GpuContext.wide(table, positions, to);
+    gpu.threadStream()
+        .with(to)
+        .and(t)
+        .and(table)
+        .and(positions)
+        .and(n)
+        .and(period)
+        .and(width)
+        .and(wide)
+        .runOver("embedding", n, wide);
+    gpu.wroteFloat(out, n);
   }
 
   @Override
@@ -383,7 +636,18 @@ final class CudaDevice implements Device {
       int rows,
       int period,
       int width) {
-    this.rows.embeddingBackward(dTokenTable, dPositionTable, tokens, dOut, rows, period, width);
+    int positions = Math.min(rows, period);
+    Reductions.addByToken(gpu, dTokenTable, tokens, dOut, rows, width);
+    long d = gpu.floatInput("dOut", dOut, (long) rows * width);
+    long place = gpu.floatInput("dPositionTable", dPositionTable, (long) positions * width);
+    gpu.threadStream()
+        .with(place)
+        .and(d)
+        .and(rows)
+        .and(period)
+        .and(width)
+        .run("embedding_positions", positions, (width + 255) / 256, 1, 256, 0);
+    gpu.wroteFloat(dPositionTable, (long) positions * width);
   }
 
   @Override
@@ -416,19 +680,69 @@ final class CudaDevice implements Device {
 
   @Override
   public double crossEntropy(DeviceVector logits, DeviceVector targets, int rows, int width) {
-    return this.rows.crossEntropy(logits, targets, rows, width, false, 0);
+    return crossEntropy(logits, targets, rows, width, false, 0);
+  }
+
+  private double crossEntropy(
+      DeviceVector logits, DeviceVector targets, int rows, int width, boolean back, float scale) {
+    long n = (long) rows * width;
+    long t = gpu.floatInput("targets", targets, rows);
+    long p = gpu.input(mixed, "logits", logits, n);
+    ThreadStream stream = gpu.threadStream();
+    long result = stream.scratch(8 + 4L * rows);
+    long losses = result + 8;
+    boolean wide = width % 4 == 0 && GpuContext.wide(GpuContext.wideAddress(mixed, p));
+    int threads = Math.clamp((width / (wide ? 4 : 1) + 31) / 32 * 32L, 32, 512);
+    stream
+        .with(p)
+        .and(losses)
+        .and(t)
+        .and(width)
+        .and(back)
+        .and(scale)
+        .and(wide)
+        .run(kernel("cross_entropy_f", "cross_entropy_b"), rows, 1, 1, threads, 0);
+    stream.with(result).and(losses).and(rows).run("sum_floats", 1, 1, 1, 512, 0);
+    if (back) {
+      gpu.wrote(mixed, logits, n);
+    }
+    return Reductions.fetch(stream, result);
   }
 
   @Override
   public double crossEntropyBackward(
       DeviceVector logits, DeviceVector targets, int rows, int width, float gradientScale) {
-    return this.rows.crossEntropy(logits, targets, rows, width, true, gradientScale);
+    return crossEntropy(logits, targets, rows, width, true, gradientScale);
   }
 
   @Override
   public void sgdStep(
       DeviceVector x, DeviceVector g, double rate, double decay, double gradientScale) {
-    vectors.sgdStep(x, g, (float) rate, (float) decay, (float) gradientScale);
+    long n = x.length();
+    long d = gpu.floatInput("g", g, n);
+    long p = gpu.floatInput("x", x, n);
+    long copy = bfloatCopy(x, n);
+    boolean wide = GpuContext.wide(p, d, copy << 1);
+    gpu.threadStream()
+        .with(p)
+        .and(copy)
+        .and(d)
+        .and((float) rate)
+        .and((float) decay)
+        .and((float) gradientScale)
+        .and(n)
+        .and(wide)
+        .runOver("sgd_step", n, wide);
+    wroteBoth(x, n);
+  }
+
+  /** Address at which a step also stores the new parameters in bfloat16; 0 if not needed. */
+  private long bfloatCopy(DeviceVector x, long n) {
+    return gpu.mixed ? gpu.bfloatOutput("x", x, n) : 0;
+  }
+
+  private void wroteBoth(DeviceVector x, long n) {
+    gpu.wrote(x, n, ArenaFormats.FLOAT32 | ArenaFormats.BFLOAT16);
   }
 
   @Override
@@ -441,8 +755,27 @@ final class CudaDevice implements Device {
       boolean nesterov,
       double decay,
       double gradientScale) {
-    vectors.momentumStep(
-        x, m, g, (float) rate, (float) momentum, nesterov, (float) decay, (float) gradientScale);
+    long n = x.length();
+    long d = gpu.floatInput("g", g, n);
+    long first = gpu.floatInput("m", m, n);
+    long p = gpu.floatInput("x", x, n);
+    long copy = bfloatCopy(x, n);
+    boolean wide = GpuContext.wide(p, d, first, copy << 1);
+    gpu.threadStream()
+        .with(p)
+        .and(copy)
+        .and(first)
+        .and(d)
+        .and((float) rate)
+        .and((float) momentum)
+        .and(nesterov)
+        .and((float) decay)
+        .and((float) gradientScale)
+        .and(n)
+        .and(wide)
+        .runOver("momentum_step", n, wide);
+    gpu.wroteFloat(m, n);
+    wroteBoth(x, n);
   }
 
   @Override
@@ -458,18 +791,32 @@ final class CudaDevice implements Device {
       double weightDecay,
       long step,
       double gradientScale) {
-    vectors.adamWStep(
-        x,
-        m,
-        v,
-        g,
-        (float) beta1,
-        (float) beta2,
-        (float) epsilon,
-        (float) (1 - rate * weightDecay),
-        (float) (rate / (1 - Math.pow(beta1, step))),
-        (float) (1 / Math.sqrt(1 - Math.pow(beta2, step))),
-        (float) gradientScale);
+    long n = x.length();
+    long d = gpu.floatInput("g", g, n);
+    long first = gpu.floatInput("m", m, n);
+    long second = gpu.floatInput("v", v, n);
+    long p = gpu.floatInput("x", x, n);
+    long copy = bfloatCopy(x, n);
+    boolean wide = GpuContext.wide(p, d, first, second, copy << 1);
+    gpu.threadStream()
+        .with(p)
+        .and(copy)
+        .and(first)
+        .and(second)
+        .and(d)
+        .and((float) beta1)
+        .and((float) beta2)
+        .and((float) epsilon)
+        .and((float) (1 - rate * weightDecay))
+        .and((float) (rate / (1 - Math.pow(beta1, step))))
+        .and((float) (1 / Math.sqrt(1 - Math.pow(beta2, step))))
+        .and((float) gradientScale)
+        .and(n)
+        .and(wide)
+        .runOver("adamw_step", n, wide);
+    gpu.wroteFloat(m, n);
+    gpu.wroteFloat(v, n);
+    wroteBoth(x, n);
   }
 
   @Override

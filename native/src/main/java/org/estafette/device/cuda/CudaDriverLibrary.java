@@ -31,7 +31,8 @@ final class CudaDriverLibrary implements CudaDriver {
   private static final Set<Integer> LASTING =
       Set.of(214, 220, 700, 702, 709, 710, 714, 715, 716, 717, 718, 719);
 
-  private final Functions f;
+  private final Binding binding;
+  private final MethodHandle queryEvent;
   private final MethodHandle launch;
   private final MethodHandle toDevice;
   private final MethodHandle toHost;
@@ -43,7 +44,37 @@ final class CudaDriverLibrary implements CudaDriver {
   private CudaDriverLibrary(Binding b) throws CudaUnavailableException {
     this.errorName = b.link("cuGetErrorName", JAVA_INT, JAVA_LONG);
     this.errorText = b.link("cuGetErrorString", JAVA_INT, JAVA_LONG);
-    this.f = new Functions(b);
+    this.binding = b;
+    b.declare("cuInit", JAVA_INT);
+    b.declare("cuDriverGetVersion", JAVA_LONG);
+    b.declare("cuDeviceGetCount", JAVA_LONG);
+    b.declare("cuDeviceGet", JAVA_LONG, JAVA_INT);
+    b.declare("cuDeviceGetName", JAVA_LONG, JAVA_INT, JAVA_INT);
+    b.declare("cuDeviceGetUuid_v2", JAVA_LONG, JAVA_INT);
+    b.declare("cuDeviceGetAttribute", JAVA_LONG, JAVA_INT, JAVA_INT);
+    b.declare("cuDeviceTotalMem_v2", JAVA_LONG, JAVA_INT);
+    b.declare("cuDevicePrimaryCtxRetain", JAVA_LONG, JAVA_INT);
+    b.declare("cuCtxSetCurrent", JAVA_LONG);
+    b.declare("cuModuleLoadData", JAVA_LONG, JAVA_LONG);
+    b.declare("cuModuleUnload", JAVA_LONG);
+    b.declare("cuModuleGetFunction", JAVA_LONG, JAVA_LONG, JAVA_LONG);
+    b.declare("cuFuncSetAttribute", JAVA_LONG, JAVA_INT, JAVA_INT);
+    b.declare("cuMemAlloc_v2", JAVA_LONG, JAVA_LONG);
+    b.declare("cuMemFree_v2", JAVA_LONG);
+    b.declare("cuMemGetInfo_v2", JAVA_LONG, JAVA_LONG);
+    b.declare("cuMemHostAlloc", JAVA_LONG, JAVA_LONG, JAVA_INT);
+    b.declare("cuMemFreeHost", JAVA_LONG);
+    b.declare("cuMemHostRegister_v2", JAVA_LONG, JAVA_LONG, JAVA_INT);
+    b.declare("cuMemHostUnregister", JAVA_LONG);
+    b.declare("cuStreamCreate", JAVA_LONG, JAVA_INT);
+    b.declare("cuStreamDestroy_v2", JAVA_LONG);
+    b.declare("cuStreamSynchronize", JAVA_LONG);
+    b.declare("cuEventCreate", JAVA_LONG, JAVA_INT);
+    b.declare("cuEventDestroy_v2", JAVA_LONG);
+    b.declare("cuEventRecord", JAVA_LONG, JAVA_LONG);
+    b.declare("cuStreamWaitEvent", JAVA_LONG, JAVA_LONG, JAVA_INT);
+    b.declare("cuEventSynchronize", JAVA_LONG);
+    this.queryEvent = b.link("cuEventQuery", JAVA_LONG);
     this.launch =
         b.link(
             "cuLaunchKernel",
@@ -69,7 +100,7 @@ final class CudaDriverLibrary implements CudaDriver {
     SymbolLookup symbols = found.open();
     CudaDriverLibrary driver = new CudaDriverLibrary(new Binding(symbols, found.toString()));
     try {
-      driver.call(driver.f.init, "cuInit", "initialising the driver", 0);
+      driver.call("cuInit", "initialising the driver", 0);
     } catch (CudaException e) {
       throw new CudaUnavailableException(
           "The driver in " + found + " finds no usable GPU (" + e.getMessage() + ").", e);
@@ -97,41 +128,34 @@ final class CudaDriverLibrary implements CudaDriver {
     }
   }
 
-  /** For infrequent calls: boxes the arguments. */
-  private void call(MethodHandle handle, String function, String doing, Object... arguments) {
-    int code;
-    try {
-      code = (int) handle.invokeWithArguments(arguments);
-    } catch (Throwable e) {
-      throw Binding.notCalled(function, e);
-    }
-    check(code, function, doing);
+  private void call(String function, String doing, Object... arguments) {
+    check(binding.invoke(function, arguments), function, doing);
   }
 
   /** As {@link #call}, with an output parameter before the other arguments; returns its value. */
-  private long query(MethodHandle handle, String function, String doing, Object... arguments) {
+  private long query(String function, String doing, Object... arguments) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment slot = Binding.slot(arena);
       Object[] all = new Object[arguments.length + 1];
       all[0] = slot.address();
       System.arraycopy(arguments, 0, all, 1, arguments.length);
-      call(handle, function, doing, all);
+      call(function, doing, all);
       return slot.get(JAVA_LONG, 0);
     }
   }
 
   @Override
   public int version() {
-    return (int) query(f.version, "cuDriverGetVersion", "querying the driver version");
+    return (int) query("cuDriverGetVersion", "querying the driver version");
   }
 
   @Override
   public int devices() {
-    return (int) query(f.count, "cuDeviceGetCount", "counting GPUs");
+    return (int) query("cuDeviceGetCount", "counting GPUs");
   }
 
   private int device(int ordinal) {
-    return (int) query(f.device, "cuDeviceGet", "opening GPU " + ordinal, ordinal);
+    return (int) query("cuDeviceGet", "opening GPU " + ordinal, ordinal);
   }
 
   @Override
@@ -139,7 +163,6 @@ final class CudaDriverLibrary implements CudaDriver {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment text = arena.allocate(256);
       call(
-          f.name,
           "cuDeviceGetName",
           "querying the name of GPU " + ordinal,
           text.address(),
@@ -154,7 +177,7 @@ final class CudaDriverLibrary implements CudaDriver {
     String doing = "querying the UUID of GPU " + ordinal;
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment id = arena.allocate(2 * Long.BYTES, Long.BYTES);
-      call(f.uuid, "cuDeviceGetUuid", doing, id.address(), device(ordinal));
+      call("cuDeviceGetUuid", doing, id.address(), device(ordinal));
       ValueLayout.OfLong part = JAVA_LONG.withOrder(ByteOrder.BIG_ENDIAN);
       return "GPU-" + new UUID(id.get(part, 0), id.get(part, Long.BYTES));
     }
@@ -163,43 +186,36 @@ final class CudaDriverLibrary implements CudaDriver {
   @Override
   public int attribute(int attribute, int ordinal) {
     String doing = "querying attribute " + attribute + " of GPU " + ordinal;
-    return (int) query(f.attribute, "cuDeviceGetAttribute", doing, attribute, device(ordinal));
+    return (int) query("cuDeviceGetAttribute", doing, attribute, device(ordinal));
   }
 
   @Override
   public long totalMemory(int ordinal) {
-    return query(
-        f.totalMemory,
-        "cuDeviceTotalMem",
-        "querying the memory of GPU " + ordinal,
-        device(ordinal));
+    return query("cuDeviceTotalMem", "querying the memory of GPU " + ordinal, device(ordinal));
   }
 
   @Override
   public long retainContext(int ordinal) {
     return query(
-        f.retain,
-        "cuDevicePrimaryCtxRetain",
-        "retaining the context of GPU " + ordinal,
-        device(ordinal));
+        "cuDevicePrimaryCtxRetain", "retaining the context of GPU " + ordinal, device(ordinal));
   }
 
   @Override
   public void makeCurrent(long context) {
-    call(f.current, "cuCtxSetCurrent", "setting the context", context);
+    call("cuCtxSetCurrent", "setting the context", context);
   }
 
   @Override
   public long loadModule(byte[] image, String name) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment copy = Binding.chars(arena, image);
-      return query(f.load, "cuModuleLoadData", "loading " + name, copy.address());
+      return query("cuModuleLoadData", "loading " + name, copy.address());
     }
   }
 
   @Override
   public void unloadModule(long module) {
-    call(f.unload, "cuModuleUnload", "unloading kernels", module);
+    call("cuModuleUnload", "unloading kernels", module);
   }
 
   @Override
@@ -207,8 +223,7 @@ final class CudaDriverLibrary implements CudaDriver {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment text = arena.allocateFrom(name);
       try {
-        return query(
-            f.function, "cuModuleGetFunction", "looking for " + name, module, text.address());
+        return query("cuModuleGetFunction", "looking for " + name, module, text.address());
       } catch (CudaException e) {
         if (e.code() == 500) {
           return 0;
@@ -221,7 +236,6 @@ final class CudaDriverLibrary implements CudaDriver {
   @Override
   public void allowShared(long function, int bytes, String name) {
     call(
-        f.setAttribute,
         "cuFuncSetAttribute",
         "setting the shared memory of " + name + " to " + bytes + " bytes",
         function,
@@ -283,19 +297,19 @@ final class CudaDriverLibrary implements CudaDriver {
 
   @Override
   public long allocate(long bytes, String purpose) {
-    return query(f.allocate, "cuMemAlloc", "allocating " + bytes + " bytes for " + purpose, bytes);
+    return query("cuMemAlloc", "allocating " + bytes + " bytes for " + purpose, bytes);
   }
 
   @Override
   public void free(long address) {
-    call(f.free, "cuMemFree", "freeing memory", address);
+    call("cuMemFree", "freeing memory", address);
   }
 
   @Override
   public long freeMemory() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment total = Binding.slot(arena);
-      return query(f.memory, "cuMemGetInfo", "querying free memory", total.address());
+      return query("cuMemGetInfo", "querying free memory", total.address());
     }
   }
 
@@ -338,70 +352,70 @@ final class CudaDriverLibrary implements CudaDriver {
 
   @Override
   public long allocateHost(long bytes) {
-    return query(f.allocateHost, "cuMemHostAlloc", "pinning " + bytes + " bytes", bytes, 0);
+    return query("cuMemHostAlloc", "pinning " + bytes + " bytes", bytes, 0);
   }
 
   @Override
   public void freeHost(long address) {
-    call(f.freeHost, "cuMemFreeHost", "freeing pinned memory", address);
+    call("cuMemFreeHost", "freeing pinned memory", address);
   }
 
   @Override
   public void registerHost(long address, long bytes) {
     String doing = "pinning " + bytes + " bytes";
-    call(f.register, "cuMemHostRegister", doing, address, bytes, FOR_ALL_CONTEXTS);
+    call("cuMemHostRegister", doing, address, bytes, FOR_ALL_CONTEXTS);
   }
 
   @Override
   public void unregisterHost(long address) {
-    call(f.unregister, "cuMemHostUnregister", "unpinning memory", address);
+    call("cuMemHostUnregister", "unpinning memory", address);
   }
 
   @Override
   public long createStream() {
-    return query(f.createStream, "cuStreamCreate", "creating a stream", NON_BLOCKING);
+    return query("cuStreamCreate", "creating a stream", NON_BLOCKING);
   }
 
   @Override
   public void destroyStream(long stream) {
-    call(f.destroyStream, "cuStreamDestroy", "destroying a stream", stream);
+    call("cuStreamDestroy", "destroying a stream", stream);
   }
 
   @Override
   public void synchronize(long stream) {
-    call(f.synchronize, "cuStreamSynchronize", "waiting for a stream", stream);
+    call("cuStreamSynchronize", "waiting for a stream", stream);
   }
 
   @Override
   public long createEvent() {
-    return query(f.createEvent, "cuEventCreate", "creating an event", DISABLE_TIMING);
+    return query("cuEventCreate", "creating an event", DISABLE_TIMING);
   }
 
   @Override
   public void destroyEvent(long event) {
-    call(f.destroyEvent, "cuEventDestroy", "destroying an event", event);
+    call("cuEventDestroy", "destroying an event", event);
   }
 
   @Override
   public void record(long event, long stream) {
-    call(f.record, "cuEventRecord", "recording an event", event, stream);
+    call("cuEventRecord", "recording an event", event, stream);
   }
 
   @Override
   public void waitFor(long stream, long event) {
-    call(f.waitEvent, "cuStreamWaitEvent", "waiting for an event in a stream", stream, event, 0);
+    call("cuStreamWaitEvent", "waiting for an event in a stream", stream, event, 0);
   }
 
   @Override
   public void synchronizeEvent(long event) {
-    call(f.synchronizeEvent, "cuEventSynchronize", "waiting for an event", event);
+    call("cuEventSynchronize", "waiting for an event", event);
   }
 
   @Override
   public boolean reached(long event) {
     int code;
     try {
-      code = (int) f.queryEvent.invokeExact(event);
+      code = (int) queryEvent.invokeExact(event);
     } catch (Throwable e) {
       throw Binding.notCalled("cuEventQuery", e);
     }
@@ -409,72 +423,5 @@ final class CudaDriverLibrary implements CudaDriver {
       check(code, "cuEventQuery", "querying an event");
     }
     return code != NOT_READY;
-  }
-
-  /** Functions called through {@link #call}. */
-  private static final class Functions {
-    final MethodHandle init;
-    final MethodHandle version;
-    final MethodHandle count;
-    final MethodHandle device;
-    final MethodHandle name;
-    final MethodHandle uuid;
-    final MethodHandle attribute;
-    final MethodHandle totalMemory;
-    final MethodHandle retain;
-    final MethodHandle current;
-    final MethodHandle load;
-    final MethodHandle unload;
-    final MethodHandle function;
-    final MethodHandle setAttribute;
-    final MethodHandle allocate;
-    final MethodHandle free;
-    final MethodHandle memory;
-    final MethodHandle allocateHost;
-    final MethodHandle freeHost;
-    final MethodHandle register;
-    final MethodHandle unregister;
-    final MethodHandle createStream;
-    final MethodHandle destroyStream;
-    final MethodHandle synchronize;
-    final MethodHandle createEvent;
-    final MethodHandle destroyEvent;
-    final MethodHandle record;
-    final MethodHandle waitEvent;
-    final MethodHandle synchronizeEvent;
-    final MethodHandle queryEvent;
-
-    Functions(Binding b) throws CudaUnavailableException {
-      init = b.link("cuInit", JAVA_INT);
-      version = b.link("cuDriverGetVersion", JAVA_LONG);
-      count = b.link("cuDeviceGetCount", JAVA_LONG);
-      device = b.link("cuDeviceGet", JAVA_LONG, JAVA_INT);
-      name = b.link("cuDeviceGetName", JAVA_LONG, JAVA_INT, JAVA_INT);
-      uuid = b.link("cuDeviceGetUuid_v2", JAVA_LONG, JAVA_INT);
-      attribute = b.link("cuDeviceGetAttribute", JAVA_LONG, JAVA_INT, JAVA_INT);
-      totalMemory = b.link("cuDeviceTotalMem_v2", JAVA_LONG, JAVA_INT);
-      retain = b.link("cuDevicePrimaryCtxRetain", JAVA_LONG, JAVA_INT);
-      current = b.link("cuCtxSetCurrent", JAVA_LONG);
-      load = b.link("cuModuleLoadData", JAVA_LONG, JAVA_LONG);
-      unload = b.link("cuModuleUnload", JAVA_LONG);
-      function = b.link("cuModuleGetFunction", JAVA_LONG, JAVA_LONG, JAVA_LONG);
-      setAttribute = b.link("cuFuncSetAttribute", JAVA_LONG, JAVA_INT, JAVA_INT);
-      allocate = b.link("cuMemAlloc_v2", JAVA_LONG, JAVA_LONG);
-      free = b.link("cuMemFree_v2", JAVA_LONG);
-      memory = b.link("cuMemGetInfo_v2", JAVA_LONG, JAVA_LONG);
-      allocateHost = b.link("cuMemHostAlloc", JAVA_LONG, JAVA_LONG, JAVA_INT);
-      freeHost = b.link("cuMemFreeHost", JAVA_LONG);
-      register = b.link("cuMemHostRegister_v2", JAVA_LONG, JAVA_LONG, JAVA_INT);
-      unregister = b.link("cuMemHostUnregister", JAVA_LONG);
-      createStream = b.link("cuStreamCreate", JAVA_LONG, JAVA_INT);
-      destroyStream = b.link("cuStreamDestroy_v2", JAVA_LONG);
-      synchronize = b.link("cuStreamSynchronize", JAVA_LONG);
-      createEvent = b.link("cuEventCreate", JAVA_LONG, JAVA_INT);
-      destroyEvent = b.link("cuEventDestroy_v2", JAVA_LONG);
-      record = b.link("cuEventRecord", JAVA_LONG, JAVA_LONG);
-      waitEvent = b.link("cuStreamWaitEvent", JAVA_LONG, JAVA_LONG, JAVA_INT);
-      synchronizeEvent = b.link("cuEventSynchronize", JAVA_LONG);
-      queryEvent = b.link("cuEventQuery", JAVA_LONG);
-    }
   }
 }

@@ -1,5 +1,9 @@
 package org.estafette.device.cuda;
 
+import static org.estafette.device.OperandChecks.inSize;
+import static org.estafette.device.OperandChecks.outSize;
+import static org.estafette.device.OperandChecks.requireUnpadded;
+
 import org.estafette.device.ConvolutionShape;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.GroupShape;
@@ -17,12 +21,10 @@ final class CudaImageOps implements ImageOps {
   private static final int BLOCK = 256;
 
   private final GpuContext gpu;
-  private final RowOps rows;
   private final boolean mixed;
 
-  CudaImageOps(GpuContext gpu, RowOps rows) {
+  CudaImageOps(GpuContext gpu) {
     this.gpu = gpu;
-    this.rows = rows;
     this.mixed = gpu.mixed;
   }
 
@@ -262,7 +264,7 @@ final class CudaImageOps implements ImageOps {
         .and(c)
         .and(shape.groups())
         .run("group_norm_backward", blocks(shape.groups(), shape), 1, 1, BLOCK, 0);
-    rows.finish(sumBeta, sumGamma, sums, shape.images(), c);
+    Reductions.finish(gpu, sumBeta, sumGamma, sums, shape.images(), c);
     gpu.wroteFloat(dIn, shape.size());
     gpu.wroteFloat(dGamma, c);
     gpu.wroteFloat(dBeta, c);
@@ -270,7 +272,10 @@ final class CudaImageOps implements ImageOps {
 
   @Override
   public void relu(DeviceVector x, long count) {
-    rows.relu(x, count);
+    long p = gpu.floatInput("x", x, count);
+    boolean wide = GpuContext.wide(p);
+    gpu.threadStream().with(p).and(count).and(wide).runOver("relu_f", count, wide);
+    gpu.wroteFloat(x, count);
   }
 
   @Override
@@ -284,7 +289,7 @@ final class CudaImageOps implements ImageOps {
   }
 
   private void pool(String kernel, DeviceVector out, DeviceVector in, Windows w, int images) {
-    unpadded(w);
+    requireUnpadded(w);
     long n = outSize(w, images);
     long x = gpu.floatInput("in", in, inSize(w, images));
     long to = gpu.floatOutput("out", out, n);
@@ -300,7 +305,7 @@ final class CudaImageOps implements ImageOps {
       DeviceVector in,
       Windows windows,
       int images) {
-    unpadded(windows);
+    requireUnpadded(windows);
     long n = inSize(windows, images);
     long d = gpu.floatInput("dOut", dOut, outSize(windows, images));
     long y = gpu.floatInput("out", out, outSize(windows, images));
@@ -314,26 +319,11 @@ final class CudaImageOps implements ImageOps {
   @Override
   public void averagePoolBackward(
       DeviceVector dIn, DeviceVector dOut, Windows windows, int images) {
-    unpadded(windows);
+    requireUnpadded(windows);
     long n = inSize(windows, images);
     long d = gpu.floatInput("dOut", dOut, outSize(windows, images));
     long to = gpu.floatOutput("dIn", dIn, n);
     runOver("average_pool_backward", and(gpu.threadStream().with(to).and(d).and(n), windows), n);
     gpu.wroteFloat(dIn, n);
-  }
-
-  private static long inSize(Windows windows, int images) {
-    return (long) images * windows.imageSize();
-  }
-
-  private static long outSize(Windows windows, int images) {
-    return (long) images * windows.count() * windows.channels();
-  }
-
-  private static void unpadded(Windows windows) {
-    if (windows.padding() != 0) {
-      throw new IllegalArgumentException(
-          "pooling with padding=" + windows.padding() + " (expected 0)");
-    }
   }
 }

@@ -1,5 +1,7 @@
 package org.estafette.device.cuda;
 
+import static org.estafette.device.OperandChecks.need;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -264,16 +266,9 @@ final class GpuContext {
         name + " is not in this device's memory (expected a vector of an open arena)");
   }
 
-  private static void checkLength(String name, DeviceVector v, long n) {
-    if (v.length() < n) {
-      throw new IllegalArgumentException(
-          name + ": length=" + v.length() + " (expected >= " + n + ")");
-    }
-  }
-
   /** Address of an input operand in float32, converted if necessary. */
   long floatInput(String name, DeviceVector v, long n) {
-    checkLength(name, v, n);
+    need(name, v, n);
     if (mixed) {
       CudaArena a = arena(name, v);
       long from = a.element(v.address());
@@ -284,7 +279,7 @@ final class GpuContext {
 
   /** Address of an input operand in bfloat16, converted if necessary. */
   long bfloatInput(String name, DeviceVector v, long n) {
-    checkLength(name, v, n);
+    need(name, v, n);
     CudaArena a = arena(name, v);
     long from = a.element(v.address());
     a.formats.ensure(from, from + n, ArenaFormats.BFLOAT16, (f, t) -> convert(a, "narrow", f, t));
@@ -298,13 +293,12 @@ final class GpuContext {
 
   /** Address of an output operand in float32. */
   long floatOutput(String name, DeviceVector v, long n) {
-    checkLength(name, v, n);
-    return v.address();
+    return need(name, v, n);
   }
 
   /** Address of an output operand in bfloat16. */
   long bfloatOutput(String name, DeviceVector v, long n) {
-    checkLength(name, v, n);
+    need(name, v, n);
     CudaArena a = arena(name, v);
     return a.bfloats + 2 * a.element(v.address());
   }

@@ -8,7 +8,6 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -16,29 +15,22 @@ import java.util.Locale;
 final class Nvrtc implements KernelCompiler {
   private static final int INVALID_OPTION = 5;
 
+  private final Binding binding;
   private final String where;
-  private final MethodHandle version;
-  private final MethodHandle create;
-  private final MethodHandle compile;
-  private final MethodHandle destroy;
-  private final MethodHandle logSize;
-  private final MethodHandle log;
-  private final MethodHandle cubinSize;
-  private final MethodHandle cubin;
   private final MethodHandle errorText;
 
   private Nvrtc(Binding b, String where) throws CudaUnavailableException {
+    this.binding = b;
     this.where = where;
-    version = b.link("nvrtcVersion", JAVA_LONG, JAVA_LONG);
-    create =
-        b.link(
-            "nvrtcCreateProgram", JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
-    compile = b.link("nvrtcCompileProgram", JAVA_LONG, JAVA_INT, JAVA_LONG);
-    destroy = b.link("nvrtcDestroyProgram", JAVA_LONG);
-    logSize = b.link("nvrtcGetProgramLogSize", JAVA_LONG, JAVA_LONG);
-    log = b.link("nvrtcGetProgramLog", JAVA_LONG, JAVA_LONG);
-    cubinSize = b.link("nvrtcGetCUBINSize", JAVA_LONG, JAVA_LONG);
-    cubin = b.link("nvrtcGetCUBIN", JAVA_LONG, JAVA_LONG);
+    b.declare("nvrtcVersion", JAVA_LONG, JAVA_LONG);
+    b.declare(
+        "nvrtcCreateProgram", JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_INT, JAVA_LONG, JAVA_LONG);
+    b.declare("nvrtcCompileProgram", JAVA_LONG, JAVA_INT, JAVA_LONG);
+    b.declare("nvrtcDestroyProgram", JAVA_LONG);
+    b.declare("nvrtcGetProgramLogSize", JAVA_LONG, JAVA_LONG);
+    b.declare("nvrtcGetProgramLog", JAVA_LONG, JAVA_LONG);
+    b.declare("nvrtcGetCUBINSize", JAVA_LONG, JAVA_LONG);
+    b.declare("nvrtcGetCUBIN", JAVA_LONG, JAVA_LONG);
     errorText = b.linkText("nvrtcGetErrorString");
   }
 
@@ -58,7 +50,7 @@ final class Nvrtc implements KernelCompiler {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment major = Binding.slot(arena);
       MemorySegment minor = Binding.slot(arena);
-      call(version, "nvrtcVersion", "querying the version", major.address(), minor.address());
+      call("nvrtcVersion", "querying the version", major.address(), minor.address());
       return major.get(JAVA_INT, 0) * 1000 + minor.get(JAVA_INT, 0) * 10;
     }
   }
@@ -101,19 +93,24 @@ final class Nvrtc implements KernelCompiler {
     try (Arena arena = Arena.ofConfined()) {
       long program = create(arena, name, source);
       try {
-        List<String> all = new ArrayList<>(options);
-        MemorySegment pointers = arena.allocate(JAVA_LONG, all.size());
-        for (int i = 0; i < all.size(); i++) {
-          pointers.setAtIndex(JAVA_LONG, i, arena.allocateFrom(all.get(i)).address());
+        MemorySegment pointers = arena.allocate(JAVA_LONG, options.size());
+        for (int i = 0; i < options.size(); i++) {
+          pointers.setAtIndex(JAVA_LONG, i, arena.allocateFrom(options.get(i)).address());
         }
-        int code = invoke(compile, "nvrtcCompileProgram", program, all.size(), pointers.address());
-        String remarks = new String(bytes(arena, program, logSize, log), StandardCharsets.UTF_8);
-        remarks = remarks.replace("\0", "").strip();
-        check(code, "nvrtcCompileProgram", "compiling " + name + " " + all + ":\n" + remarks);
-        return new Compiled(bytes(arena, program, cubinSize, cubin), remarks);
+        int code =
+            binding.invoke("nvrtcCompileProgram", program, options.size(), pointers.address());
+        String log =
+            new String(bytes(arena, program, "nvrtcGetProgramLog"), StandardCharsets.UTF_8);
+        log = log.replace("\0", "").strip();
+        Binding.check(
+            errorText,
+            code,
+            "nvrtcCompileProgram",
+            "compiling " + name + " " + options + ":\n" + log);
+        return new Compiled(bytes(arena, program, "nvrtcGetCUBIN"), log);
       } finally {
         MemorySegment handle = arena.allocateFrom(JAVA_LONG, program);
-        call(destroy, "nvrtcDestroyProgram", "destroying " + name, handle.address());
+        call("nvrtcDestroyProgram", "destroying " + name, handle.address());
       }
     }
   }
@@ -130,7 +127,6 @@ final class Nvrtc implements KernelCompiler {
     MemorySegment names = arena.allocate(JAVA_LONG);
     names.set(JAVA_LONG, 0, arena.allocateFrom(KernelSources.COMMON).address());
     call(
-        create,
         "nvrtcCreateProgram",
         "reading " + name,
         handle.address(),
@@ -142,37 +138,18 @@ final class Nvrtc implements KernelCompiler {
     return handle.get(JAVA_LONG, 0);
   }
 
-  private byte[] bytes(Arena arena, long program, MethodHandle size, MethodHandle content) {
+  /** Reads a result with a function and its companion, whose name ends in "Size". */
+  private byte[] bytes(Arena arena, long program, String getter) {
     MemorySegment count = Binding.slot(arena);
-    call(size, "nvrtcGet…Size", "querying a size", program, count.address());
+    call(getter + "Size", "querying a size", program, count.address());
     int length = Math.toIntExact(count.get(JAVA_LONG, 0));
     MemorySegment into = arena.allocate(Math.max(length, 1));
-    call(content, "nvrtcGet…", "reading the result", program, into.address());
+    call(getter, "reading the result", program, into.address());
     return into.asSlice(0, length).toArray(JAVA_BYTE);
   }
 
-  private static int invoke(MethodHandle handle, String function, Object... arguments) {
-    try {
-      return (int) handle.invokeWithArguments(arguments);
-    } catch (Throwable e) {
-      throw Binding.notCalled(function, e);
-    }
-  }
-
-  private void call(MethodHandle handle, String function, String doing, Object... arguments) {
-    check(invoke(handle, function, arguments), function, doing);
-  }
-
-  private void check(int code, String function, String doing) {
-    if (code != 0) {
-      String text;
-      try {
-        text = Binding.text(((MemorySegment) errorText.invokeExact(code)).address());
-      } catch (Throwable e) {
-        text = "unknown";
-      }
-      throw new CudaException(function, code, text, doing);
-    }
+  private void call(String function, String doing, Object... arguments) {
+    Binding.check(errorText, binding.invoke(function, arguments), function, doing);
   }
 
   @Override

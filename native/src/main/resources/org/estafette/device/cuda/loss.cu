@@ -92,7 +92,7 @@ KERNEL void embedding(
 
 // The gradient of the token table needs the rows of each token together. A stable radix sort brings
 // them there, 8 bits of the token in a pass; without atomics, so that sums have always one order.
-// RowOps has the same chunk.
+// Reductions has the same chunk.
 constexpr int CHUNK = 512;
 
 // Goes through a chunk of rows with one warp, in the order of the last pass (null before the first).

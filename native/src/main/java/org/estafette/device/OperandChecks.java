@@ -1,0 +1,44 @@
+package org.estafette.device;
+
+import org.estafette.kernel.Windows;
+
+/** Operand sizes and argument checks shared by the implementations of {@link Device}. */
+public final class OperandChecks {
+  private OperandChecks() {}
+
+  /** Checks the vector's length and returns its address. */
+  public static long need(String name, DeviceVector v, long elements) {
+    if (v.length() < elements) {
+      throw tooShort(name, v, elements);
+    }
+    return v.address();
+  }
+
+  private static IllegalArgumentException tooShort(String name, DeviceVector v, long elements) {
+    return new IllegalArgumentException(
+        name + ": length=" + v.length() + " (expected >= " + elements + ")");
+  }
+
+  /** Elements from the first row's first head to the last row's last one. */
+  public static long headSpan(int rows, int rowWidth, int heads, int headWidth) {
+    return (rows - 1L) * rowWidth + (long) heads * headWidth;
+  }
+
+  /** Elements of a pooling operation's input. */
+  public static long inSize(Windows windows, int images) {
+    return (long) images * windows.imageSize();
+  }
+
+  /** Elements of a pooling operation's output. */
+  public static long outSize(Windows windows, int images) {
+    return (long) images * windows.count() * windows.channels();
+  }
+
+  /** Rejects padding, which pooling does not support. */
+  public static void requireUnpadded(Windows windows) {
+    if (windows.padding() != 0) {
+      throw new IllegalArgumentException(
+          "pooling with padding=" + windows.padding() + " (expected 0)");
+    }
+  }
+}
