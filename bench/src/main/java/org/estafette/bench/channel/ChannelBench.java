@@ -1,7 +1,5 @@
 package org.estafette.bench.channel;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -9,16 +7,14 @@ import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.estafette.bench.Machine;
+import org.estafette.bench.Benchmarks;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
@@ -217,16 +213,10 @@ public final class ChannelBench {
       results.add(pinned.report());
     }
     System.out.printf(Locale.ROOT, "%nidle channel: %.4f of a core%n", idle);
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "channel");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("channel");
     report.put("settings", settings.values());
-    report.put("measured", Instant.now().toString());
     report.put("results", results);
     report.put("idle_channel_of_a_core", idle);
-    Path out = Path.of(settings.text("--out"));
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(Path.of(settings.text("--out")), report);
   }
 }

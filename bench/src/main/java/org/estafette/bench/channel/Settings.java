@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.bench.Benchmarks;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameKey;
@@ -29,24 +30,16 @@ record Settings(Map<String, String> values) {
     values.put("--idle-seconds", "10");
     values.put("--ipc", "");
     values.put("--udp", "");
-    for (int i = 0; i + 1 < args.length; i += 2) {
-      if (values.replace(args[i], args[i + 1]) == null) {
-        throw new IllegalArgumentException(args[i] + " (expected one of " + values.keySet() + ")");
-      }
-    }
+    Benchmarks.parse(args, values);
     return new Settings(values);
   }
 
-  private String get(String name) {
+  String text(String name) {
     return values.getOrDefault(name, "");
   }
 
   int number(String name) {
-    return Integer.parseInt(get(name));
-  }
-
-  String text(String name) {
-    return get(name);
+    return Integer.parseInt(text(name));
   }
 
   /** Size of the large vector; megabytes are decimal. */
@@ -69,7 +62,7 @@ record Settings(Map<String, String> values) {
   }
 
   Endpoint endpoint(String name) {
-    return decode(get("--" + name));
+    return decode(text("--" + name));
   }
 
   static String print(String name, Endpoint endpoint) {
@@ -94,9 +87,9 @@ record Settings(Map<String, String> values) {
     return ChannelConfig.builder(name + "-" + ProcessHandle.current().pid(), ChannelPath.RUN)
         .termLength(number("--term"))
         .expectedLinks(2)
-        .key(Boolean.parseBoolean(get("--key")) ? KEY : null)
-        .driver(ChannelConfig.Driver.valueOf(get("--driver").toUpperCase(Locale.ROOT)))
-        .idle(ChannelConfig.Idle.valueOf(get("--idle").toUpperCase(Locale.ROOT)));
+        .key(Boolean.parseBoolean(text("--key")) ? KEY : null)
+        .driver(ChannelConfig.Driver.valueOf(text("--driver").toUpperCase(Locale.ROOT)))
+        .idle(ChannelConfig.Idle.valueOf(text("--idle").toUpperCase(Locale.ROOT)));
   }
 
   ChannelConfig ipc() {

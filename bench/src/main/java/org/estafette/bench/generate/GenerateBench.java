@@ -1,14 +1,10 @@
 package org.estafette.bench.generate;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import org.estafette.algorithm.model.Generator;
@@ -17,6 +13,7 @@ import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.Rotary;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
@@ -80,19 +77,15 @@ public final class GenerateBench {
         bandwidth = Math.max(bandwidth, 20.0 * bytes / (end - between));
       }
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "generate");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("generate");
     report.put("commit", Machine.commit());
-    report.put("measured", Instant.now().toString());
     report.put("model", config.toString());
     report.put("tokens_per_cpu_second", tokens);
     report.put("gigabytes_read_per_cpu_second", bandwidth);
     report.put("share_of_the_bandwidth", tokens * bytes / 1e9 / bandwidth);
     report.put("wanted_share_of_the_bandwidth", 0.7);
     report.put("checksum", read);
-    ObjectMapper json = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
-    System.out.println(json.writeValueAsString(report));
-    json.writeValue(out.toFile(), report);
+    System.out.println(Benchmarks.json(report));
+    Benchmarks.write(out, report);
   }
 }

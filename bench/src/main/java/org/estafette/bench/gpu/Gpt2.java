@@ -1,7 +1,5 @@
 package org.estafette.bench.gpu;
 
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.train.AdamW;
@@ -9,6 +7,7 @@ import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.bench.NoiseText;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
 
@@ -61,7 +60,7 @@ record Gpt2(GptConfig config, int batch) {
         new DeviceTrainer(
             device,
             new Gpt(device, config, batch),
-            new GeneratedText(config),
+            new NoiseText(config.context(), config.vocabulary() - 1),
             batch,
             options,
             overlapped);
@@ -81,46 +80,5 @@ record Gpt2(GptConfig config, int batch) {
 
   static TrainOrder order(int steps, long from) {
     return new TrainOrder(steps, 0, from, from, 1);
-  }
-
-  /** Generated text that is cheap to compute and can be learned. */
-  private record GeneratedText(GptConfig config) implements Dataset {
-    @Override
-    public int shards() {
-      return 1;
-    }
-
-    @Override
-    public long shardTokens(int shard) {
-      return Long.MAX_VALUE;
-    }
-
-    @Override
-    public Batch newBatch(int size) {
-      return Batch.Tokens.of(size, config.context());
-    }
-
-    @Override
-    public void fill(Batch batch, int shard, long step) {
-      Batch.Tokens tokens = (Batch.Tokens) batch;
-      long state = step * 7919 + 1;
-      int last = config.vocabulary() - 1;
-      for (int i = 0; i < tokens.inputs().length; i++) {
-        state = state * 6364136223846793005L + 1442695040888963407L;
-        int token = (int) ((state >>> 33) % last);
-        tokens.inputs()[i] = token;
-        tokens.targets()[i] = (token * 5 + 1) % last;
-      }
-    }
-
-    @Override
-    public void fillValidation(Batch batch, long step) {
-      fill(batch, 0, -1 - step);
-    }
-
-    @Override
-    public long validationBatches(int batchSize) {
-      return 1;
-    }
   }
 }

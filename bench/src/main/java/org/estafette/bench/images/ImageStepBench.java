@@ -1,12 +1,8 @@
 package org.estafette.bench.images;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +18,7 @@ import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.Momentum;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
@@ -70,11 +67,7 @@ public final class ImageStepBench {
     options.put("--batch", "32");
     options.put("--steps", "50");
     options.put("--rounds", "15");
-    for (int i = 0; i + 1 < args.length; i += 2) {
-      if (options.replace(args[i], args[i + 1]) == null) {
-        throw new IllegalArgumentException(args[i] + " (expected one of " + options.keySet() + ")");
-      }
-    }
+    Benchmarks.parse(args, options);
     int batch = Integer.parseInt(options.get("--batch"));
     int steps = Integer.parseInt(options.get("--steps"));
     int rounds = Integer.parseInt(options.get("--rounds"));
@@ -101,21 +94,15 @@ public final class ImageStepBench {
             row.bytesPerStep());
       }
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "image-step");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("image-step");
     report.put("commit", Machine.commit());
     report.put("device", description);
     report.put("threads", 1);
     report.put("image", data.form().toString());
     report.put("steps_per_round", steps);
     report.put("rounds", rounds);
-    report.put("measured", Instant.now().toString());
     report.put("results", rows);
-    Path out = Path.of(options.get("--out"));
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(Path.of(options.get("--out")), report);
   }
 
   private static Row measure(

@@ -1,17 +1,13 @@
 package org.estafette.bench.outer;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.estafette.bench.Machine;
+import org.estafette.bench.Benchmarks;
 import org.estafette.kernel.LinearStep;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.memory.FlatVector;
@@ -49,28 +45,18 @@ public final class OuterStepBench {
     options.put("--out", "bench/results/outer-step.json");
     options.put("--rounds", "7");
     options.put("--sizes", "10000000,100000000");
-    for (int i = 0; i + 1 < args.length; i += 2) {
-      if (options.replace(args[i], args[i + 1]) == null) {
-        throw new IllegalArgumentException(args[i] + " (expected one of " + options.keySet() + ")");
-      }
-    }
+    Benchmarks.parse(args, options);
     int rounds = Integer.parseInt(options.get("--rounds"));
     List<Map<String, Object>> results = new ArrayList<>();
     for (String size : options.get("--sizes").split(",", -1)) {
       results.add(measure(Long.parseLong(size.trim()), rounds));
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "outer-step");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("outer-step");
     report.put("kernels", OuterKernels.best().name());
     report.put("threads", 1);
     report.put("rounds", rounds);
-    report.put("measured", Instant.now().toString());
     report.put("results", results);
-    Path out = Path.of(options.get("--out"));
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(Path.of(options.get("--out")), report);
   }
 
   private static Map<String, Object> measure(long n, int rounds) {

@@ -1,11 +1,7 @@
 package org.estafette.bench.peers;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,6 +18,7 @@ import org.estafette.algorithm.peer.gossip.DpSgd;
 import org.estafette.algorithm.peer.relay.Fill;
 import org.estafette.algorithm.peer.relay.RelaySgd;
 import org.estafette.algorithm.train.ReferenceTrainer;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
@@ -74,11 +71,7 @@ public final class PeersBench {
     options.put("--out", "bench/results/peers.json");
     options.put("--workers", "1000");
     options.put("--rounds", "1000");
-    for (int i = 0; i + 1 < args.length; i += 2) {
-      if (options.replace(args[i], args[i + 1]) == null) {
-        throw new IllegalArgumentException(args[i] + " (expected one of " + options.keySet() + ")");
-      }
-    }
+    Benchmarks.parse(args, options);
     int workers = Integer.parseInt(options.get("--workers"));
     long rounds = Long.parseLong(options.get("--rounds"));
     Layout layout = Layout.of("x", 10);
@@ -114,17 +107,11 @@ public final class PeersBench {
           row.workerRoundsPerSecond(),
           row.error());
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "peers");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("peers");
     report.put("commit", Machine.commit());
     report.put("threads", 1);
-    report.put("measured", Instant.now().toString());
     report.put("results", rows);
-    Path out = Path.of(options.get("--out"));
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(Path.of(options.get("--out")), report);
   }
 
   private static Row measure(Variant variant, int workers, long rounds, Layout layout) {

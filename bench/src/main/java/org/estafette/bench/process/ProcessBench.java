@@ -1,11 +1,8 @@
 package org.estafette.bench.process;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +13,7 @@ import org.estafette.actor.process.TrainerPlan;
 import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
-import org.estafette.bench.Machine;
+import org.estafette.bench.Benchmarks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
@@ -102,15 +99,10 @@ public final class ProcessBench {
     best.forEach((name, s) ->
         System.out.printf(
             Locale.ROOT, "%-15s %8.2f ms, %5.2f × the rate of a copy%n", name, s * 1e3, copy / s));
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "process");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("process");
     report.put("floats", n);
     report.put("rounds", rounds);
-    report.put("measured", Instant.now().toString());
     report.put("seconds", best);
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(out, report);
   }
 }

@@ -1,11 +1,7 @@
 package org.estafette.bench.quantize;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +16,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.codec.SentPush;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
-import org.estafette.bench.Machine;
+import org.estafette.bench.Benchmarks;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
@@ -70,17 +66,12 @@ public final class QuantizeBench {
         }
       }
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "quantize");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("quantize");
     report.put("threads", 1);
     report.put("floats", bench.layout.length());
     report.put("rounds", rounds);
-    report.put("measured", Instant.now().toString());
     report.put("results", results);
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(out, report);
   }
 
   private Map<String, Object> measure(CodecProvider codec, boolean feedback, int rounds) {

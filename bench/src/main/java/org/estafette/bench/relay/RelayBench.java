@@ -1,16 +1,27 @@
 package org.estafette.bench.relay;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.agrona.IoUtil;
+import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 
 /**
@@ -30,9 +41,7 @@ public final class RelayBench {
     int rounds = args.length > 0 ? Integer.parseInt(args[0]) : 1;
     List<String> strategies = List.of((args.length > 1 ? args[1] : "relay,gossip").split(","));
     int steps = rounds * LOCAL_STEPS;
-    Map<String, Object> result = new LinkedHashMap<>();
-    result.put("benchmark", "relay");
-    result.put("machine", Machine.describe());
+    Map<String, Object> result = Benchmarks.report("relay");
     result.put("commit", Machine.commit());
     result.put("size", "M: 6 layers, 6 heads, 384 wide, context 256, batch 8");
     result.put("workers", WORKERS);
@@ -40,14 +49,14 @@ public final class RelayBench {
     result.put("rounds", rounds);
     double bare;
     try (RunFactory factory = open("relay", steps)) {
-      Runs.bare(factory, 1); // Warm-up for the JIT.
-      bare = secondsOfRound(Runs.bare(factory, steps));
+      bare(factory, 1); // Warm-up for the JIT.
+      bare = secondsOfRound(bare(factory, steps));
     }
     System.out.printf(Locale.ROOT, "bare loops: %.2f s a round%n", bare);
     result.put("bare_seconds_a_round", bare);
     for (String strategy : strategies) {
       try (RunFactory factory = open(strategy, steps)) {
-        double seconds = secondsOfRound(Runs.cluster(factory));
+        double seconds = secondsOfRound(cluster(factory));
         System.out.printf(
             Locale.ROOT,
             "%s: %.2f s a round, %.3f of bare loops (expected <= %.2f)%n",
@@ -60,11 +69,75 @@ public final class RelayBench {
         result.put(strategy + "_of_bare", seconds / bare);
       }
     }
-    Path file = Path.of("bench/results/relay.json");
-    Files.createDirectories(file.getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(file.toFile(), result);
-    System.out.println("written to " + file);
+    Benchmarks.write(Path.of("bench/results/relay.json"), result);
     System.exit(0);
+  }
+
+  /** Tokens per second of parallel bare training loops, one per worker. */
+  private static double bare(RunFactory factory, int steps) throws Exception {
+    int workers = factory.config().workers().count();
+    ExecutorService threads = Executors.newFixedThreadPool(workers);
+    try {
+      List<DeviceTrainer> trainers = new ArrayList<>();
+      for (int i = 0; i < workers; i++) {
+        DeviceTrainer trainer = factory.newTrainer();
+        trainer.load(factory.initialParameters());
+        trainers.add(trainer);
+      }
+      List<Callable<Long>> loops = new ArrayList<>();
+      for (int i = 0; i < workers; i++) {
+        DeviceTrainer trainer = trainers.get(i);
+        TrainOrder order = new TrainOrder(steps, i, 0, 0, workers);
+        loops.add(() -> trainer.train(order, () -> false).tokens());
+      }
+      long start = System.nanoTime();
+      long tokens = 0;
+      for (Future<Long> loop : threads.invokeAll(loops)) {
+        tokens += loop.get();
+      }
+      double seconds = (System.nanoTime() - start) / 1e9;
+      trainers.forEach(DeviceTrainer::close);
+      return tokens / seconds;
+    } finally {
+      threads.shutdown();
+    }
+  }
+
+  /**
+   * Tokens per second of a cluster, from the first round to the last applied push or the last
+   * average.
+   */
+  private static double cluster(RunFactory factory) throws Exception {
+    RunConfig config = factory.config();
+    int workers = config.workers().count();
+    Path folder = Files.createTempDirectory("estafette-whole");
+    try {
+      RunMonitor monitor = new RunMonitor(config.tokens(), metric -> {});
+      Coordinator.Plan plan =
+          new Coordinator.Plan(
+              System.nanoTime(),
+              factory,
+              monitor,
+              new RunCheckpoints(folder.resolve("checkpoints"), 1, "whole", factory),
+              null,
+              workers,
+              0);
+      try (Coordinator coordinator = Coordinator.start(plan)) {
+        double[] atLastPush = new double[1];
+        while (!coordinator.result().isDone()) {
+          RunMonitor.Snapshot now = monitor.now();
+          if (now.tokens() >= config.tokens() && atLastPush[0] == 0) {
+            atLastPush[0] = now.trainingSeconds();
+          }
+          Thread.sleep(20);
+        }
+        coordinator.result().get();
+        RunMonitor.Snapshot end = monitor.now();
+        return end.tokens() / atLastPush[0];
+      }
+    } finally {
+      IoUtil.delete(folder.toFile(), true);
+    }
   }
 
   /** Seconds per round, from the total throughput of all workers. */

@@ -1,11 +1,7 @@
 package org.estafette.bench.simulator;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +21,7 @@ import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.train.ReferenceTrainer;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
@@ -70,11 +67,7 @@ public final class SimulatorBench {
     options.put("--events", "1000000");
     options.put("--workers", "1000,10000");
     options.put("--rounds", "3");
-    for (int i = 0; i + 1 < args.length; i += 2) {
-      if (options.replace(args[i], args[i + 1]) == null) {
-        throw new IllegalArgumentException(args[i] + " (expected one of " + options.keySet() + ")");
-      }
-    }
+    Benchmarks.parse(args, options);
     long events = Long.parseLong(options.get("--events"));
     int rounds = Integer.parseInt(options.get("--rounds"));
     List<Row> rows = new ArrayList<>();
@@ -97,18 +90,12 @@ public final class SimulatorBench {
             row.bytesPerWorker());
       }
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "simulator");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("simulator");
     report.put("commit", Machine.commit());
     report.put("threads", 1);
     report.put("rounds", rounds);
-    report.put("measured", Instant.now().toString());
     report.put("results", rows);
-    Path out = Path.of(options.get("--out"));
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(Path.of(options.get("--out")), report);
   }
 
   private static Row measure(boolean sync, int workers, long events, int rounds) {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.actor.lab.reproduce.Experiments;
 import org.estafette.actor.lab.reproduce.ResultFolder;
+import org.estafette.bench.Benchmarks;
 import org.estafette.simulation.experiment.Experiment;
 import org.estafette.simulation.experiment.ExperimentResult;
 
@@ -25,12 +26,7 @@ public final class SpeedupBench {
     options.put("--quick", "false");
     options.put("--seeds", "2");
     options.put("--out", "docs/results/speedup");
-    for (int i = 0; i < args.length; i += 2) {
-      if (i + 1 == args.length || options.replace(args[i], args[i + 1]) == null) {
-        throw new IllegalArgumentException(
-            args[i] + " (expected one of " + options.keySet() + ", with a value)");
-      }
-    }
+    Benchmarks.parse(args, options);
     if (options.get("--data").isEmpty()) {
       throw new IllegalArgumentException(
           "no --data (expected a text, such as tinyshakespeare.txt)");

@@ -8,6 +8,7 @@ import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.Rotary;
+import org.estafette.bench.NoiseText;
 import org.estafette.device.Device;
 
 /** The measured models. */

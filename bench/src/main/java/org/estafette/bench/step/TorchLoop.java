@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.device.Device;
@@ -152,13 +152,6 @@ final class TorchLoop implements StepLoop {
   @Override
   public void close() {
     process.destroy();
-    try (Stream<Path> files = Files.list(folder)) {
-      for (Path file : files.toList()) {
-        Files.delete(file);
-      }
-      Files.delete(folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    IoUtil.delete(folder.toFile(), false);
   }
 }

@@ -1,11 +1,7 @@
 package org.estafette.bench.step;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -14,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.estafette.algorithm.train.Muon;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
@@ -52,11 +49,7 @@ public final class TrainingStepBench {
     options.put("--rounds", "5");
     options.put("--torch", PYTHON);
     options.put("--more", "true");
-    for (int i = 0; i + 1 < args.length; i += 2) {
-      if (options.replace(args[i], args[i + 1]) == null) {
-        throw new IllegalArgumentException(args[i] + " (expected one of " + options.keySet() + ")");
-      }
-    }
+    Benchmarks.parse(args, options);
     int rounds = Integer.parseInt(options.get("--rounds"));
     String torch = python(options.get("--torch"));
     boolean more = Boolean.parseBoolean(options.get("--more"));
@@ -65,21 +58,15 @@ public final class TrainingStepBench {
       StepSize size = StepSize.valueOf(name.trim().toUpperCase(Locale.ROOT));
       results.add(measure(size, rounds, torch, more));
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "training-step");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("training-step");
     report.put("commit", Machine.commit());
     report.put("gemm", GemmProviders.get().description());
     report.put("precision", FASTEST.toString());
     report.put("kernels", RowKernels.reason());
     report.put("rounds", rounds);
-    report.put("measured", Instant.now().toString());
     report.put("results", results);
     print(results);
-    Path out = Path.of(options.get("--out"));
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(Path.of(options.get("--out")), report);
   }
 
   /**

@@ -1,21 +1,17 @@
 package org.estafette.bench.tokenize;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 
 /**
@@ -39,19 +35,14 @@ public final class TokenizeBench {
     for (int round = 0; round < ROUNDS; round++) {
       rates.add(1e3 * Files.size(text) / nanos(text, args[1]));
     }
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "tokenize");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("tokenize");
     report.put("commit", Machine.commit());
-    report.put("measured", Instant.now().toString());
     report.put("bytes", Files.size(text));
     report.put("tokenizer", String.valueOf(Path.of(args[1]).getFileName()));
     report.put("megabytes_per_second_by_round", rates);
     report.put("wanted_megabytes_per_second", 5);
-    ObjectMapper json = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
-    System.out.println(json.writeValueAsString(report));
-    json.writeValue(
-        Path.of(args.length > 2 ? args[2] : "bench/results/tokenize.json").toFile(), report);
+    System.out.println(Benchmarks.json(report));
+    Benchmarks.write(Path.of(args.length > 2 ? args[2] : "bench/results/tokenize.json"), report);
   }
 
   /** From the first report of progress to the last. */
@@ -68,11 +59,7 @@ public final class TokenizeBench {
                   "data.cache", ConfigUtil.quoteString(cache.toString())));
       RunFactory.open(config, (_, _, _) -> reported.add(System.nanoTime()), _ -> {}).close();
     } finally {
-      try (Stream<Path> files = Files.walk(cache)) {
-        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-          Files.delete(file);
-        }
-      }
+      IoUtil.delete(cache.toFile(), false);
     }
     return reported.getLast() - reported.getFirst();
   }

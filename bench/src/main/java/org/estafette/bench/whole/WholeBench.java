@@ -1,11 +1,8 @@
 package org.estafette.bench.whole;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.ToDoubleFunction;
-import java.util.stream.Stream;
+import org.agrona.IoUtil;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
@@ -25,6 +22,7 @@ import org.estafette.actor.run.RunFactory;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.bench.Benchmarks;
 import org.estafette.bench.Machine;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -174,9 +172,7 @@ public final class WholeBench implements Callable<Integer> {
         ratio,
         workers,
         overlap ? "0.98" : "0.97");
-    Map<String, Object> result = new LinkedHashMap<>();
-    result.put("benchmark", "whole");
-    result.put("machine", Machine.describe());
+    Map<String, Object> result = Benchmarks.report("whole");
     result.put("commit", Machine.commit());
     result.put("device", device);
     result.put("precision", precision);
@@ -194,9 +190,7 @@ public final class WholeBench implements Callable<Integer> {
     result.put(
         "train_of_bare_with_first_round", sum(cluster, Rates::whole) / sum(bare, Rates::whole));
     result.put("cores_used_beside_training", use.cores());
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), result);
-    System.out.println("written to " + out);
+    Benchmarks.write(out, result);
     return 0;
   }
 
@@ -319,9 +313,7 @@ public final class WholeBench implements Callable<Integer> {
         return new Rates(tokens / last, (tokens - firstRoundsTokens) / (last - firstRoundsEnd));
       }
     } finally {
-      try (Stream<Path> files = Files.walk(folder)) {
-        files.sorted(Comparator.reverseOrder()).forEach(f -> f.toFile().delete());
-      }
+      IoUtil.delete(folder.toFile(), true);
     }
   }
 }

@@ -1,4 +1,4 @@
-package org.estafette.bench.step;
+package org.estafette.bench;
 
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
@@ -6,9 +6,9 @@ import org.estafette.algorithm.data.Dataset;
 /**
  * Generated text that is cheap to compute and can be learned.
  *
- * @param range different tokens that occur
+ * @param range number of distinct tokens
  */
-record NoiseText(int context, int range) implements Dataset {
+public record NoiseText(int context, int range) implements Dataset {
   @Override
   public int shards() {
     return 1;
