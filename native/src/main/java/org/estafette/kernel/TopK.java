@@ -248,7 +248,7 @@ public final class TopK {
       high = 0;
     } else {
       above = 0;
-      int guess = usual > 0 && usual < largest ? usual : largest - (1 << 24);
+      long guess = usual > 0 && usual < largest ? usual : largest - (1 << 24);
       int step = 1 << 17;
       boolean bracketed = false;
       while (above != wanted && high - low > 1) {
@@ -257,7 +257,7 @@ public final class TopK {
         if (found > wanted) {
           bracketed |= high < largest;
           low = mid;
-          guess = bracketed ? low + (high - low) / 2 : mid + step;
+          guess = bracketed ? low + (high - low) / 2 : (long) mid + step;
         } else {
           bracketed |= low > 0;
           high = mid;

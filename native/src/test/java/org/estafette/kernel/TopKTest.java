@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.estafette.kernel.TopK.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -204,5 +205,17 @@ class TopKTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new TopK(8192, 1, Levels.MEANS))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  /** If the threshold search overflows, it takes millions of passes over each chunk. */
+  @Test
+  @Timeout(5)
+  void valuesNearTheLargestFloatShouldNotSlowDownTheSearch() {
+    float[] push = new float[24 * TopK.CHUNK];
+    Arrays.fill(push, Float.MAX_VALUE);
+    float[] sent = encode(new TopK(TopK.CHUNK, 1, Levels.MEANS), new float[0], push).values();
+    assertThat(IntStream.range(0, sent.length).filter(i -> sent[i] != 0))
+        .hasSize(24)
+        .allMatch(i -> i % TopK.CHUNK == 0);
   }
 }
