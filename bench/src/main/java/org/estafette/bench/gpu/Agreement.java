@@ -26,10 +26,8 @@ public record Agreement(String what, double difference, double allowed) {
     }
     double worst = 0;
     for (int i = 0; i < results.size(); i++) {
-      double difference = distance(results.get(i), references.get(i));
-      if (!(difference <= worst)) {
-        worst = difference;
-      }
+      // Math.max propagates NaN.
+      worst = Math.max(worst, distance(results.get(i), references.get(i)));
     }
     return new Agreement(what, worst, allowed);
   }
