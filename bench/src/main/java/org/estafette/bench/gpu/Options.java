@@ -33,14 +33,12 @@ record Options(
     values.put("--kernels", "");
     boolean small = false;
     for (int i = 0; i < args.length; i++) {
-      if (args[i].equals("--small")) {
+      String option = args[i];
+      if (option.equals("--small")) {
         small = true;
-      } else if (i + 1 == args.length || values.replace(args[i], args[++i]) == null) {
+      } else if (i + 1 == args.length || values.replace(option, args[++i]) == null) {
         throw new IllegalArgumentException(
-            args[Math.min(i, args.length - 1)]
-                + " (expected --small or one of "
-                + values.keySet()
-                + " with a value)");
+            option + " (expected --small or one of " + values.keySet() + " with a value)");
       }
     }
     return new Options(

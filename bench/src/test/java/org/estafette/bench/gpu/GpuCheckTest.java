@@ -68,7 +68,7 @@ class GpuCheckTest {
   void anUnknownOptionShouldBeRefusedByName() {
     assertThatThrownBy(() -> Options.of("--sped", "1"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("expected --small or one of [--device");
+        .hasMessageContaining("--sped (expected --small or one of [--device");
   }
 
   @Test
