@@ -19,15 +19,15 @@ public interface ChannelListener {
    */
   @Nullable Lease lease(FrameHeader header, long payloadBytes);
 
-  /** Another fragment has come of a frame that began more than a second ago. */
+  /** Called for each fragment of a frame that began more than a second ago. */
   default void arriving(FrameHeader header) {}
 
   /**
    * A frame has arrived completely; {@link #received} follows.
    *
-   * @param bytes of its payload
-   * @param nanos from its first fragment to its last, which tells the link's throughput if there
-   *     are many; 0 if they came together
+   * @param bytes payload size
+   * @param nanos time from the first fragment to the last, which gives the link's throughput if
+   *     there are many; 0 if they arrived together
    */
   default void measured(FrameHeader header, long bytes, long nanos) {}
 

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
  * Congestion control of one incoming UDP stream: how many bytes its sender may have in flight.
  *
  * <p>Aeron's own window is fixed. On a slow link that floods the router's queue, and
- * retransmissions and Akka's heartbeats are then dropped with the rest. This window goes by delay,
- * as LEDBAT's does (RFC 6817): it grows while a round trip takes little longer than on the idle
- * link, and shrinks when packets queue for longer or get lost.
+ * retransmissions and Akka's heartbeats are then dropped with the rest. This window is delay-based,
+ * like LEDBAT's (RFC 6817): it grows while a round trip takes little longer than on the idle link,
+ * and shrinks when packets queue for longer or get lost.
  *
  * <p>Used by the media driver's one thread.
  */
@@ -30,36 +30,36 @@ final class CongestionWindow implements CongestionControl {
   /** The shortest round trip is remembered for one or two of these, since routes change. */
   private static final long PERIOD = 60_000 * MILLI;
 
-  private static final int LEAST_PACKETS = 4;
+  private static final int MIN_PACKETS = 4;
   private static final double AFTER_LOSS = 0.7;
 
-  /** Growth in a round trip once the link's limit has been met; until then the window doubles. */
-  private static final double CAUTIOUS = 0.125;
+  /** Growth per round trip after the first congestion; until then the window doubles. */
+  private static final double AVOIDANCE_GROWTH = 0.125;
 
-  private final int least;
-  private final int most;
+  private final int minWindow;
+  private final int maxWindow;
   private final Consumer<CongestionWindow> onClose;
   private double window;
   private double growth = 1;
   private long roundTrip;
-  private long shortest = Long.MAX_VALUE;
-  private long shortestBefore = Long.MAX_VALUE;
-  private long periodBegan;
-  private long probed;
-  private long shrunk;
+  private long minRtt = Long.MAX_VALUE;
+  private long previousMinRtt = Long.MAX_VALUE;
+  private long periodStart;
+  private long lastProbe;
+  private long lastShrink;
   private boolean busy;
 
   /**
-   * @param most bytes that the socket's buffer and the stream's term allow
+   * @param maxWindow bytes that the socket's buffer and the stream's term allow
    */
-  CongestionWindow(int mtu, int most, long now, Consumer<CongestionWindow> onClose) {
-    this.least = Math.min(most, LEAST_PACKETS * mtu);
-    this.most = most;
+  CongestionWindow(int mtu, int maxWindow, long now, Consumer<CongestionWindow> onClose) {
+    this.minWindow = Math.min(maxWindow, MIN_PACKETS * mtu);
+    this.maxWindow = maxWindow;
     this.onClose = onClose;
-    this.window = least;
-    this.periodBegan = now;
-    this.probed = now - IDLE_PROBE;
-    this.shrunk = now;
+    this.window = minWindow;
+    this.periodStart = now;
+    this.lastProbe = now - IDLE_PROBE;
+    this.lastShrink = now;
   }
 
   /** Nanoseconds of the latest round trip; 0 before the first. */
@@ -68,33 +68,33 @@ final class CongestionWindow implements CongestionControl {
   }
 
   private long queueing() {
-    return Math.max(0, roundTrip - Math.min(shortest, shortestBefore));
+    return Math.max(0, roundTrip - Math.min(minRtt, previousMinRtt));
   }
 
   @Override
   public boolean shouldMeasureRtt(long now) {
-    return now - probed >= (busy ? Math.max(BUSY_PROBE, roundTrip / 2) : IDLE_PROBE);
+    return now - lastProbe >= (busy ? Math.max(BUSY_PROBE, roundTrip / 2) : IDLE_PROBE);
   }
 
   @Override
   public void onRttMeasurementSent(long now) {
-    probed = now;
+    lastProbe = now;
     busy = false;
   }
 
   @Override
   public void onRttMeasurement(long now, long nanos, InetSocketAddress source) {
-    if (now - periodBegan > PERIOD) {
-      periodBegan = now;
-      shortestBefore = shortest;
-      shortest = Long.MAX_VALUE;
-      // Empties the queue, which would otherwise pass for the idle link's delay.
-      double own = (double) queueing() / Math.max(roundTrip, TARGET);
-      window = Math.max(least, window * (1 - 1.5 * own));
+    if (now - periodStart > PERIOD) {
+      periodStart = now;
+      previousMinRtt = minRtt;
+      minRtt = Long.MAX_VALUE;
+      // Empties the queue, which would otherwise be mistaken for the idle link's delay.
+      double queuedFraction = (double) queueing() / Math.max(roundTrip, TARGET);
+      window = Math.max(minWindow, window * (1 - 1.5 * queuedFraction));
     }
-    // A process that was suspended reports any time.
+    // A suspended process can report an arbitrary time.
     roundTrip = Math.clamp(nanos, 0, 2 * IDLE_PROBE);
-    shortest = Math.min(shortest, roundTrip);
+    minRtt = Math.min(minRtt, roundTrip);
     if (queueing() > TARGET) {
       shrink(now, Math.max(0.5, 1 - (double) (queueing() - TARGET) / roundTrip));
     }
@@ -114,28 +114,29 @@ final class CongestionWindow implements CongestionControl {
     } else if (complete > completeBefore) {
       busy = true;
       double room = Math.max(0, 1 - (double) queueing() / TARGET);
-      window = Math.min(most, window + growth * room * Math.min(window, complete - completeBefore));
+      window =
+          Math.min(maxWindow, window + growth * room * Math.min(window, complete - completeBefore));
     }
     return CongestionControl.packOutcome((int) window, false);
   }
 
-  /** At most once in a round trip, which is how long the effect takes to show. */
+  /** At most once per round trip, which is how long the effect takes to show. */
   private void shrink(long now, double factor) {
-    if (now - shrunk >= Math.max(roundTrip, BUSY_PROBE)) {
-      shrunk = now;
-      growth = CAUTIOUS;
-      window = Math.max(least, factor * window);
+    if (now - lastShrink >= Math.max(roundTrip, BUSY_PROBE)) {
+      lastShrink = now;
+      growth = AVOIDANCE_GROWTH;
+      window = Math.max(minWindow, factor * window);
     }
   }
 
   @Override
   public int initialWindowLength() {
-    return least;
+    return minWindow;
   }
 
   @Override
   public int maxWindowLength() {
-    return most;
+    return maxWindow;
   }
 
   @Override
@@ -144,14 +145,14 @@ final class CongestionWindow implements CongestionControl {
   }
 
   /**
-   * The windows of a driver. They also say when it asks again for lost packets: after two round
-   * trips of the slowest link. Aeron would ask every 0.1 ms, and get the packets many times.
+   * The windows of a driver. They also set the delay before a NAK is repeated: after two round
+   * trips of the slowest link. Aeron would repeat it every 0.1 ms, and get the packets many times.
    */
   static final class All implements FeedbackDelayGenerator {
     private final List<CongestionWindow> open = new ArrayList<>();
 
-    CongestionWindow open(int mtu, int most, long now) {
-      open.add(new CongestionWindow(mtu, most, now, open::remove));
+    CongestionWindow open(int mtu, int maxWindow, long now) {
+      open.add(new CongestionWindow(mtu, maxWindow, now, open::remove));
       return open.getLast();
     }
 

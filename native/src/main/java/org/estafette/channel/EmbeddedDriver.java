@@ -45,7 +45,7 @@ final class EmbeddedDriver implements AutoCloseable {
       MediaDriver.Context context = context(config).errorHandler(onError);
       hooks.driver(context);
       EmbeddedDriver driver = new EmbeddedDriver(lock, MediaDriver.launch(context));
-      // Before there is any stream: tensors are none of other users' business.
+      // Before any stream exists, so that other users can never read tensors.
       Files.setPosixFilePermissions(
           config.directory(), PosixFilePermissions.fromString("rwx------"));
       launched = true;

@@ -95,19 +95,19 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   @Override
-  public Action onFragment(DirectBuffer buffer, int offset, int length, Header place) {
-    Action action = take(buffer, offset, length);
+  public Action onFragment(DirectBuffer buffer, int offset, int length, Header aeronHeader) {
+    Action action = consume(buffer, offset, length);
     if (action != Action.ABORT && ring.inUse()) {
       // Even if the fragment was refused, its part of the ring is free again.
-      ring.consumed(place.position());
+      ring.consumed(aeronHeader.position());
     }
     return action;
   }
 
-  private Action take(DirectBuffer buffer, int offset, int length) {
-    Refusal wrong = checkFragment(buffer, offset, length);
-    if (wrong != null) {
-      refuse(header, wrong, describe(buffer, offset, length));
+  private Action consume(DirectBuffer buffer, int offset, int length) {
+    Refusal refusal = checkFragment(buffer, offset, length);
+    if (refusal != null) {
+      refuse(header, refusal, describe(buffer, offset, length));
       return Action.CONTINUE;
     }
     boolean last = has(buffer, offset, FrameFormat.LAST);
@@ -115,7 +115,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
       return begin(buffer, offset, length, last);
     }
     if (state == State.ASSEMBLING) {
-      more(buffer, offset, length, last);
+      continueFrame(buffer, offset, length, last);
     } else if (state == State.IDLE) {
       refuse(null, Refusal.NO_BEGINNING, describe(buffer, offset, length));
     }
@@ -157,17 +157,17 @@ final class FrameAssembler implements ControlledFragmentHandler {
     FrameHeader identity = FrameFormat.identity(buffer, at);
     long announced = buffer.getLong(at + FrameFormat.PAYLOAD_BYTES_AT, FrameFormat.ORDER);
     int announcedMeta = buffer.getInt(at + FrameFormat.META_BYTES_AT, FrameFormat.ORDER);
-    Refusal wrong = checkHead(buffer, at, identity, announced, announcedMeta);
-    if (wrong != null) {
+    Refusal refusal = checkHeader(buffer, at, identity, announced, announcedMeta);
+    if (refusal != null) {
       refuse(
           identity,
-          wrong,
+          refusal,
           "payload="
               + announced
               + ", meta="
               + announcedMeta
               + " bytes"
-              + keyAdvice(wrong, has(buffer, at, FrameFormat.KEYED)));
+              + keyAdvice(refusal, has(buffer, at, FrameFormat.KEYED)));
       return Action.CONTINUE;
     }
     PayloadMemory memory = null;
@@ -202,11 +202,11 @@ final class FrameAssembler implements ControlledFragmentHandler {
       authentication.started(session, frame);
     }
     state = State.ASSEMBLING;
-    take(buffer, at, FrameFormat.BEGIN_BYTES, length, last);
+    consume(buffer, at, FrameFormat.BEGIN_BYTES, length, last);
     return Action.CONTINUE;
   }
 
-  private @Nullable Refusal checkHead(
+  private @Nullable Refusal checkHeader(
       DirectBuffer buffer, int at, FrameHeader identity, long announced, int announcedMeta) {
     if (identity.run() != config.run()) {
       return Refusal.WRONG_RUN;
@@ -230,9 +230,9 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   /** What to do about a refusal caused by keys; empty for other reasons. */
-  private String keyAdvice(Refusal wrong, boolean frameKeyed) {
+  private String keyAdvice(Refusal refusal, boolean frameKeyed) {
     StreamAuthentication.Fault fault =
-        switch (wrong) {
+        switch (refusal) {
           case REPLAYED -> StreamAuthentication.Fault.SEEN;
           case NOT_AUTHENTIC ->
               frameKeyed == digest.keyed()
@@ -275,7 +275,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
     return null;
   }
 
-  private void more(DirectBuffer buffer, int at, int length, boolean last) {
+  private void continueFrame(DirectBuffer buffer, int at, int length, boolean last) {
     if (buffer.getLong(at + FrameFormat.FRAME_AT, FrameFormat.ORDER) != frame
         || buffer.getLong(at + FrameFormat.BODY_OFFSET_AT, FrameFormat.ORDER) != position
         || buffer.getLong(at + FrameFormat.RUN_AT, FrameFormat.ORDER) != config.run()
@@ -286,10 +286,10 @@ final class FrameAssembler implements ControlledFragmentHandler {
     if (now - beganAt > TimeUnit.SECONDS.toNanos(1) && header != null) {
       listener.arriving(header);
     }
-    take(buffer, at, FrameFormat.CONTINUE_BYTES, length, last);
+    consume(buffer, at, FrameFormat.CONTINUE_BYTES, length, last);
   }
 
-  private void take(DirectBuffer buffer, int at, int headBytes, int length, boolean last) {
+  private void consume(DirectBuffer buffer, int at, int headBytes, int length, boolean last) {
     int body = length - headBytes - (last ? FrameFormat.TRAILER_BYTES : 0);
     boolean inRing = has(buffer, at, FrameFormat.IN_RING);
     int inline = inRing ? body - FrameFormat.POINTER_BYTES : body;
@@ -326,9 +326,9 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   private void complete(DirectBuffer buffer, int trailer) {
-    Refusal wrong = digest.checkTrailer(buffer, trailer);
-    if (wrong != null) {
-      refuse(header, wrong, progress() + keyAdvice(wrong, digest.keyed()));
+    Refusal refusal = digest.checkTrailer(buffer, trailer);
+    if (refusal != null) {
+      refuse(header, refusal, progress() + keyAdvice(refusal, digest.keyed()));
       state = State.IDLE;
       return;
     }
@@ -356,7 +356,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   /** Counts and reports the refusal, returns the memory and skips the rest of the frame. */
-  private void refuse(@Nullable FrameHeader whose, Refusal reason, String detail) {
+  private void refuse(@Nullable FrameHeader identity, Refusal reason, String detail) {
     PayloadMemory held = payload;
     payload = null;
     header = null;
@@ -367,9 +367,9 @@ final class FrameAssembler implements ControlledFragmentHandler {
     }
     counters.refused(reason);
     try {
-      listener.refused(whose, reason, detail);
+      listener.refused(identity, reason, detail);
     } catch (RuntimeException e) {
-      ChannelLog.LOG.warn("listener failed on the refusal of {}", whose, e);
+      ChannelLog.LOG.warn("listener failed on the refusal of {}", identity, e);
     }
   }
 

@@ -9,19 +9,20 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 
 /**
- * Keeps a channel alive that runs its media driver itself when the whole process was stopped for a
- * while: by Ctrl+Z, a debugger, or a paused container or virtual machine. Aeron's client and driver
- * would take each other for dead, because neither has sent a heartbeat.
+ * Keeps a channel with an embedded driver alive after the whole process was suspended: by Ctrl+Z, a
+ * debugger, or a paused container or virtual machine. Aeron's client and driver would consider each
+ * other dead, because neither has sent a heartbeat.
  */
 final class SuspendAwareClock implements NanoClock {
-  private final long longest;
+  private final long maxCycleNanos;
   private long last;
   private boolean started;
   private long suspendedNanos;
 
   /** A duty cycle longer than half of the shorter timeout counts as a suspension. */
   SuspendAwareClock(ChannelConfig config) {
-    this.longest = Math.min(config.clientTimeout().toNanos(), config.driverTimeout().toNanos()) / 2;
+    this.maxCycleNanos =
+        Math.min(config.clientTimeout().toNanos(), config.driverTimeout().toNanos()) / 2;
   }
 
   /** The client's time, without suspensions. */
@@ -37,14 +38,14 @@ final class SuspendAwareClock implements NanoClock {
    */
   void beforeDutyCycle(Path controlFile) {
     long now = System.nanoTime();
-    long passed = started ? now - last : 0;
+    long elapsed = started ? now - last : 0;
     last = now;
     started = true;
-    if (passed > longest) {
+    if (elapsed > maxCycleNanos) {
       // What is left is enough for the client to send its own heartbeat.
-      suspendedNanos += passed - longest;
+      suspendedNanos += elapsed - maxCycleNanos;
       writeDriverHeartbeat(controlFile);
-      ChannelLog.LOG.info("this process stood still for {} s", passed / 1_000_000_000);
+      ChannelLog.LOG.info("this process was suspended for {} s", elapsed / 1_000_000_000);
     }
   }
 

@@ -128,7 +128,7 @@ public final class TensorChannel implements AutoCloseable {
     if (to.udp() == null && !endpoint.sharesMemoryWith(to)) {
       throw new IllegalArgumentException(
           to
-              + " accepts shared memory only and does not use the media driver in  "
+              + " accepts shared memory only and does not use the media driver in "
               + config.directory()
               + " (expected a UDP address for a peer on another machine or driver)");
     }

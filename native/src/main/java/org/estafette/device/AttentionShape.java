@@ -7,10 +7,10 @@ import java.util.Locale;
  *
  * @param sequences number of independent sequences
  * @param tokens tokens per sequence
- * @param heads number of heads, each with queries of its own
+ * @param heads number of query heads
  * @param headWidth elements of a query, key or value of one head
- * @param keyHeads number of heads with keys and values of their own, a divisor of {@code heads}:
- *     adjacent heads share them (grouped-query attention)
+ * @param keyHeads number of key/value heads, a divisor of {@code heads}: adjacent heads share them
+ *     (grouped-query attention)
  * @param window number of latest tokens that a token sees, itself included
  */
 public record AttentionShape(
@@ -39,7 +39,7 @@ public record AttentionShape(
     }
   }
 
-  /** Every head has keys and values of its own, and every token sees all before it. */
+  /** Plain multi-head attention, without grouped queries or a sliding window. */
   public AttentionShape(int sequences, int tokens, int heads, int headWidth) {
     this(sequences, tokens, heads, headWidth, heads, Integer.MAX_VALUE);
   }
@@ -69,7 +69,7 @@ public record AttentionShape(
     return heads / keyHeads;
   }
 
-  /** Whether some tokens do not see all before them. */
+  /** Whether the sliding window masks any token. */
   public boolean isWindowed() {
     return window < tokens;
   }

@@ -22,7 +22,7 @@ public interface CodecOps {
     return CpuCodecOps.INSTANCE;
   }
 
-  /** Bytes that {@link #quantize} writes if it sends so many elements. */
+  /** Bytes that {@link #quantize} writes for this number of sent elements. */
   static long bytes(int bits, long elements) {
     return bits <= 2
         ? BinQuantizer.of(bits).bytes(elements)
@@ -31,7 +31,7 @@ public interface CodecOps {
 
   /**
    * Rounds the blocks {@code first}, {@code first + every}, … of the part. The others are held
-   * back: C makes zeros of them.
+   * back: C maps them to zero.
    *
    * @param bits 1 or 2 ({@link BinQuantizer}), 4 or 8 ({@link BlockQuantizer#encode})
    * @param first less than {@code every}

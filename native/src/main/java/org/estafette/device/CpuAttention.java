@@ -132,7 +132,8 @@ final class CpuAttention {
    * Processes the last block first: without a window it covers all keys and values, so it can
    * initialise their gradients, and the other blocks accumulate.
    *
-   * @param initialise whether the gradients of keys and values are not there yet
+   * @param initialise whether the gradients of keys and values are overwritten instead of
+   *     accumulated
    */
   private void headBackward(
       long dq,

@@ -43,8 +43,8 @@ public final class CpuDevice implements Device {
   }
 
   /**
-   * With mixed precision for {@link #multiply}. Attention and convolutions stay in float32: their
-   * products are too small to pay for rounding the operands.
+   * Uses {@code layers}, which may be mixed-precision, for {@link #multiply}. Attention and
+   * convolutions stay in float32: their products are too small to pay for rounding the operands.
    */
   CpuDevice(Gemm gemm, Gemm layers, RowKernels rows) {
     this.gemm = gemm;

@@ -55,7 +55,7 @@ public interface DecoderOps {
    * RMS norm of the heads at the beginning of each row, in place.
    *
    * @param x begins with the first row's first head; the rest of a row stays as it is
-   * @param kept receives the heads as they were: rows × heads × headWidth elements
+   * @param kept receives the original heads: rows × heads × headWidth elements
    * @param rstd rows × heads values
    * @param gamma headWidth elements, for all heads
    * @param rowWidth elements from one row to the next
@@ -110,18 +110,19 @@ public interface DecoderOps {
    */
   void swiGlu(DeviceVector out, DeviceVector x, int rows, int width);
 
-  /** Gradient of {@link #swiGlu}: the derivatives in x become the gradient of what x was. */
+  /** Gradient of {@link #swiGlu}: the derivatives in x become the gradient of the original x. */
   void swiGluBackward(DeviceVector x, DeviceVector dOut, int rows, int width);
 
   /**
-   * Attention of a single token, the last of a text whose keys and values are kept.
+   * Attention of the last token of a sequence, with cached keys and values.
    *
    * @param out heads × headWidth elements
    * @param queries likewise
    * @param keys tokens × keyWidth elements
    * @param values likewise
    * @param scratch heads × tokens elements
-   * @param tokens of the text, the last one included; {@link AttentionShape#tokens} is not read
+   * @param tokens sequence length, including the last token; {@link AttentionShape#tokens} is not
+   *     read
    */
   void attendLast(
       DeviceVector out,

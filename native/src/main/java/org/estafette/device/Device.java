@@ -25,8 +25,7 @@ public interface Device extends AutoCloseable {
   String description();
 
   /**
-   * How much of the device is in use; null for the CPU, whose memory and time belong to processes,
-   * and if the device does not tell.
+   * Memory use and utilisation; null if unknown, and for the CPU, which is measured per process.
    */
   default @Nullable DeviceUse use() {
     return null;
@@ -46,7 +45,7 @@ public interface Device extends AutoCloseable {
   /** The operations of decoders like Llama: RMS norm, rotary positions, SwiGLU. */
   DecoderOps decoder();
 
-  /** The kernels of compression; by default the CPU's. */
+  /** The compression kernels; by default the CPU's. */
   default CodecOps codecs() {
     return CodecOps.host();
   }
@@ -99,8 +98,8 @@ public interface Device extends AutoCloseable {
   void synchronize();
 
   /**
-   * The same memory as a vector of the host, if the host can read and write it directly; null
-   * otherwise. Not to be used after the arena is closed.
+   * The same memory as a host vector, if the host can read and write it directly; null otherwise.
+   * Not to be used after the arena is closed.
    */
   default @Nullable Float32Vector onHost(DeviceVector x) {
     return null;

@@ -3,8 +3,8 @@ package org.estafette.device;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if an error has made a device unusable for the rest of this process: only another process
- * can go on. The message says what happened.
+ * Thrown if an error has made a device unusable for the rest of this process. The message says what
+ * happened.
  */
 public final class DeviceLostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ public final class DeviceLostException extends RuntimeException {
    * @param cause the device's error
    */
   public DeviceLostException(Throwable cause) {
-    super(cause.getMessage() + "; this process can use no GPU any more: start it again", cause);
+    super(cause.getMessage() + "; this process can no longer use any GPU: restart it", cause);
   }
 
   /** The first one in a chain of causes; null if there is none. */

@@ -31,7 +31,7 @@ public interface DeviceProvider {
   /**
    * The state of one library or processor.
    *
-   * @param name of the library or processor
+   * @param what name of the library or processor
    * @param there whether it is usable
    * @param found location and version, or what is missing and what to do
    */

@@ -27,8 +27,8 @@ public final class Devices {
    *
    * @param name {@code auto} (a GPU if there is one, otherwise the CPU), {@code cpu} or {@code
    *     cuda:N}
-   * @param precision compute precision. A CPU without units for bfloat16 emulates it if it is
-   *     named, and takes float32 for {@code auto} or without oneDNN
+   * @param precision compute precision. On a CPU without bfloat16 instructions, {@code cpu}
+   *     emulates them and {@code auto} falls back to float32. Without oneDNN, both use float32
    * @throws IllegalArgumentException if there is no such device; the message says what to do
    */
   public static Device open(String name, ComputePrecision precision) {
@@ -55,10 +55,10 @@ public final class Devices {
    *
    * @throws IllegalArgumentException if there is no GPU for {@code cuda:*}
    */
-  public static List<String> named(String words) {
+  public static List<String> named(String setting) {
     List<String> names = new ArrayList<>();
-    for (String word : words.split(",", -1)) {
-      String name = word.strip();
+    for (String entry : setting.split(",", -1)) {
+      String name = entry.strip();
       if (!name.endsWith(":*")) {
         names.add(name);
         continue;
@@ -111,9 +111,7 @@ public final class Devices {
     return new CpuDevice(exact, mixed.isPresent() ? mixed.get() : exact, RowKernels.best());
   }
 
-  /**
-   * The precision in which a device is fastest: bfloat16 on GPUs, and on CPUs with units for it.
-   */
+  /** The precision in which a device is fastest: bfloat16 on GPUs, and on CPUs that support it. */
   public static ComputePrecision fastestPrecision(String name) {
     boolean cpu =
         name.equals("cpu")

@@ -19,7 +19,7 @@ public final class HostMemory {
     if (ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system
         && resident != Long.MAX_VALUE) {
-      // The JVM knows the container's limit. What its files keep in memory does not count.
+      // The JVM knows the container's limit. The page cache is not counted.
       return Math.min(machine, Math.max(0, system.getTotalMemorySize() - resident));
     }
     return machine;

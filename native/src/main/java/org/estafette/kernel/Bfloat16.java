@@ -17,16 +17,16 @@ final class Bfloat16 {
 
   /** Rounds n floats and writes them in two bytes each. */
   static void narrow(long from, long to, int n) {
-    for (int i = BlockQuantizer.FAST ? Bfloat16Vector.narrow(from, to, n) : 0; i < n; i++) {
-      short half = (short) (bits(VectorsMemory.get(from + 4L * i)) >>> 16);
-      VectorsMemory.ALL.set(ValueLayout.JAVA_SHORT, to + 2L * i, half);
+    for (int i = BlockQuantizer.VECTORIZED ? Bfloat16Vector.narrow(from, to, n) : 0; i < n; i++) {
+      short half = (short) (bits(RawMemory.get(from + 4L * i)) >>> 16);
+      RawMemory.ALL.set(ValueLayout.JAVA_SHORT, to + 2L * i, half);
     }
   }
 
   /** Rounds n floats and writes them as floats. */
   static void round(long from, long to, int n) {
-    for (int i = BlockQuantizer.FAST ? Bfloat16Vector.round(from, to, n) : 0; i < n; i++) {
-      VectorsMemory.set(to + 4L * i, Float.intBitsToFloat(bits(VectorsMemory.get(from + 4L * i))));
+    for (int i = BlockQuantizer.VECTORIZED ? Bfloat16Vector.round(from, to, n) : 0; i < n; i++) {
+      RawMemory.set(to + 4L * i, Float.intBitsToFloat(bits(RawMemory.get(from + 4L * i))));
     }
   }
 }

@@ -5,7 +5,9 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The loops of {@link Bfloat16} over whole vectors; each returns how many elements it did. */
+/**
+ * The loops of {@link Bfloat16} over whole vectors; each returns how many elements it processed.
+ */
 final class Bfloat16Vector {
   private static final VectorSpecies<Short> HALVES =
       VectorSpecies.of(short.class, VectorShape.forBitSize(Short.SIZE * Lanes.L));

@@ -1,46 +1,46 @@
 package org.estafette.kernel;
 
-import static org.estafette.kernel.VectorsMemory.ALL;
-import static org.estafette.kernel.VectorsMemory.get;
-import static org.estafette.kernel.VectorsMemory.set;
+import static org.estafette.kernel.RawMemory.ALL;
+import static org.estafette.kernel.RawMemory.get;
+import static org.estafette.kernel.RawMemory.set;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
 /**
- * Float32 vectors in one or two bits for each element, with error feedback.
+ * Quantizes float32 vectors to one or two bits per element, with error feedback.
  *
  * <p>Each block of {@value #BLOCK} elements is split at its mean, for two bits each part again at
  * its own mean, and every element becomes the mean of its part: BinGrad-b (arXiv 2002.11082),
- * applied once or twice. This keeps the block's mean and is a projection, so the error is never
- * longer than the vector. With the error e and a push Δ,
+ * applied once or twice. This keeps the block's mean and is a projection, so the error's norm never
+ * exceeds the vector's. With the error e and a push Δ,
  *
  * <pre>
  * e ← e + Δ,  Δ ← Q(e),  e ← e − Δ
  * </pre>
  *
- * <p>Encoded, a block is the means of its 2 or 4 parts, from the lowest on, then for each split a
- * bit for each element: whether it is in the upper part. Bits fill bytes from the lowest on.
+ * <p>Encoded, a block is the means of its 2 or 4 parts, in ascending order, then for each split a
+ * bit for each element: whether it is in the upper part. Bits are packed least significant first.
  *
- * <p>Addresses are those of float32 elements in memory of the caller's. Thread-safe.
+ * <p>Addresses point to float32 elements owned by the caller. Thread-safe.
  */
 public final class BinQuantizer {
   /** Elements that share their levels. */
   public static final int BLOCK = 2048;
 
-  /** Partial sums, so that vectors of 8 and 16 lanes add in the same order as single elements. */
+  /** Partial sums, so that vectors of 8 and 16 lanes add in the same order as the scalar loop. */
   static final int SUMS = 16;
 
-  private static final BinQuantizer ONE = new BinQuantizer(1, BlockQuantizer.FAST);
-  private static final BinQuantizer TWO = new BinQuantizer(2, BlockQuantizer.FAST);
+  private static final BinQuantizer ONE = new BinQuantizer(1, BlockQuantizer.VECTORIZED);
+  private static final BinQuantizer TWO = new BinQuantizer(2, BlockQuantizer.VECTORIZED);
 
   private final int bits;
-  private final boolean fast;
+  private final boolean vectorized;
 
   /**
-   * The quantizer with so many bits for each element.
+   * The quantizer for a bit width.
    *
-   * @throws IllegalArgumentException unless they are 1 or 2
+   * @throws IllegalArgumentException unless it is 1 or 2
    */
   public static BinQuantizer of(int bits) {
     return switch (bits) {
@@ -50,13 +50,15 @@ public final class BinQuantizer {
     };
   }
 
-  /** With vectors for whole blocks, or element by element. */
-  BinQuantizer(int bits, boolean fast) {
+  /**
+   * @param vectorized whether to use the Vector API
+   */
+  BinQuantizer(int bits, boolean vectorized) {
     this.bits = bits;
-    this.fast = fast;
+    this.vectorized = vectorized;
   }
 
-  /** Bytes of an encoded vector of so many elements. */
+  /** Bytes of an encoded vector of {@code length} elements. */
   public long bytes(long length) {
     long rest = length % BLOCK;
     return length / BLOCK * blockBytes(BLOCK) + (rest == 0 ? 0 : blockBytes((int) rest));
@@ -86,7 +88,7 @@ public final class BinQuantizer {
   }
 
   private void encodeBlock(long error, long x, int n, long to) {
-    boolean vectors = fast && n == BLOCK;
+    boolean vectors = vectorized && n == BLOCK;
     long e = error == 0 ? x : error;
     if (error != 0) {
       OuterKernels.best().axpy(error, x, n, 1);
@@ -143,24 +145,24 @@ public final class BinQuantizer {
     if (bits == 1) {
       return new Parts(middle, low, high, finite(low, high));
     }
-    Above most = above(x, n, low, vectors);
-    Above least = above(x, n, high, vectors);
+    Above aboveLow = above(x, n, low, vectors);
+    Above aboveHigh = above(x, n, high, vectors);
     return new Parts(
         middle,
         low,
         high,
         finite(
-            mean(all.sum() - most.sum(), n - most.count(), low),
-            mean(most.sum() - upper.sum(), most.count() - upper.count(), low),
-            mean(upper.sum() - least.sum(), upper.count() - least.count(), high),
-            mean(least.sum(), least.count(), high)));
+            mean(all.sum() - aboveLow.sum(), n - aboveLow.count(), low),
+            mean(aboveLow.sum() - upper.sum(), aboveLow.count() - upper.count(), low),
+            mean(upper.sum() - aboveHigh.sum(), upper.count() - aboveHigh.count(), high),
+            mean(aboveHigh.sum(), aboveHigh.count(), high)));
   }
 
   private static float mean(double sum, int count, float otherwise) {
     return count == 0 ? otherwise : (float) (sum / count);
   }
 
-  /** Zeros where a sum is beyond float32: the error keeps such a block. */
+  /** Returns zeros if a sum overflows float32, so that the block stays in the error buffer. */
   private static float[] finite(float... means) {
     for (float mean : means) {
       if (!Float.isFinite(mean)) {
@@ -197,7 +199,7 @@ public final class BinQuantizer {
    * Decodes a vector.
    *
    * @param from exactly {@link #bytes} bytes, not in {@code x}
-   * @throws IllegalArgumentException if there are more or fewer
+   * @throws IllegalArgumentException if the size differs
    */
   public void decode(MemorySegment from, long x, long length) {
     if (from.byteSize() != bytes(length)) {
@@ -217,7 +219,7 @@ public final class BinQuantizer {
   }
 
   private void decodeBlock(long upper, float[] means, long x, int n) {
-    if (fast && n == BLOCK) {
+    if (vectorized && n == BLOCK) {
       BinQuantizerVector.decode(upper, means, x);
       return;
     }

@@ -10,13 +10,13 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorMask;
 import jdk.incubator.vector.VectorOperators;
 
-/** Whole blocks of {@link BinQuantizer}, bit for bit as it does them element by element. */
+/** Vector loops for full blocks of {@link BinQuantizer}, bit-identical to its scalar loops. */
 final class BinQuantizerVector {
   private static final int BLOCK = BinQuantizer.BLOCK;
 
   private BinQuantizerVector() {}
 
-  /** Adds the elements from {@code limit} on to sixteen sums; returns how many they are. */
+  /** Adds the elements at or above {@code limit} to sixteen sums; returns their count. */
   static int above(long x, float limit, float[] sums) {
     int count = 0;
     for (int half = 0; half < BinQuantizer.SUMS; half += WIDTH) {
@@ -70,16 +70,16 @@ final class BinQuantizerVector {
 
   private static void put(long mask, long to) {
     if (WIDTH == 16) {
-      VectorsMemory.ALL.set(ValueLayout.JAVA_SHORT_UNALIGNED, to, (short) mask);
+      RawMemory.ALL.set(ValueLayout.JAVA_SHORT_UNALIGNED, to, (short) mask);
     } else {
-      VectorsMemory.ALL.set(ValueLayout.JAVA_BYTE, to, (byte) mask);
+      RawMemory.ALL.set(ValueLayout.JAVA_BYTE, to, (byte) mask);
     }
   }
 
   private static long mask(long from) {
     return WIDTH == 16
-        ? VectorsMemory.ALL.get(ValueLayout.JAVA_SHORT_UNALIGNED, from) & 0xffffL
-        : VectorsMemory.ALL.get(ValueLayout.JAVA_BYTE, from) & 0xffL;
+        ? RawMemory.ALL.get(ValueLayout.JAVA_SHORT_UNALIGNED, from) & 0xffffL
+        : RawMemory.ALL.get(ValueLayout.JAVA_BYTE, from) & 0xffL;
   }
 
   static void decode(long upper, float[] means, long x) {

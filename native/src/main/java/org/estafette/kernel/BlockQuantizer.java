@@ -1,59 +1,59 @@
 package org.estafette.kernel;
 
-import static org.estafette.kernel.VectorsMemory.ALL;
-import static org.estafette.kernel.VectorsMemory.get;
-import static org.estafette.kernel.VectorsMemory.set;
+import static org.estafette.kernel.RawMemory.ALL;
+import static org.estafette.kernel.RawMemory.get;
+import static org.estafette.kernel.RawMemory.set;
 
 import java.lang.foreign.ValueLayout;
 import java.util.Locale;
 
 /**
- * Float32 vectors on a coarse grid, which take a quarter or an eighth of the bytes to send.
+ * Quantizes float32 vectors to 8 or 4 bits per element.
  *
- * <p>Each block of {@value #BLOCK} elements has a scale of its own, the smallest power of two s =
- * 2ᵉ with max |x| ≤ L·s, where L = 2^(bits − 1) − 1; its elements become l·s with integers |l| ≤ L.
- * Rounding goes up or down at random, so that the mean is right: E[Q(x)] = x (to 2⁻¹⁶·s), and the
- * error of an element is below s. That is QSGD's stochastic rounding (Alistarh et al., 2017,
- * section 3.1) with a block's largest element in place of the vector's norm. As scales are powers
- * of two, every l·s is a float32: what was rounded once is packed and unpacked without loss, and
- * rounding it again changes nothing.
+ * <p>Each block of {@value #BLOCK} elements has its own scale, the smallest power of two s = 2ᵉ
+ * with max |x| ≤ L·s, where L = 2^(bits − 1) − 1; its elements become l·s with integers |l| ≤ L.
+ * Rounding is stochastic and unbiased: E[Q(x)] = x (to 2⁻¹⁶·s), and the error of an element is
+ * below s. That is QSGD's stochastic rounding (Alistarh et al., 2017, section 3.1) with a block's
+ * largest element in place of the vector's norm. As scales are powers of two, every l·s is a
+ * float32: a quantized vector is packed and unpacked without loss, and rounding it again changes
+ * nothing.
  *
  * <p>Packed, a block is the byte e + 127, then its levels in two's complement: a byte each, or the
  * first of two in the low half of a byte.
  *
- * <p>A block with NaN, infinity or more than L·2^(129 − bits) stays as it is, for those who look
- * for that; such a vector has no packed form. Addresses are those of float32 elements in memory of
- * the caller's. Thread-safe.
+ * <p>A block with NaN, infinity or more than L·2^(129 − bits) is left unchanged, so that later
+ * checks detect it; such a vector has no packed form. Addresses point to float32 elements owned by
+ * the caller. Thread-safe.
  */
 public final class BlockQuantizer {
   /** Elements that share a scale. */
   public static final int BLOCK = 256;
 
   /** Below it 2⁻ᵉ would be infinite. */
-  private static final int LEAST_EXPONENT = -126;
+  private static final int MIN_EXPONENT = -126;
 
   /** Whether the vector loops of quantizers can be used here. */
-  static final boolean FAST =
-      OuterKernels.best() != OuterKernels.scalar() && BlockQuantizerVector.possible();
+  static final boolean VECTORIZED =
+      OuterKernels.best() != OuterKernels.scalar() && BlockQuantizerVector.supported();
 
-  private static final BlockQuantizer EIGHT = new BlockQuantizer(8, FAST);
-  private static final BlockQuantizer FOUR = new BlockQuantizer(4, FAST);
+  private static final BlockQuantizer EIGHT = new BlockQuantizer(8, VECTORIZED);
+  private static final BlockQuantizer FOUR = new BlockQuantizer(4, VECTORIZED);
 
-  private final boolean fast;
+  private final boolean vectorized;
   private final int bits;
-  private final int most;
+  private final int maxLevel;
 
-  /** The fraction of L / 2^(bits − 2), which is just below 2. */
-  private final int widest;
+  /** The mantissa bits of L / 2^(bits − 2), which is just below 2. */
+  private final int maxMantissa;
 
-  /** The bits of L·2^(129 − bits); a block with more in it has no grid of finite numbers. */
+  /** The bits of L·2^(129 − bits); a block with a larger element has no grid of finite numbers. */
   private final int limit;
 
   /**
-   * The grid of so many bits.
+   * The quantizer for a bit width.
    *
-   * @param bits of a level: 8 or 4
-   * @throws IllegalArgumentException where they are something else
+   * @param bits bits per element: 8 or 4
+   * @throws IllegalArgumentException for any other width
    */
   public static BlockQuantizer of(int bits) {
     return switch (bits) {
@@ -63,13 +63,15 @@ public final class BlockQuantizer {
     };
   }
 
-  /** With vectors for whole blocks, or element by element. */
-  BlockQuantizer(int bits, boolean fast) {
-    this.fast = fast;
+  /**
+   * @param vectorized whether to use the Vector API
+   */
+  BlockQuantizer(int bits, boolean vectorized) {
+    this.vectorized = vectorized;
     this.bits = bits;
-    this.most = (1 << bits - 1) - 1;
-    this.widest = (1 << 23) - (1 << 25 - bits);
-    this.limit = 254 << 23 | widest;
+    this.maxLevel = (1 << bits - 1) - 1;
+    this.maxMantissa = (1 << 23) - (1 << 25 - bits);
+    this.limit = 254 << 23 | maxMantissa;
   }
 
   /** Bits of a level. */
@@ -80,8 +82,7 @@ public final class BlockQuantizer {
   /**
    * x ← Q(x).
    *
-   * @param key names the random numbers: the same key and vector give the same result, on every
-   *     processor
+   * @param key random seed: the same key and vector give the same result, on every processor
    */
   public void quantize(long x, long length, long key) {
     for (long from = 0; from < length; from += BLOCK) {
@@ -96,23 +97,23 @@ public final class BlockQuantizer {
   private void round(long x, int n, int exponent, long key, long group) {
     float scale = power(exponent);
     float inverse = power(-exponent);
-    if (fast && n == BLOCK) {
-      BlockQuantizerVector.round(x, scale, inverse, most + 1, key, group);
+    if (vectorized && n == BLOCK) {
+      BlockQuantizerVector.round(x, scale, inverse, maxLevel + 1, key, group);
       return;
     }
-    // Four elements share 64 random bits; above zero the way from float to int is down.
-    int above = most + 1;
+    // Four elements share 64 random bits; the offset makes the cast to int round down.
+    int offset = maxLevel + 1;
     long random = 0;
     for (int i = 0; i < n; i++) {
       random = (i & 3) == 0 ? SplitMix64.bits(key, group + (i >> 2)) : random >>> 16;
-      float up = above + (random & 0xffff) * 0x1p-16f;
-      set(x + 4L * i, ((int) (get(x + 4L * i) * inverse + up) - above) * scale);
+      float up = offset + (random & 0xffff) * 0x1p-16f;
+      set(x + 4L * i, ((int) (get(x + 4L * i) * inverse + up) - offset) * scale);
     }
   }
 
-  /** The bits of max |x|; more than those of any number where something is not finite. */
+  /** The bits of max |x|; above those of any finite float if an element is not finite. */
   private int largest(long x, int n) {
-    if (fast && n == BLOCK) {
+    if (vectorized && n == BLOCK) {
       return BlockQuantizerVector.largest(x);
     }
     int largest = 0;
@@ -123,18 +124,19 @@ public final class BlockQuantizer {
   }
 
   /**
-   * The smallest e with max ≤ L·2ᵉ, of the bits of max; L·2ᵉ = (2 − 2^(2 − bits))·2^(e + bits − 2).
+   * The smallest e with max ≤ L·2ᵉ, given the bits of max; L·2ᵉ = (2 − 2^(2 − bits))·2^(e + bits −
+   * 2).
    */
   private int exponent(int largest) {
     int e = (largest >>> 23) - 127 - (bits - 2);
-    return Math.max(LEAST_EXPONENT, (largest & 0x7fffff) > widest ? e + 1 : e);
+    return Math.max(MIN_EXPONENT, (largest & 0x7fffff) > maxMantissa ? e + 1 : e);
   }
 
   private static float power(int exponent) {
     return Float.intBitsToFloat(exponent + 127 << 23);
   }
 
-  /** Bytes of a packed vector of so many elements. */
+  /** Bytes of a packed vector of {@code length} elements. */
   public long packedBytes(long length) {
     long rest = length % BLOCK;
     return length / BLOCK * packedBlock(BLOCK) + (rest == 0 ? 0 : packedBlock((int) rest));
@@ -147,8 +149,8 @@ public final class BlockQuantizer {
   /**
    * Packs a vector that is on the grid.
    *
-   * @param to {@link #packedBytes} bytes, not in the vector
-   * @return false where it is not on the grid: what is at {@code to} is of no use then
+   * @param to {@link #packedBytes} bytes, not overlapping the vector
+   * @return false if it is not on the grid; the output is then undefined
    */
   public boolean pack(long x, long length, long to) {
     long at = to;
@@ -171,7 +173,7 @@ public final class BlockQuantizer {
     float scale = power(exponent);
     float inverse = power(-exponent);
     ALL.set(ValueLayout.JAVA_BYTE, to, (byte) (exponent + 127));
-    if (fast && n == BLOCK) {
+    if (vectorized && n == BLOCK) {
       return BlockQuantizerVector.pack(x, scale, inverse, bits, to + 1);
     }
     int lost = 0;
@@ -179,14 +181,14 @@ public final class BlockQuantizer {
     for (int i = 0; i < n; i++) {
       float v = get(x + 4L * i);
       int level = (int) (v * inverse);
-      // To the bit: −0 is not on the grid either.
+      // Compares bits, because −0 is not on the grid.
       lost |= Float.floatToRawIntBits(level * scale) ^ Float.floatToRawIntBits(v);
       low = put(to + 1, i, n, level, low);
     }
     return lost == 0;
   }
 
-  /** Packs one level; returns what {@code low}, the level before it, is for the next one. */
+  /** Packs one level. {@code low} is the pending low nibble; returns its next value. */
   private int put(long to, int i, int n, int level, int low) {
     if (bits == 8) {
       ALL.set(ValueLayout.JAVA_BYTE, to + i, (byte) level);
@@ -202,12 +204,12 @@ public final class BlockQuantizer {
 
   /**
    * Encodes a vector with error feedback: e ← e + Δ, Δ ← Q(e), e ← e − Δ, where Q rounds to the
-   * nearest multiple of the block's scale. Its error is never longer than the vector. A block that
-   * has no grid of finite numbers stays in e.
+   * nearest multiple of the block's scale. The error's norm never exceeds the vector's. A block
+   * that has no grid of finite numbers stays in e.
    *
    * @param error e, updated; 0 to encode {@code x} alone
    * @param x Δ, replaced by what {@link #unpack} will give; finite
-   * @param to {@link #packedBytes} bytes, not in the vectors
+   * @param to {@link #packedBytes} bytes, not overlapping the vectors
    */
   public void encode(long error, long x, long length, long to) {
     long at = to;
@@ -219,7 +221,7 @@ public final class BlockQuantizer {
   }
 
   private void encodeBlock(long error, long x, int n, long to) {
-    boolean vectors = fast && n == BLOCK;
+    boolean vectors = vectorized && n == BLOCK;
     long e = error == 0 ? x : error;
     if (error != 0) {
       OuterKernels.best().axpy(error, x, n, 1);
@@ -229,15 +231,15 @@ public final class BlockQuantizer {
     float scale = largest > limit ? 0 : power(exponent);
     float inverse = largest > limit ? 0 : power(-exponent);
     ALL.set(ValueLayout.JAVA_BYTE, to, (byte) (largest > limit ? 127 : exponent + 127));
-    int above = most + 1;
+    int offset = maxLevel + 1;
     if (vectors) {
-      BlockQuantizerVector.nearest(error, x, scale, inverse, above, bits, to + 1);
+      BlockQuantizerVector.nearest(error, x, scale, inverse, offset, bits, to + 1);
       return;
     }
     int low = 0;
     for (int i = 0; i < n; i++) {
       float v = get(e + 4L * i);
-      int level = (int) (v * inverse + (above + 0.5f)) - above;
+      int level = (int) (v * inverse + (offset + 0.5f)) - offset;
       float sent = level * scale;
       if (error != 0) {
         set(error + 4L * i, v - sent);
@@ -251,7 +253,7 @@ public final class BlockQuantizer {
    * Unpacks a vector.
    *
    * @param packed {@link #packedBytes} bytes; may begin where {@code x} does
-   * @throws IllegalArgumentException where a scale cannot be; some of {@code x} is written then
+   * @throws IllegalArgumentException if a scale is invalid; {@code x} may be partly written
    */
   public void unpack(long packed, long length, long x) {
     // From the end, since a vector is longer than its packed form.
@@ -265,18 +267,18 @@ public final class BlockQuantizer {
 
   private void unpackBlock(long packed, int n, long x, long block) {
     int exponent = (ALL.get(ValueLayout.JAVA_BYTE, packed) & 255) - 127;
-    if (exponent < LEAST_EXPONENT || exponent > 129 - bits) {
+    if (exponent < MIN_EXPONENT || exponent > 129 - bits) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
               "block %,d of packed levels: exponent=%d (expected %d … %d)",
               block,
               exponent,
-              LEAST_EXPONENT,
+              MIN_EXPONENT,
               129 - bits));
     }
     float scale = power(exponent);
-    if (fast && n == BLOCK) {
+    if (vectorized && n == BLOCK) {
       BlockQuantizerVector.unpack(packed + 1, scale, bits, x);
       return;
     }

@@ -17,7 +17,7 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Whole blocks of {@link BlockQuantizer}, bit for bit as it does them element by element. */
+/** Vector loops for full blocks of {@link BlockQuantizer}, bit-identical to its scalar loops. */
 final class BlockQuantizerVector {
   private static final int BLOCK = BlockQuantizer.BLOCK;
   private static final ByteOrder ORDER = ByteOrder.LITTLE_ENDIAN;
@@ -25,38 +25,38 @@ final class BlockQuantizerVector {
   private static final VectorSpecies<Long> LONGS = VectorSpecies.of(long.class, INTS.vectorShape());
   private static final VectorSpecies<Short> SHORTS =
       VectorSpecies.of(short.class, INTS.vectorShape());
-  private static final LongVector PLACES =
+  private static final LongVector LANE_OFFSETS =
       LongVector.zero(LONGS).addIndex(1).mul(SplitMix64.GOLDEN);
 
-  /** The lanes from the eighth on. */
+  /** Lanes 8 and up. */
   private static final VectorMask<Integer> SECOND =
       VectorMask.fromLong(INTS, WIDTH == 16 ? 0xff00 : 0);
 
-  /** Moves the half byte of each lane to the top of eight in an int: by 28, 24, … 0. */
-  private static final IntVector TO_THE_TOP =
+  /** Shifts that move each lane's nibble to the top of an int. */
+  private static final IntVector NIBBLE_SHIFTS =
       IntVector.fromArray(
           INTS, new int[] {28, 24, 20, 16, 12, 8, 4, 0, 28, 24, 20, 16, 12, 8, 4, 0}, 0);
 
   private BlockQuantizerVector() {}
 
-  /** Whether vectors are as long as these loops need them. */
-  static boolean possible() {
+  /** Whether these loops support the CPU's vector width. */
+  static boolean supported() {
     return WIDTH == 8 || WIDTH == 16;
   }
 
   static int largest(long x) {
     IntVector largest = IntVector.zero(INTS);
     for (int i = 0; i < BLOCK; i += WIDTH) {
-      IntVector bits = IntVector.fromMemorySegment(INTS, VectorsMemory.ALL, x + 4L * i, ORDER);
+      IntVector bits = IntVector.fromMemorySegment(INTS, RawMemory.ALL, x + 4L * i, ORDER);
       largest = largest.max(bits.and(0x7fffffff));
     }
     return largest.reduceLanes(VectorOperators.MAX);
   }
 
   /** A vector of longs has the random numbers of two vectors of floats, in their order. */
-  static void round(long x, float scale, float inverse, int above, long key, long group) {
+  static void round(long x, float scale, float inverse, int offset, long key, long group) {
     for (int i = 0; i < BLOCK; i += 2 * WIDTH) {
-      LongVector z = PLACES.add(key + SplitMix64.GOLDEN * (group + i / 4 + 1));
+      LongVector z = LANE_OFFSETS.add(key + SplitMix64.GOLDEN * (group + i / 4 + 1));
       z = z.lanewise(VectorOperators.XOR, z.lanewise(VectorOperators.LSHR, 30));
       z = z.mul(SplitMix64.FIRST);
       z = z.lanewise(VectorOperators.XOR, z.lanewise(VectorOperators.LSHR, 27));
@@ -67,8 +67,8 @@ final class BlockQuantizerVector {
         long at = x + 4L * (i + half * WIDTH);
         IntVector sixteen =
             (IntVector) random.convertShape(VectorOperators.ZERO_EXTEND_S2I, INTS, half);
-        FloatVector up = toFloat(sixteen).mul(0x1p-16f).add(above);
-        IntVector level = toInt(load(at).mul(inverse).add(up)).sub(above);
+        FloatVector up = toFloat(sixteen).mul(0x1p-16f).add(offset);
+        IntVector level = toInt(load(at).mul(inverse).add(up)).sub(offset);
         store(toFloat(level).mul(scale), at);
       }
     }
@@ -82,7 +82,7 @@ final class BlockQuantizerVector {
     return (IntVector) v.convertShape(VectorOperators.F2I, INTS, 0);
   }
 
-  /** Packs levels of 8 or 4 bits; false where an element is not on the grid. */
+  /** Packs levels of 8 or 4 bits; false if an element is not on the grid. */
   static boolean pack(long x, float scale, float inverse, int bits, long to) {
     IntVector lost = IntVector.zero(INTS);
     for (int i = 0; i < BLOCK; i += WIDTH) {
@@ -97,7 +97,7 @@ final class BlockQuantizerVector {
       if (bits == 8) {
         level
             .convertShape(VectorOperators.I2B, Bytes.SPECIES, 0)
-            .intoMemorySegment(VectorsMemory.ALL, to + i, ORDER);
+            .intoMemorySegment(RawMemory.ALL, to + i, ORDER);
       } else {
         storeHalves(level, to + i / 2);
       }
@@ -108,27 +108,27 @@ final class BlockQuantizerVector {
   /** Stores the lowest four bits of each lane. */
   private static void storeHalves(IntVector levels, long to) {
     IntVector placed =
-        levels.lanewise(VectorOperators.LSHL, 28).lanewise(VectorOperators.LSHR, TO_THE_TOP);
+        levels.lanewise(VectorOperators.LSHL, 28).lanewise(VectorOperators.LSHR, NIBBLE_SHIFTS);
     int both = placed.reduceLanes(VectorOperators.XOR);
     int first = WIDTH == 8 ? both : placed.blend(0, SECOND).reduceLanes(VectorOperators.XOR);
-    VectorsMemory.ALL.set(ValueLayout.JAVA_INT_UNALIGNED, to, first);
+    RawMemory.ALL.set(ValueLayout.JAVA_INT_UNALIGNED, to, first);
     if (WIDTH == 16) {
-      VectorsMemory.ALL.set(ValueLayout.JAVA_INT_UNALIGNED, to + 4, both ^ first);
+      RawMemory.ALL.set(ValueLayout.JAVA_INT_UNALIGNED, to + 4, both ^ first);
     }
   }
 
   /**
-   * Rounds to the nearest multiple of the scale, packs the levels, and leaves in {@code error} what
-   * rounding took away.
+   * Rounds to the nearest multiple of the scale, packs the levels, and leaves the residual in
+   * {@code error}.
    *
-   * @param error has the elements; 0 if {@code x} has them
-   * @param x gets the rounded ones
+   * @param error the input; 0 to read it from {@code x}
+   * @param x receives the rounded elements
    */
   static void nearest(
-      long error, long x, float scale, float inverse, int above, int bits, long to) {
+      long error, long x, float scale, float inverse, int offset, int bits, long to) {
     for (int i = 0; i < BLOCK; i += WIDTH) {
       FloatVector v = load((error == 0 ? x : error) + 4L * i);
-      IntVector level = toInt(v.mul(inverse).add(above + 0.5f)).sub(above);
+      IntVector level = toInt(v.mul(inverse).add(offset + 0.5f)).sub(offset);
       FloatVector sent = toFloat(level).mul(scale);
       if (error != 0) {
         store(v.sub(sent), error + 4L * i);
@@ -137,38 +137,38 @@ final class BlockQuantizerVector {
       if (bits == 8) {
         level
             .convertShape(VectorOperators.I2B, Bytes.SPECIES, 0)
-            .intoMemorySegment(VectorsMemory.ALL, to + i, ORDER);
+            .intoMemorySegment(RawMemory.ALL, to + i, ORDER);
       } else {
         storeHalves(level, to + i / 2);
       }
     }
   }
 
-  /** Unpacks levels of 8 or 4 bits, from the last one on. */
+  /** Unpacks levels of 8 or 4 bits, back to front. */
   static void unpack(long packed, float scale, int bits, long x) {
     for (int i = BLOCK - WIDTH; i >= 0; i -= WIDTH) {
       IntVector level =
           bits == 8
               ? (IntVector)
-                  ByteVector.fromMemorySegment(Bytes.SPECIES, VectorsMemory.ALL, packed + i, ORDER)
+                  ByteVector.fromMemorySegment(Bytes.SPECIES, RawMemory.ALL, packed + i, ORDER)
                       .convertShape(VectorOperators.B2I, INTS, 0)
               : halves(packed + i / 2);
       store(toFloat(level).mul(scale), x + 4L * i);
     }
   }
 
-  /** Each lane gets its half byte, with its sign. */
+  /** Loads one sign-extended nibble per lane. */
   private static IntVector halves(long packed) {
     IntVector eight = IntVector.broadcast(INTS, half(packed));
     IntVector all = WIDTH == 8 ? eight : eight.blend(half(packed + 4), SECOND);
-    return all.lanewise(VectorOperators.LSHL, TO_THE_TOP).lanewise(VectorOperators.ASHR, 28);
+    return all.lanewise(VectorOperators.LSHL, NIBBLE_SHIFTS).lanewise(VectorOperators.ASHR, 28);
   }
 
   private static int half(long packed) {
-    return VectorsMemory.ALL.get(ValueLayout.JAVA_INT_UNALIGNED, packed);
+    return RawMemory.ALL.get(ValueLayout.JAVA_INT_UNALIGNED, packed);
   }
 
-  /** A byte for each float of a vector; there is none where vectors are shorter. */
+  /** One byte per float lane. Loaded lazily: narrower vectors have no such species. */
   private static final class Bytes {
     static final VectorSpecies<Byte> SPECIES =
         VectorSpecies.of(byte.class, VectorShape.forBitSize(8 * WIDTH));

@@ -11,7 +11,7 @@ public final class BundledLibraries {
    *
    * @param folder name for their folder in the user's cache, with library and version
    * @param resources paths of the resources; each may need those before it
-   * @throws IllegalStateException if that is impossible; the message says what to do
+   * @throws IllegalStateException if loading fails; the message says what to do
    */
   public static void load(String folder, String... resources) {
     try (NativeLibraries.Folder target = NativeLibraries.extract(folder, resources)) {

@@ -31,8 +31,7 @@ public final class CoordinateSort {
     for (long done = 0; done < length; done += BLOCK) {
       int n = (int) Math.min(BLOCK, length - done);
       for (int j = 0; j < count; j++) {
-        MemorySegment.copy(
-            VectorsMemory.ALL, ValueLayout.JAVA_FLOAT, xs[j] + 4 * done, rows[j], 0, n);
+        MemorySegment.copy(RawMemory.ALL, ValueLayout.JAVA_FLOAT, xs[j] + 4 * done, rows[j], 0, n);
       }
       sort(n);
       float[] sum = rows[trim];
@@ -42,7 +41,7 @@ public final class CoordinateSort {
       if (count - 2 * trim > 1) {
         scale(sum, share, n);
       }
-      MemorySegment.copy(sum, 0, VectorsMemory.ALL, ValueLayout.JAVA_FLOAT, into + 4 * done, n);
+      MemorySegment.copy(sum, 0, RawMemory.ALL, ValueLayout.JAVA_FLOAT, into + 4 * done, n);
     }
   }
 

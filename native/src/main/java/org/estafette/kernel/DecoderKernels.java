@@ -76,6 +76,8 @@ public interface DecoderKernels {
    */
   void swiGlu(long out, long x, int rows, int width);
 
-  /** Gradient of {@link #swiGlu}: turns the derivatives in x into the gradient of what x was. */
+  /**
+   * Gradient of {@link #swiGlu}: turns the derivatives in x into the gradient of the original x.
+   */
   void swiGluBackward(long x, long dOut, int rows, int width);
 }

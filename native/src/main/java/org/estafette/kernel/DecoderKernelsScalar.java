@@ -3,11 +3,11 @@ package org.estafette.kernel;
 /** {@link DecoderKernels} as scalar loops, with sums and functions in float64. */
 final class DecoderKernelsScalar implements DecoderKernels {
   private static float get(long base, long index) {
-    return VectorsMemory.get(base + 4 * index);
+    return RawMemory.get(base + 4 * index);
   }
 
   private static void set(long base, long index, double value) {
-    VectorsMemory.set(base + 4 * index, (float) value);
+    RawMemory.set(base + 4 * index, (float) value);
   }
 
   @Override

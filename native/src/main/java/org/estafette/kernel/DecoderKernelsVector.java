@@ -199,7 +199,7 @@ final class DecoderKernelsVector implements DecoderKernels {
     for (int r = 0; r < rows; r++) {
       long gate = x + 8L * r * width;
       sigmoids(out + 4L * r * width, gate, width);
-      ofSigmoids(out + 4L * r * width, gate, gate + 4L * width, width);
+      swiGluFromSigmoids(out + 4L * r * width, gate, gate + 4L * width, width);
     }
   }
 
@@ -219,7 +219,7 @@ final class DecoderKernelsVector implements DecoderKernels {
   }
 
   /** out = silu(gate)·up where out contains the sigmoids; gate and up become its derivatives. */
-  private static void ofSigmoids(long out, long gate, long up, int width) {
+  private static void swiGluFromSigmoids(long out, long gate, long up, int width) {
     int bound = Lanes.bound(width);
     for (int i = 0; i < bound; i += Lanes.L) {
       long at = 4L * i;

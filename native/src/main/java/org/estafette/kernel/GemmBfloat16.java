@@ -9,21 +9,21 @@ import java.util.Optional;
 
 /**
  * Matrix products in mixed precision: A and B are rounded to bfloat16, sums and C are float32.
- * Processors without units for that multiply the rounded values in float32, which gives the same
- * numbers but for the order of the sums.
+ * Processors without bfloat16 instructions multiply the rounded values in float32, which gives the
+ * same results except for the summation order.
  *
  * <p>Operands are rounded a tile at a time, so that a thread needs at most 16 MB for them (32 MB
- * without the units), whatever the size of the model. Only a thread's first product of a shape
- * allocates.
+ * without those instructions), whatever the size of the model. Only a thread's first product of a
+ * shape allocates.
  */
 public final class GemmBfloat16 implements Gemm {
   private static final int TILE = 2048;
 
-  /** With a shorter side, rounding the operands costs more than the product gains. */
-  private static final int SHORTEST = 32;
+  /** Below this dimension, rounding the operands costs more than it saves. */
+  private static final int MIN_DIMENSION = 32;
 
-  /** Primitives that a thread keeps: several times as many as a training step has shapes. */
-  private static final int SHAPES = 256;
+  /** Primitives cached per thread: several times as many as a training step has shapes. */
+  private static final int MAX_SHAPES = 256;
 
   private final Gemm exact;
   private final boolean narrow;
@@ -53,7 +53,7 @@ public final class GemmBfloat16 implements Gemm {
         : Optional.empty();
   }
 
-  /** Whether the processor has units for bfloat16, so that this is faster than float32. */
+  /** Whether the processor has bfloat16 instructions, so that this is faster than float32. */
   public boolean accelerated() {
     return narrow;
   }
@@ -86,7 +86,7 @@ public final class GemmBfloat16 implements Gemm {
       float beta,
       long c,
       int ldc) {
-    if (Math.min(m, Math.min(n, k)) < SHORTEST || alpha != 1 || beta != 0 && beta != 1) {
+    if (Math.min(m, Math.min(n, k)) < MIN_DIMENSION || alpha != 1 || beta != 0 && beta != 1) {
       exact.sgemm(transA, transB, m, n, k, alpha, a, lda, b, ldb, beta, c, ldc);
       return;
     }
@@ -133,7 +133,7 @@ public final class GemmBfloat16 implements Gemm {
           return matmuls.get(i);
         }
       }
-      if (matmuls.size() == SHAPES) {
+      if (matmuls.size() == MAX_SHAPES) {
         matmuls.removeFirst().close();
       }
       matmuls.add(

@@ -59,9 +59,9 @@ public final class GemmProviders {
     }
     String used =
         all.stream().filter(GemmProvider::available).findFirst().map(GemmProvider::name).orElse("");
-    return "matrix products are slower, by "
+    return "matrix products are slower with "
         + used
-        + " instead of "
+        + " than with "
         + preferred.name()
         + ": "
         + preferred.reason();

@@ -12,7 +12,7 @@ final class GemmUnavailableException extends Exception {
     super(message, cause);
   }
 
-  /** The message of the innermost cause, which is where a failed loading has its reason. */
+  /** The message of the innermost cause, which says why loading failed. */
   static String rootMessage(Throwable e) {
     Throwable t = e;
     while (t.getCause() != null) {

@@ -10,15 +10,12 @@ package org.estafette.kernel;
  *
  * <p>Started from the Q of a similar matrix, one iteration comes close to the best approximation.
  *
- * <p>Factors are stored column after column, so P takes r·rows elements and Q r·columns. {@link
- * #product} gives the same bits on every machine. Addresses are those of float32 elements in memory
- * of the caller's. Thread-safe; nothing is allocated.
+ * <p>Factors are stored column-major, so P takes r·rows elements and Q r·columns. {@link #product}
+ * gives the same bits on every machine. Addresses point to float32 elements owned by the caller.
+ * Thread-safe; nothing is allocated.
  */
 public final class LowRank {
-  /**
-   * A column that is shorter than this part of what it was before the others were taken out of it
-   * is rounding error.
-   */
+  /** A column whose norm falls below this fraction during orthogonalisation is rounding noise. */
   private static final double DEPENDENT = 1e-5;
 
   private LowRank() {}
@@ -38,7 +35,7 @@ public final class LowRank {
   /**
    * Makes columns orthonormal, one after the other. Those that depend on earlier ones become 0.
    *
-   * @param length of a column
+   * @param length elements per column
    */
   public static void orthonormalize(long p, int length, int rank) {
     OuterKernels kernels = OuterKernels.best();
@@ -68,7 +65,7 @@ public final class LowRank {
       long row = x + 4L * i * columns;
       kernels.fill(row, columns, 0);
       for (int k = 0; k < rank; k++) {
-        float factor = VectorsMemory.get(p + 4L * ((long) k * rows + i));
+        float factor = RawMemory.get(p + 4L * ((long) k * rows + i));
         kernels.axpy(row, q + 4L * k * columns, columns, factor);
       }
     }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Extracts shared libraries from jars on the class path into the user's cache folder. A file is
  * written under a temporary name and renamed, so that processes starting at the same time never
- * load an incomplete library; its size is compared with that in the jar at every start. Where the
- * cache cannot be written, as in containers, a process extracts them for itself.
+ * load an incomplete library; its size is compared with that in the jar at every start. If the
+ * cache cannot be written, as in containers, a process extracts them into a temporary folder.
  */
 final class NativeLibraries {
   /** System property with another cache folder. */
@@ -44,10 +44,10 @@ final class NativeLibraries {
   }
 
   /**
-   * Where libraries are to be loaded from. Close it as soon as they are: the system keeps a loaded
-   * library whose file has gone.
+   * A folder of extracted libraries. Close it once they are loaded: a loaded library outlives its
+   * file.
    *
-   * @param temporary whether nobody else uses it
+   * @param temporary whether closing deletes it
    */
   record Folder(Path path, boolean temporary) implements AutoCloseable {
     Path resolve(String library) {
@@ -131,7 +131,7 @@ final class NativeLibraries {
       }
       Files.deleteIfExists(folder);
     } catch (IOException | UncheckedIOException e) {
-      LOG.debug("{} stays behind", folder, e);
+      LOG.debug("cannot delete {}", folder, e);
     }
   }
 

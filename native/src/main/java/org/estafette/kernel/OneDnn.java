@@ -60,7 +60,7 @@ final class OneDnn {
     static final SymbolLookup SYMBOLS = open();
     static final ThreadLocal<Boolean> ONE_THREAD = ThreadLocal.withInitial(Library::setOneThread);
 
-    /** Looked up through oneDNN: in the OpenMP that it uses, whichever that is. */
+    /** Looked up through oneDNN, to find the OpenMP runtime that it actually uses. */
     private static final MethodHandle SET_THREADS =
         function("omp_set_num_threads", FunctionDescriptor.ofVoid(JAVA_INT));
 

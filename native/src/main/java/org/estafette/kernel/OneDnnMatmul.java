@@ -51,7 +51,7 @@ final class OneDnnMatmul implements AutoCloseable {
   private static final long ENGINE = create("dnnl_engine_create", CPU, 0L);
 
   /**
-   * What a primitive is made for; see {@link Gemm#sgemm}.
+   * The shape that a primitive is compiled for; see {@link Gemm#sgemm}.
    *
    * @param accumulate whether the product is added to C
    */
@@ -78,7 +78,7 @@ final class OneDnnMatmul implements AutoCloseable {
   private final MemorySegment arguments = Arena.ofAuto().allocate(JAVA_LONG, 2L * ARGUMENTS.length);
 
   /**
-   * Has oneDNN generate the code, which takes about a millisecond.
+   * Compiles the primitive, which takes about a millisecond.
    *
    * @param bfloat16 whether A and B are in bfloat16; needs {@link #acceptsBfloat16}
    */
@@ -93,7 +93,7 @@ final class OneDnnMatmul implements AutoCloseable {
     long c = owned.matrix(shape.m(), shape.n(), shape.ldc(), 1, F32);
 
     long attributes = owned.create("primitive_attr");
-    // The library's own scratchpad belongs to a thread, and the cleaner is another one.
+    // The library's own scratchpad belongs to a thread, and the cleaner runs on another.
     check("dnnl_primitive_attr_set_scratchpad_mode", attributes, SCRATCHPAD_OF_USER);
     if (shape.accumulate()) {
       long sum = owned.create("post_ops");
@@ -121,7 +121,7 @@ final class OneDnnMatmul implements AutoCloseable {
     }
   }
 
-  /** The processor's units for bfloat16; empty if it has none. */
+  /** The processor's bfloat16 instruction set; empty if it has none. */
   static String units() {
     return has(ISA_AMX) ? "AMX" : has(ISA_AVX512_BF16) ? "AVX512-BF16" : "";
   }
@@ -142,7 +142,7 @@ final class OneDnnMatmul implements AutoCloseable {
       status = (int) SET_DATA.invokeExact(memories[0], a);
       status |= (int) SET_DATA.invokeExact(memories[1], b);
       status |= (int) SET_DATA.invokeExact(memories[2], c);
-      // With OpenMP, it has finished when it returns.
+      // With OpenMP, execution is synchronous.
       status |= (int) EXECUTE.invokeExact(primitive, stream, ARGUMENTS.length, arguments.address());
     } catch (Throwable e) {
       throw new IllegalStateException("oneDNN's matmul could not be called", e);

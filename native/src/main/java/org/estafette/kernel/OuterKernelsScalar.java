@@ -1,7 +1,7 @@
 package org.estafette.kernel;
 
-import static org.estafette.kernel.VectorsMemory.get;
-import static org.estafette.kernel.VectorsMemory.set;
+import static org.estafette.kernel.RawMemory.get;
+import static org.estafette.kernel.RawMemory.set;
 
 /** The scalar reference implementation of {@link OuterKernels}. */
 final class OuterKernelsScalar implements OuterKernels {

@@ -16,11 +16,11 @@ final class OuterKernelsVectorLoops {
   private OuterKernelsVectorLoops() {}
 
   static FloatVector load(long address) {
-    return FloatVector.fromMemorySegment(FLOATS, VectorsMemory.ALL, address, ORDER);
+    return FloatVector.fromMemorySegment(FLOATS, RawMemory.ALL, address, ORDER);
   }
 
   static void store(FloatVector v, long address) {
-    v.intoMemorySegment(VectorsMemory.ALL, address, ORDER);
+    v.intoMemorySegment(RawMemory.ALL, address, ORDER);
   }
 
   static void fill(long x, int n, float value) {

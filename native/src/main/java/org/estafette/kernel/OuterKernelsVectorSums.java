@@ -33,9 +33,9 @@ final class OuterKernelsVectorSums {
       long o = from + 4L * i;
       float sum = 0;
       for (int j = 0; j < count; j++) {
-        sum = Math.fma((float) weights[j], VectorsMemory.get(xs[j] + o), sum);
+        sum = Math.fma((float) weights[j], RawMemory.get(xs[j] + o), sum);
       }
-      VectorsMemory.set(into + o, sum);
+      RawMemory.set(into + o, sum);
     }
   }
 
@@ -86,8 +86,7 @@ final class OuterKernelsVectorSums {
   /** Adds the remaining products from element {@code from}, and returns the total. */
   private static double rest(double[] sums, long a, long b, long from, long length) {
     for (long i = from; i < length; i++) {
-      sums[(int) (i - from)] +=
-          (double) VectorsMemory.get(a + 4 * i) * VectorsMemory.get(b + 4 * i);
+      sums[(int) (i - from)] += (double) RawMemory.get(a + 4 * i) * RawMemory.get(b + 4 * i);
     }
     return OuterKernelsScalar.tree(sums);
   }
@@ -99,7 +98,7 @@ final class OuterKernelsVectorSums {
 
     private static DoubleVector widen(long address) {
       return (DoubleVector)
-          FloatVector.fromMemorySegment(F, VectorsMemory.ALL, address, ORDER).castShape(D, 0);
+          FloatVector.fromMemorySegment(F, RawMemory.ALL, address, ORDER).castShape(D, 0);
     }
 
     static double dot(long a, long b, long length) {
@@ -132,7 +131,7 @@ final class OuterKernelsVectorSums {
 
     private static DoubleVector widen(long address) {
       return (DoubleVector)
-          FloatVector.fromMemorySegment(F, VectorsMemory.ALL, address, ORDER).castShape(D, 0);
+          FloatVector.fromMemorySegment(F, RawMemory.ALL, address, ORDER).castShape(D, 0);
     }
 
     private static DoubleVector product(DoubleVector sum, long p, long q) {

@@ -10,7 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 
 /**
- * Holds back the signals with which profilers interrupt a thread, on Linux x86-64.
+ * Blocks the signals with which profilers interrupt a thread, on Linux x86-64.
  *
  * <p>For a long inner dimension, oneDNN's sgemm points the stack pointer at a buffer on the C heap.
  * A signal handler that runs meanwhile overwrites what lies below that buffer.

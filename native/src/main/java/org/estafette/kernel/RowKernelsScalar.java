@@ -7,11 +7,11 @@ final class RowKernelsScalar implements RowKernels {
   private static final double GELU_CUBE = 0.044715;
 
   private static float get(long base, long index) {
-    return VectorsMemory.get(base + 4 * index);
+    return RawMemory.get(base + 4 * index);
   }
 
   private static void set(long base, long index, double value) {
-    VectorsMemory.set(base + 4 * index, (float) value);
+    RawMemory.set(base + 4 * index, (float) value);
   }
 
   private static void add(long base, long index, double value) {

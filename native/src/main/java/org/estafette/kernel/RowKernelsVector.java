@@ -69,7 +69,7 @@ final class RowKernelsVector implements RowKernels {
     return Lanes.sum(s0.add(s1).add(s2.add(s3)));
   }
 
-  /** out[j] = Σ in[i]·matrix[i, j]: four rows at a time, so that out is seldom read and written. */
+  /** out[j] = Σ in[i]·matrix[i, j]: four rows at a time, so that out is accessed less often. */
   private static void multiplyByColumns(
       long out, long in, long matrix, int ld, int inputs, int outputs) {
     int i = inputs % 4;

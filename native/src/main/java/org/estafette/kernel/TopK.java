@@ -1,8 +1,8 @@
 package org.estafette.kernel;
 
-import static org.estafette.kernel.VectorsMemory.ALL;
-import static org.estafette.kernel.VectorsMemory.get;
-import static org.estafette.kernel.VectorsMemory.set;
+import static org.estafette.kernel.RawMemory.ALL;
+import static org.estafette.kernel.RawMemory.get;
+import static org.estafette.kernel.RawMemory.set;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -10,8 +10,8 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * The largest elements of a float32 vector in a hundredth of its bytes: top-k sparsification with
- * error feedback, and two bits for each value, as in SparseLoCo (arXiv 2508.15706).
+ * Compresses a float32 vector about 100-fold: top-k sparsification with error feedback, and two
+ * bits for each value, as in SparseLoCo (arXiv 2508.15706).
  *
  * <p>With the error e and a push Δ,
  *
@@ -21,18 +21,18 @@ import java.util.Locale;
  * e ← e − s,  Δ ← s
  * </pre>
  *
- * Each value is sent as the mean of its {@linkplain Levels bin}. Of equal elements the first ones
- * are taken; zeros never.
+ * Each value is sent as the mean of its {@linkplain Levels bin}. Ties go to the lower index; zeros
+ * are never sent.
  *
  * <p>Encoded, a section of at most {@value #SECTION} elements is: the number of values (4 bytes),
- * the parameter r of the Rice code (1), the bins' means (16), and for each value the distance from
- * the one before in Rice code and the bin (2 bits). Bits fill bytes from the lowest on.
+ * the parameter r of the Rice code (1), the bins' means (16), and for each value the Rice-coded gap
+ * to the previous index and the bin (2 bits). Bits are packed least significant first.
  *
- * <p>Addresses are those of float32 elements in memory of the caller's. Instances are not
- * thread-safe; {@link #decode} is.
+ * <p>Addresses point to float32 elements owned by the caller. Instances are not thread-safe; {@link
+ * #decode} is.
  */
 public final class TopK {
-  /** Elements of which the largest are chosen together. */
+  /** Elements per chunk; top-k is applied to each chunk. */
   public static final int CHUNK = 4096;
 
   /** Elements that share their bins and a count. */
@@ -40,7 +40,7 @@ public final class TopK {
 
   private static final int BINS = 4;
   private static final double BIN_IN_SIGMAS = 1.5;
-  private static final int HEAD = 5 + 4 * BINS;
+  private static final int HEADER_BYTES = 5 + 4 * BINS;
 
   /** How values are put into four bins. */
   public enum Levels {
@@ -50,12 +50,12 @@ public final class TopK {
     SIGMA
   }
 
-  private final boolean fast;
+  private final boolean vectorized;
   private final int chunk;
   private final int most;
   private final Levels levels;
   private final int[] magnitudes;
-  private int[] places = {};
+  private int[] indices = {};
   private float[] values = {};
   private byte[] bins = {};
   private final float[] means = new float[BINS];
@@ -63,8 +63,8 @@ public final class TopK {
   private final int[] members = new int[BINS];
   private int count;
 
-  /** Where the last chunk's smallest chosen magnitude was: nearly where the next one's is. */
-  private int usual;
+  /** The previous chunk's threshold: a good first guess for the next one. */
+  private int lastThreshold;
 
   /**
    * Keeps {@code most} of every {@code chunk} elements, at least one of a shorter chunk.
@@ -72,11 +72,13 @@ public final class TopK {
    * @throws IllegalArgumentException unless 1 ≤ most ≤ chunk ≤ {@value #CHUNK}
    */
   public TopK(int chunk, int most, Levels levels) {
-    this(chunk, most, levels, BlockQuantizer.FAST);
+    this(chunk, most, levels, BlockQuantizer.VECTORIZED);
   }
 
-  /** With vectors, or element by element. */
-  TopK(int chunk, int most, Levels levels, boolean fast) {
+  /**
+   * @param vectorized whether to use the Vector API
+   */
+  TopK(int chunk, int most, Levels levels, boolean vectorized) {
     if (most < 1 || most > chunk || chunk > CHUNK) {
       throw new IllegalArgumentException(
           String.format(
@@ -86,7 +88,7 @@ public final class TopK {
               chunk,
               CHUNK));
     }
-    this.fast = fast;
+    this.vectorized = vectorized;
     this.levels = levels;
     this.chunk = chunk;
     this.most = most;
@@ -98,18 +100,18 @@ public final class TopK {
     return chunk;
   }
 
-  /** How many are kept of a chunk of n elements. */
+  /** Number of elements kept from a chunk of n. */
   public int most(int n) {
     return Math.max(1, (int) Math.round((double) most * n / chunk));
   }
 
-  /** Most bytes that {@link #encode} writes for so many elements. */
+  /** Maximum bytes that {@link #encode} writes for {@code length} elements. */
   public long mostBytes(long length) {
     long bytes = 0;
     for (long from = 0; from < length; from += section()) {
       int n = (int) Math.min(section(), length - from);
       long values = (long) (n / chunk) * most + (n % chunk == 0 ? 0 : most(n % chunk));
-      bytes += HEAD + (values * (rice(n, values) + 7) + 7) / 8;
+      bytes += HEADER_BYTES + (values * (rice(n, values) + 7) + 7) / 8;
     }
     return bytes;
   }
@@ -142,11 +144,11 @@ public final class TopK {
       quantize();
       at += write(at, n);
       for (int j = 0; j < count; j++) {
-        long place = 4L * places[j];
+        long index = 4L * indices[j];
         float sent = means[bins[j]];
-        set(x + 4 * from + place, sent);
+        set(x + 4 * from + index, sent);
         if (error != 0) {
-          set(e + place, get(e + place) - sent);
+          set(e + index, get(e + index) - sent);
         }
       }
     }
@@ -157,8 +159,8 @@ public final class TopK {
    * Encodes elements that a GPU has chosen, and replaces their values by what {@link #decode} will
    * return.
    *
-   * @param chosen for each chunk {@code most(chunk())} pairs of a place in the vector, or −1 for
-   *     none, and the bits of a value; in the order of their places
+   * @param chosen for each chunk {@code most(chunk())} pairs of an index into the vector, or −1 for
+   *     none, and the bits of a value; sorted by index
    * @return bytes written
    */
   public long encodeChosen(int[] chosen, int length, long to) {
@@ -171,7 +173,7 @@ public final class TopK {
       count = 0;
       for (int i = first; i < end; i++) {
         if (chosen[2 * i] >= 0) {
-          places[count] = chosen[2 * i] - from;
+          indices[count] = chosen[2 * i] - from;
           values[count++] = Float.intBitsToFloat(chosen[2 * i + 1]);
         }
       }
@@ -187,7 +189,7 @@ public final class TopK {
     return at - to;
   }
 
-  /** Finds the places and values of the largest elements; leaves zeros in {@code x}. */
+  /** Finds the indices and values of the largest elements; leaves zeros in {@code x}. */
   private void choose(long error, long x, int length) {
     count = 0;
     for (int from = 0; from < length; from += chunk) {
@@ -205,16 +207,16 @@ public final class TopK {
   }
 
   private void reserve(int size) {
-    if (places.length < size) {
-      int room = Math.max(size, 2 * places.length);
-      places = Arrays.copyOf(places, room);
-      values = Arrays.copyOf(values, room);
-      bins = Arrays.copyOf(bins, room);
+    if (indices.length < size) {
+      int capacity = Math.max(size, 2 * indices.length);
+      indices = Arrays.copyOf(indices, capacity);
+      values = Arrays.copyOf(values, capacity);
+      bins = Arrays.copyOf(bins, capacity);
     }
   }
 
   /**
-   * Fills {@link #magnitudes} with the bits of |x|, which are in the same order; returns the
+   * Fills {@link #magnitudes} with the bits of |x|, which sort like the values; returns the
    * largest.
    *
    * @param push is first added to x and cleared, unless the address is 0
@@ -222,7 +224,7 @@ public final class TopK {
   private int measure(long x, long push, int n) {
     int largest = 0;
     int done = 0;
-    if (fast) {
+    if (vectorized) {
       done = n & -16;
       largest = TopKVector.measure(x, push, done, magnitudes);
     }
@@ -248,7 +250,8 @@ public final class TopK {
       high = 0;
     } else {
       above = 0;
-      long guess = usual > 0 && usual < largest ? usual : largest - (1 << 24);
+      long guess =
+          lastThreshold > 0 && lastThreshold < largest ? lastThreshold : largest - (1 << 24);
       int step = 1 << 17;
       boolean bracketed = false;
       while (above != wanted && high - low > 1) {
@@ -266,7 +269,7 @@ public final class TopK {
         }
         step = Math.min(4 * step, 1 << 26);
       }
-      usual = high;
+      lastThreshold = high;
     }
     take(x, n, from, high, wanted - above);
   }
@@ -274,7 +277,7 @@ public final class TopK {
   private int above(int limit, int n) {
     int found = 0;
     int done = 0;
-    if (fast) {
+    if (vectorized) {
       done = n & -16;
       found = TopKVector.above(magnitudes, done, limit);
     }
@@ -288,22 +291,22 @@ public final class TopK {
   private void take(long x, int n, int from, int limit, int equal) {
     int ties = limit == 0 ? 0 : equal;
     int before = count;
-    if (fast && ties == 0) {
-      count = TopKVector.above(magnitudes, n & -16, limit, from, places, count);
+    if (vectorized && ties == 0) {
+      count = TopKVector.above(magnitudes, n & -16, limit, from, indices, count);
       for (int i = n & -16; i < n; i++) {
         if (magnitudes[i] > limit) {
-          places[count++] = from + i;
+          indices[count++] = from + i;
         }
       }
     } else {
       for (int i = 0; i < n; i++) {
         if (magnitudes[i] > limit || magnitudes[i] == limit && ties-- > 0) {
-          places[count++] = from + i;
+          indices[count++] = from + i;
         }
       }
     }
     for (int j = before; j < count; j++) {
-      values[j] = get(x + 4L * (places[j] - from));
+      values[j] = get(x + 4L * (indices[j] - from));
     }
   }
 
@@ -325,11 +328,11 @@ public final class TopK {
       }
     } else {
       for (int j = 0; j < count; j++) {
-        bins[j] = (byte) (2 * reaches(values[j], all));
+        bins[j] = (byte) (2 * atLeast(values[j], all));
       }
       average(all);
       for (int j = 0; j < count; j++) {
-        bins[j] += (byte) reaches(values[j], centres[bins[j]]);
+        bins[j] += (byte) atLeast(values[j], centres[bins[j]]);
       }
     }
     average(all);
@@ -339,12 +342,12 @@ public final class TopK {
   }
 
   /** 1 if the value is at least the limit, else 0. A branch would be mispredicted half the time. */
-  private static int reaches(double value, double limit) {
+  private static int atLeast(double value, double limit) {
     return (int) (~Double.doubleToRawLongBits(value - limit) >>> 63);
   }
 
   /** Sets the centre of each bin to the mean of its values. */
-  private void average(double ofEmpty) {
+  private void average(double fallback) {
     Arrays.fill(centres, 0);
     Arrays.fill(members, 0);
     for (int j = 0; j < count; j++) {
@@ -352,7 +355,7 @@ public final class TopK {
       members[bins[j]]++;
     }
     for (int bin = 0; bin < BINS; bin++) {
-      centres[bin] = members[bin] == 0 ? ofEmpty : centres[bin] / members[bin];
+      centres[bin] = members[bin] == 0 ? fallback : centres[bin] / members[bin];
     }
   }
 
@@ -363,13 +366,13 @@ public final class TopK {
     for (int bin = 0; bin < BINS; bin++) {
       ALL.set(ValueLayout.JAVA_FLOAT_UNALIGNED, to + 5 + 4 * bin, count == 0 ? 0 : means[bin]);
     }
-    long at = to + HEAD;
+    long at = to + HEADER_BYTES;
     long bits = 0;
     int filled = 0;
     int next = 0;
     for (int j = 0; j < count; j++) {
-      int distance = places[j] - next;
-      next = places[j] + 1;
+      int distance = indices[j] - next;
+      next = indices[j] + 1;
       filled += distance >>> r;
       while (filled >= 32) {
         ALL.set(ValueLayout.JAVA_INT_UNALIGNED, at, (int) bits);
@@ -398,11 +401,11 @@ public final class TopK {
   /**
    * Decodes a vector that {@link #encode} has written.
    *
-   * @param from begins with its bytes, others may follow
-   * @param x zeros
+   * @param from the encoded vector, possibly followed by other bytes
+   * @param x the output, initially zero
    * @return bytes read
-   * @throws IllegalArgumentException if they are invalid; some of {@code x} is written then
-   * @throws IndexOutOfBoundsException if some are missing
+   * @throws IllegalArgumentException if the input is invalid; {@code x} may be partly written
+   * @throws IndexOutOfBoundsException if the input is truncated
    */
   public static long decode(MemorySegment from, int chunk, long x, long length) {
     int section = SECTION / chunk * chunk;
@@ -426,10 +429,10 @@ public final class TopK {
               r,
               n));
     }
-    long at = HEAD;
+    long at = HEADER_BYTES;
     long bits = 0;
     int held = 0;
-    long place = -1;
+    long index = -1;
     for (int j = 0; j < count; j++) {
       long distance = 0;
       while (bits == 0) {
@@ -445,12 +448,12 @@ public final class TopK {
         bits |= (from.get(ValueLayout.JAVA_BYTE, at++) & 255L) << held;
         held += 8;
       }
-      place += 1 + (distance << r) + (bits & (1L << r) - 1);
-      if (place >= n) {
-        throw new IllegalArgumentException("place=" + place + " (expected < " + n + ")");
+      index += 1 + (distance << r) + (bits & (1L << r) - 1);
+      if (index >= n) {
+        throw new IllegalArgumentException("place=" + index + " (expected < " + n + ")");
       }
       int bin = (int) (bits >>> r) & BINS - 1;
-      set(x + 4 * place, from.get(ValueLayout.JAVA_FLOAT_UNALIGNED, 5 + 4 * bin));
+      set(x + 4 * index, from.get(ValueLayout.JAVA_FLOAT_UNALIGNED, 5 + 4 * bin));
       bits >>>= r + 2;
       held -= r + 2;
     }

@@ -10,7 +10,7 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** Loops of {@link TopK} over whole vectors, with the same results as element by element. */
+/** Vector loops of {@link TopK}, bit-identical to its scalar loops. */
 final class TopKVector {
   private static final VectorSpecies<Integer> INTS = FLOATS.withLanes(int.class);
 
@@ -47,7 +47,7 @@ final class TopKVector {
   }
 
   /** Appends {@code from} + i of the elements above the limit; returns the new count. */
-  static int above(int[] magnitudes, int n, int limit, int from, int[] places, int count) {
+  static int above(int[] magnitudes, int n, int limit, int from, int[] indices, int count) {
     int next = count;
     // 64 elements at a time: the end of the inner loop is mispredicted once for each mask.
     for (int i = 0; i < n; i += Long.SIZE) {
@@ -60,7 +60,7 @@ final class TopKVector {
                     .toLong();
       }
       while (found != 0) {
-        places[next++] = from + i + Long.numberOfTrailingZeros(found);
+        indices[next++] = from + i + Long.numberOfTrailingZeros(found);
         found &= found - 1;
       }
     }

@@ -2,11 +2,11 @@ package org.estafette.kernel;
 
 /**
  * The Vector API's module. {@code --add-modules=jdk.incubator.vector} makes every start print a
- * warning, which says nothing to the people who train; the module can be loaded later instead, as
- * the JDK does with its own agents.
+ * warning that means nothing to users; the module can be loaded later instead, as the JDK does with
+ * its own agents.
  */
 public final class VectorModule {
-  /** What this process needs if it was not started with the module. */
+  /** The JVM flag needed to load the module after startup. */
   public static final String EXPORT = "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED";
 
   private static final String NAME = "jdk.incubator.vector";
@@ -14,7 +14,7 @@ public final class VectorModule {
 
   private VectorModule() {}
 
-  /** Why vector kernels would be no gain in this process; empty if they are one. */
+  /** Why vector kernels are unavailable or slow in this JVM; empty if they are usable. */
   static String refusal() {
     if (!load()) {
       return "the Vector API is not available (start java with --add-modules=jdk.incubator.vector)";
@@ -27,9 +27,9 @@ public final class VectorModule {
   }
 
   /**
-   * Loads the module unless it is there. Must be called before any class that uses vectors.
+   * Loads the module if necessary. Must be called before any class that uses vectors.
    *
-   * @return whether it is there now; false if the JVM was started with neither flag
+   * @return whether it is available; false if the JVM was started with neither flag
    */
   public static synchronized boolean load() {
     if (System.getProperty(CHECKS) == null) {
@@ -39,7 +39,7 @@ public final class VectorModule {
       return true;
     }
     try {
-      // Of no exported package: by name, so that it compiles for a release.
+      // By reflection: javac --release cannot see packages that are not exported.
       Class.forName("jdk.internal.module.Modules")
           .getMethod("loadModule", String.class)
           .invoke(null, NAME);

@@ -13,12 +13,14 @@ public final class Elementwise {
 
   private final double[][] blocks;
 
-  /** For functions of at most that many vectors. */
+  /**
+   * @param vectors maximum number of vectors per call
+   */
   public Elementwise(int vectors) {
     blocks = new double[vectors][BLOCK];
   }
 
-  /** A function of the elements at the same place of several vectors. */
+  /** A function of the elements at the same index of several vectors. */
   @FunctionalInterface
   public interface Function {
     /**
@@ -26,7 +28,7 @@ public final class Elementwise {
      *
      * @param values the vectors' elements; those of the first vectors may be changed
      * @param from index of the block's first element
-     * @param count elements of each
+     * @param count number of elements in the block
      */
     void apply(double[][] values, long from, int count);
   }
@@ -35,7 +37,7 @@ public final class Elementwise {
    * Applies a function to all elements.
    *
    * @param vectors of the same length
-   * @param changed the first so many are written back
+   * @param changed number of leading vectors that are written back
    */
   public void apply(Function function, int changed, FlatVector... vectors) {
     apply(function, changed, 0, vectors[0].length(), vectors);

@@ -58,7 +58,7 @@ class DeathTest {
 
   /** By Ctrl+Z, a debugger or a paused container. The channel's thread keeps both sides alive. */
   @Test
-  void shouldGoOnAfterAStandstillOfTheWholeProcess() {
+  void shouldSurviveASuspensionOfTheWholeProcess() {
     Duration timeout = Duration.ofSeconds(2);
     try (TestNode node =
         TestNode.open(TestNode.config().clientTimeout(timeout).driverTimeout(timeout))) {

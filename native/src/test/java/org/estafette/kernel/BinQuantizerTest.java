@@ -52,7 +52,7 @@ class BinQuantizerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void wholeVectorsShouldGiveTheBitsOfOneElementAfterTheOther(int bits) {
+  void vectorAndScalarLoopsShouldBeBitIdentical(int bits) {
     BinQuantizer plain = new BinQuantizer(bits, false);
     for (int n : new int[] {1, 15, 2048, 2049, 3 * 2048, 10_001}) {
       float[] error = normal(n);
@@ -72,7 +72,7 @@ class BinQuantizerTest {
     }
   }
 
-  /** Of a normal distribution, one bit at best leaves 1 − 2/π of the energy, two bits 0.1175. */
+  /** For a normal distribution, one bit at best leaves 1 − 2/π of the energy, two bits 0.1175. */
   @Test
   void theErrorShouldBeNearTheLeastPossible() {
     float[] x = normal(1 << 16);
@@ -102,7 +102,7 @@ class BinQuantizerTest {
   }
 
   @Test
-  void aBlockWhoseSumIsNoFloatShouldStayInTheError() {
+  void aBlockWhoseSumOverflowsShouldStayInTheError() {
     float[] x = {3e38f, 3e38f, 3e38f};
     Sent sent = encode(BinQuantizer.of(2), new float[3], x);
     assertThat(sent.values()).isEqualTo(x); // Sums are in float64 beyond sixteen parts.

@@ -85,7 +85,7 @@ class BlockQuantizerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {8, 4})
-  void whatWasRoundedShouldBePackedAndUnpackedInPlaceToTheBit(int bits) {
+  void quantizedVectorsShouldRoundTripInPlace(int bits) {
     BlockQuantizer quantizer = BlockQuantizer.of(bits);
     for (int n : LENGTHS) {
       float[] q = quantized(bits, normal(n), random.nextLong());
@@ -110,7 +110,7 @@ class BlockQuantizerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {8, 4})
-  void wholeVectorsShouldGiveTheBitsOfOneElementAfterTheOther(int bits) {
+  void vectorAndScalarLoopsShouldBeBitIdentical(int bits) {
     BlockQuantizer fast = BlockQuantizer.of(bits);
     BlockQuantizer plain = new BlockQuantizer(bits, false);
     for (int round = 0; round < 50; round++) {
@@ -133,7 +133,7 @@ class BlockQuantizerTest {
         plain.unpack(q, x.length, q);
         assertThat(bitsOf(Numbers.read(p, x.length))).isEqualTo(expected);
         assertThat(bitsOf(Numbers.read(q, x.length))).isEqualTo(expected);
-        VectorsMemory.set(a + 4L * 300, 0.123f);
+        RawMemory.set(a + 4L * 300, 0.123f);
         assertThat(fast.pack(a, x.length, p)).isEqualTo(plain.pack(a, x.length, q)).isFalse();
       }
     }
@@ -142,7 +142,7 @@ class BlockQuantizerTest {
   /** With error feedback: the nearest level is sent, and the rest is kept. */
   @ParameterizedTest
   @ValueSource(ints = {8, 4})
-  void whatIsKeptShouldBeLessThanHalfAStepAndAddUpWithWhatIsSent(int bits) {
+  void theResidualShouldBeBelowHalfAStepAndLoseNothing(int bits) {
     BlockQuantizer fast = BlockQuantizer.of(bits);
     BlockQuantizer plain = new BlockQuantizer(bits, false);
     for (int n : new int[] {1, 255, 256, 1030}) {
@@ -182,7 +182,7 @@ class BlockQuantizerTest {
 
   /** What a node of another release sends must stay readable. */
   @Test
-  void theFormShouldStayAsItIs() {
+  void theWireFormatShouldNotChange() {
     float[] x = {1, -0.5f, 0.25f, 0.1f, -0.013f, 0, 3e-5f};
     assertThat(quantized(8, x, 42)).containsExactly(1, -0.5f, 0.25f, 0.109375f, 0, 0, 0);
     assertThat(quantized(4, x, 42)).containsExactly(1, -0.5f, 0.25f, 0.25f, 0, 0, 0);
@@ -200,7 +200,7 @@ class BlockQuantizerTest {
   private static int[] bytes(long address, int n) {
     int[] bytes = new int[n];
     for (int i = 0; i < n; i++) {
-      bytes[i] = VectorsMemory.ALL.get(java.lang.foreign.ValueLayout.JAVA_BYTE, address + i) & 255;
+      bytes[i] = RawMemory.ALL.get(java.lang.foreign.ValueLayout.JAVA_BYTE, address + i) & 255;
     }
     return bytes;
   }
@@ -257,7 +257,7 @@ class BlockQuantizerTest {
   }
 
   @Test
-  void aScaleThatCannotBeShouldBeRefused() {
+  void anInvalidScaleShouldBeRefused() {
     try (Arena arena = Arena.ofConfined()) {
       for (int bits : new int[] {8, 4}) {
         BlockQuantizer quantizer = BlockQuantizer.of(bits);

@@ -165,7 +165,7 @@ class GemmTest {
               GemmUnavailableException.class, () -> NativeLibraries.extract("any", "any"));
       GemmProvider refused = new GemmProvider("onednn", null, String.valueOf(why.getMessage()));
       assertThat(GemmProviders.refusal(List.of(refused, GemmProviders.all().getLast())))
-          .startsWith("matrix products are slower, by java instead of onednn: ")
+          .startsWith("matrix products are slower with java than with onednn: ")
           .contains(file.toString(), "-Destafette.cache=DIR");
     } finally {
       if (before == null) {

@@ -108,19 +108,18 @@ class OuterKernelsTest {
       double exact = 0;
       for (int i = 0; i < n; i++) {
         exact +=
-            (double) VectorsMemory.get(memory.at[0] + 4L * i)
-                * VectorsMemory.get(memory.at[1] + 4L * i);
+            (double) RawMemory.get(memory.at[0] + 4L * i) * RawMemory.get(memory.at[1] + 4L * i);
       }
       assertThat(dot).isCloseTo(exact, org.assertj.core.api.Assertions.within(1e-12 * (n + 1)));
       assertThat(vector.isFinite(memory.at[0], n)).isTrue();
       for (int i = 0; i < n; i += Math.max(1, n / 50)) {
         long address = memory.at[0] + 4L * i;
-        float before = VectorsMemory.get(address);
+        float before = RawMemory.get(address);
         for (float bad : new float[] {Float.NaN, 1f / 0, -1f / 0}) {
-          VectorsMemory.set(address, bad);
+          RawMemory.set(address, bad);
           assertThat(vector.isFinite(memory.at[0], n)).as("%s at %d", bad, i).isFalse();
         }
-        VectorsMemory.set(address, before);
+        RawMemory.set(address, before);
       }
     }
   }
@@ -178,7 +177,7 @@ class OuterKernelsTest {
         for (int i = 0; i < n; i++) {
           // The second moment must not be negative.
           float value = (float) random.nextGaussian();
-          VectorsMemory.set(at[k] + 4L * i, k == 2 ? Math.abs(value) : value);
+          RawMemory.set(at[k] + 4L * i, k == 2 ? Math.abs(value) : value);
         }
       }
     }
@@ -205,7 +204,7 @@ class OuterKernelsTest {
     }
 
     private static int bits(long address) {
-      return VectorsMemory.ALL.get(ValueLayout.JAVA_INT, address);
+      return RawMemory.ALL.get(ValueLayout.JAVA_INT, address);
     }
   }
 }

@@ -24,7 +24,9 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 final class ProfilerSignalsTest {
-  /** With which Flight Recorder stops a thread; the JVM's handler ignores other senders. */
+  /**
+   * The signal with which Flight Recorder stops a thread; the JVM's handler ignores other senders.
+   */
   private static final int SIGUSR2 = 12;
 
   /**

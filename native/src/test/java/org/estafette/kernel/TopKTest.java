@@ -99,7 +99,7 @@ class TopKTest {
   }
 
   @Test
-  void wholeVectorsShouldGiveTheBitsOfOneElementAfterTheOther() {
+  void vectorAndScalarLoopsShouldBeBitIdentical() {
     TopK fast = new TopK(4096, 128, Levels.MEANS);
     TopK plain = new TopK(4096, 128, Levels.MEANS, false);
     for (int n : new int[] {1, 17, 4095, 4097, 20_003, 300_000}) {
@@ -162,7 +162,7 @@ class TopKTest {
 
   /** What a node of another release sends must stay readable. */
   @Test
-  void theFormShouldStayAsItIs() {
+  void theWireFormatShouldNotChange() {
     float[] x = new float[64];
     x[2] = 1;
     x[3] = -1;

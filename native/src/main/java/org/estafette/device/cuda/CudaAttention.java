@@ -17,7 +17,7 @@ final class CudaAttention {
   private static final int FLOAT_THREADS = 256;
   private static final int HALF_THREADS = 128;
 
-  /** Rows of a block in bfloat16, but for the keys of wide heads: 32 of each warp. */
+  /** Rows per block in bfloat16, 32 per warp; halved for the keys of wide heads. */
   private static final int HALF_TILE = 128;
 
   private final GpuContext gpu;
@@ -80,9 +80,9 @@ final class CudaAttention {
   /**
    * Bytes of shared memory in bfloat16.
    *
-   * @param width of a head
-   * @param rows that stay, of all operands
-   * @param step rows of each of the two operands that come in two buffers
+   * @param width head width
+   * @param rows resident rows of all operands
+   * @param step rows of each of the two double-buffered operands
    */
   private static int shared(int width, int rows, int step) {
     return 2 * (rows + 4 * step) * (width + 8);
@@ -209,7 +209,7 @@ final class CudaAttention {
     if (useBfloat16) {
       int tile = keys && w > 64 ? HALF_TILE / 2 : HALF_TILE;
       int step = keys ? (w <= 64 ? 16 : 32) : w <= 96 ? 32 : 16;
-      // With the keys, two statistics of each query come as well.
+      // The keys' kernel also loads two statistics per query.
       int statistics = keys ? 2 * 2 * Float.BYTES * step : 0;
       stream
           .and(scale(s))

@@ -8,8 +8,8 @@ import org.estafette.device.DeviceVector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations of decoders. The residual stream is float32; what goes into and comes out of matrix
- * products is in their format.
+ * Operations of decoders. The residual stream is float32; inputs and outputs of matrix products are
+ * in the compute precision.
  */
 final class CudaDecoderOps implements DecoderOps {
   private static final int MAX_WARPS = 8;
@@ -34,8 +34,8 @@ final class CudaDecoderOps implements DecoderOps {
   }
 
   /** Number of blocks if each warp processes one of {@code count} rows at a time. */
-  private int blocks(long count, int warps, int most) {
-    return Math.clamp((count + warps - 1) / warps, 1, most * gpu.multiprocessors);
+  private int blocks(long count, int warps, int perMultiprocessor) {
+    return Math.clamp((count + warps - 1) / warps, 1, perMultiprocessor * gpu.multiprocessors);
   }
 
   /** Warps per block, where each needs that many bytes of shared memory. */

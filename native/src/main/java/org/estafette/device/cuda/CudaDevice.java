@@ -367,8 +367,8 @@ final class CudaDevice implements Device {
     boolean wide = wide(width, d, GpuContext.wideAddress(mixed, slope));
     int columns = 32 * (wide ? 4 : 1);
     int across = (width + columns - 1) / columns;
-    int most = Math.max(1, rows / (4 * COLUMN_WARPS));
-    int chunks = Math.clamp(4L * gpu.multiprocessors / across, 1, most);
+    int limit = Math.max(1, rows / (4 * COLUMN_WARPS));
+    int chunks = Math.clamp(4L * gpu.multiprocessors / across, 1, limit);
     int chunk = (rows + chunks - 1) / chunks;
     ThreadStream stream = gpu.threadStream();
     long partial = stream.scratch(4L * chunks * width);
@@ -567,9 +567,9 @@ final class CudaDevice implements Device {
                 x, g, to, GpuContext.wideAddress(mixed, d), GpuContext.wideAddress(true, copy));
     int each = 8 * ((width + 3) / 4 * 4);
     int warps = normWarps(each);
-    // Each block has sums of its own in the working space of the thread.
-    int most = (int) Math.clamp(ThreadStream.SCRATCH / (8L * width), 1, 12L * gpu.multiprocessors);
-    int blocks = Math.clamp((rows + warps - 1L) / warps, 1, most);
+    // Each block writes partial sums to the thread's working space.
+    int limit = (int) Math.clamp(ThreadStream.SCRATCH / (8L * width), 1, 12L * gpu.multiprocessors);
+    int blocks = Math.clamp((rows + warps - 1L) / warps, 1, limit);
     ThreadStream stream = gpu.threadStream();
     long partial = stream.scratch(8L * blocks * width);
     stream

@@ -22,7 +22,7 @@ interface CudaDriver {
 
   String deviceName(int ordinal);
 
-  /** The GPU's UUID as NVIDIA's tools write it, of a part of a GPU (MIG) its own. */
+  /** The UUID of the GPU or MIG instance, in the format of NVIDIA's tools. */
   String uuid(int ordinal);
 
   int attribute(int attribute, int ordinal);

@@ -25,10 +25,10 @@ final class CudaDriverLibrary implements CudaDriver {
   private static final int NOT_READY = 600;
 
   /**
-   * Errors after which every call fails, as the manual of the driver API says: memory that cannot
-   * be corrected, links, and kernels that failed while they ran.
+   * Errors after which every call fails, according to the driver API's manual: uncorrectable ECC
+   * and NVLink errors, and kernel faults.
    */
-  private static final Set<Integer> LASTING =
+  private static final Set<Integer> STICKY_ERRORS =
       Set.of(214, 220, 700, 702, 709, 710, 714, 715, 716, 717, 718, 719);
 
   private final Binding binding;
@@ -124,7 +124,7 @@ final class CudaDriverLibrary implements CudaDriver {
   private void check(int code, String function, String doing) {
     if (code != 0) {
       CudaException e = new CudaException(function, code, meaning(code), doing);
-      throw LASTING.contains(code) ? new DeviceLostException(e) : e;
+      throw STICKY_ERRORS.contains(code) ? new DeviceLostException(e) : e;
     }
   }
 

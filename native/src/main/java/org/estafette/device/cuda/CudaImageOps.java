@@ -181,7 +181,7 @@ final class CudaImageOps implements ImageOps {
     gpu.wroteFloat(dIn, shape.inSize());
   }
 
-  /** All in one dimension: of the others a grid has at most 65,535. */
+  /** Uses only the grid's x dimension, because y and z are limited to 65,535. */
   private static int blocks(int each, GroupShape shape) {
     return Math.multiplyExact(each, shape.images());
   }

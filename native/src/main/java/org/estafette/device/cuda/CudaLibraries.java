@@ -107,7 +107,7 @@ final class CudaLibraries {
     }
   }
 
-  /** Where drivers are installed, if the system's loader does not know. */
+  /** Folders to search if the system's loader does not find the driver. */
   private static final List<Path> SYSTEM =
       Stream.of(
               "/usr/lib/x86_64-linux-gnu",
@@ -135,7 +135,7 @@ final class CudaLibraries {
    * than the one in the system's folder.
    *
    * @param loader whether the system's loader finds a library
-   * @param folders to search where it does not
+   * @param folders to search if it does not
    */
   static Found driver(Predicate<String> loader, List<Path> folders)
       throws CudaUnavailableException {

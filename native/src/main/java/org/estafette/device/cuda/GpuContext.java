@@ -78,7 +78,7 @@ final class GpuContext {
     runtime.pinned().open();
   }
 
-  /** Null if the GPU does not tell. */
+  /** Null if the query fails. */
   @Nullable DeviceUse use() {
     CudaDriver driver = runtime.driver();
     try {
@@ -87,7 +87,7 @@ final class GpuContext {
       String uuid = driver.uuid(ordinal);
       return new DeviceUse(uuid, used, runtime.load().busy(uuid));
     } catch (CudaException | DeviceLostException e) {
-      return null; // Whoever trains on it gets the error, too.
+      return null; // The training thread gets the error, too.
     }
   }
 
@@ -130,12 +130,12 @@ final class GpuContext {
   }
 
   private void closeTerminatedStreams() {
-    threadStreams.removeIf(l -> {
-      boolean over = !l.owner.isAlive();
-      if (over) {
-        l.close();
+    threadStreams.removeIf(stream -> {
+      boolean terminated = !stream.owner.isAlive();
+      if (terminated) {
+        stream.close();
       }
-      return over;
+      return terminated;
     });
   }
 
@@ -147,7 +147,8 @@ final class GpuContext {
     makeCurrent();
     synchronized (threadStreams) {
       closeTerminatedStreams();
-      boolean exists = threadStreams.stream().anyMatch(l -> l.owner == Thread.currentThread());
+      boolean exists =
+          threadStreams.stream().anyMatch(stream -> stream.owner == Thread.currentThread());
       return exists ? 0 : ThreadStream.bytes(architecture);
     }
   }
@@ -195,7 +196,7 @@ final class GpuContext {
         String.format(
             Locale.ROOT,
             "%s: %s needs %,d bytes%s, and %,d of %,d bytes are free, of which %,d are left to the"
-                + " driver (expected at most the rest; take a smaller batch, fewer workers for"
+                + " driver (expected at most the rest; use a smaller batch, fewer workers for"
                 + " this GPU or a smaller model)",
             name(),
             purpose,
@@ -215,10 +216,10 @@ final class GpuContext {
     long floatBytes = aligned(Math.multiplyExact(Math.max(elements, 16), 4L));
     long bytes = mixed ? floatBytes + aligned(floatBytes / 2) : floatBytes;
     check(purpose, bytes, bytesOfNewStream());
-    ThreadStream l = threadStream();
+    ThreadStream stream = threadStream();
     long address = allocateBytes(purpose, bytes);
-    runtime.driver().fill(address, 0, bytes / 4, l.stream);
-    l.synchronize();
+    runtime.driver().fill(address, 0, bytes / 4, stream.stream);
+    stream.synchronize();
     CudaArena arena = new CudaArena(this, address, elements, mixed ? address + floatBytes : 0);
     synchronized (this) {
       CudaArena[] after = Arrays.copyOf(arenas, arenas.length + 1);
@@ -405,7 +406,7 @@ final class GpuContext {
         threadStreams.forEach(ThreadStream::close);
         kernels.close();
       } catch (DeviceLostException e) {
-        // The GPU gives all back when this process ends, which it has to.
+        // The process has to exit anyway, which releases all GPU resources.
         LOG.debug("{} was lost before it was closed", name(), e);
       }
       threadStreams.clear();

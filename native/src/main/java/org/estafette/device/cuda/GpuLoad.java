@@ -1,12 +1,12 @@
 package org.estafette.device.cuda;
 
-/** Tells how busy GPUs are. */
+/** Reports GPU utilisation. */
 interface GpuLoad {
-  /** Where nothing can tell. */
+  /** Used if NVML is unavailable. */
   GpuLoad UNKNOWN = uuid -> Double.NaN;
 
   /**
-   * The share of the time in which a kernel ran lately, 0 … 1; NaN if unknown.
+   * The recent fraction of time in which a kernel was running, 0 … 1; NaN if unknown.
    *
    * @param uuid from {@link CudaDriver#uuid}
    */

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Binding of NVIDIA's management library, {@code libnvidia-ml}. It comes with the driver, but some
- * containers lack it, and it does not tell the load of a part of a GPU (MIG). Training does not
- * depend on it, so all that it refuses is unknown.
+ * containers lack it, and it does not report the load of MIG instances. Training does not depend on
+ * it, so on errors the load is reported as unknown.
  */
 final class Nvml implements GpuLoad {
   private static final Logger LOG = LoggerFactory.getLogger(Nvml.class);

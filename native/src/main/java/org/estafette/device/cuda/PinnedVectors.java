@@ -35,15 +35,15 @@ final class PinnedVectors {
 
   private static final class Pinned {
     final Float32Vector vector;
-    final GpuContext by;
+    final GpuContext owner;
     int copies;
 
     /** Whether its GPU was closed during a copy. */
     boolean orphaned;
 
-    Pinned(Float32Vector vector, GpuContext by) {
+    Pinned(Float32Vector vector, GpuContext owner) {
       this.vector = vector;
-      this.by = by;
+      this.owner = owner;
     }
   }
 
@@ -131,8 +131,8 @@ final class PinnedVectors {
       if (e.code() != ALREADY_REGISTERED) {
         unavailable = true;
         LOG.warn(
-            "memory of the host cannot be pinned, so that copies to and from GPUs take longer and"
-                + " block: {}; is the limit of locked memory too low (ulimit -l)?",
+            "host memory cannot be pinned, so copies to and from GPUs take longer and"
+                + " block: {}; is the locked-memory limit too low (ulimit -l)?",
             e.getMessage());
       }
       return null;
@@ -153,7 +153,7 @@ final class PinnedVectors {
   }
 
   private void unpin(Pinned p) {
-    p.by.makeCurrent();
+    p.owner.makeCurrent();
     driver.unregisterHost(p.vector.address());
   }
 
@@ -161,9 +161,9 @@ final class PinnedVectors {
   synchronized void close(GpuContext gpu) {
     gpus--;
     for (Pinned p : List.copyOf(pinned)) {
-      if (p.by == gpu && p.copies > 0) {
+      if (p.owner == gpu && p.copies > 0) {
         p.orphaned = true;
-      } else if (p.by == gpu) {
+      } else if (p.owner == gpu) {
         pinned.remove(p);
         unpin(p);
       }

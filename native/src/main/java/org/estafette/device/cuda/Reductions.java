@@ -35,9 +35,9 @@ final class Reductions {
   }
 
   /**
-   * Sorts the rows by their tokens, and those of a token by their number.
+   * Sorts the rows by their tokens, keeping the order of equal ones.
    *
-   * @return address of their numbers, in the stream's working space
+   * @return address of the sorted row indices, in the stream's working space
    */
   private static long sortByToken(ThreadStream stream, long tokens, int rows, int vocabulary) {
     int chunks = (rows + SORTED_CHUNK - 1) / SORTED_CHUNK;

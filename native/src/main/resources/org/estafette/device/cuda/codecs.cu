@@ -1,4 +1,4 @@
-// Compression with error feedback, to the bit as BinQuantizer, BlockQuantizer and TopK do it.
+// Compression with error feedback, bit-identical to BinQuantizer, BlockQuantizer and TopK.
 //
 // A thread block is one warp. error is null if a vector is encoded without feedback.
 #include "common.cuh"

@@ -90,9 +90,9 @@ KERNEL void embedding(
   });
 }
 
-// The gradient of the token table needs the rows of each token together. A stable radix sort brings
-// them there, 8 bits of the token in a pass; without atomics, so that sums have always one order.
-// Reductions has the same chunk.
+// The gradient of the token table needs the rows grouped by token. A stable radix sort does that,
+// 8 bits per pass and without atomics, so that the summation order is fixed. The chunk size must
+// match Reductions.SORTED_CHUNK.
 constexpr int CHUNK = 512;
 
 // Goes through a chunk of rows with one warp, in the order of the last pass (null before the first).

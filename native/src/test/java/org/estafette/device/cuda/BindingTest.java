@@ -122,7 +122,7 @@ class BindingTest {
           .hasMessage(
               "cuLaunchKernel: error 719, CUDA_ERROR_LAUNCH_FAILED (unspecified launch failure),"
                   + " while launching adamw_step with 7777×1×1 blocks of 32 threads and 0 bytes of"
-                  + " shared memory; this process can use no GPU any more: start it again");
+                  + " shared memory; this process can no longer use any GPU: restart it");
     }
   }
 
