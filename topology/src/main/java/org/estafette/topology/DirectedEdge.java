@@ -3,8 +3,8 @@ package org.estafette.topology;
 /**
  * A directed edge.
  *
- * @param from who sends
- * @param to who receives
+ * @param from the sender
+ * @param to the receiver
  */
 public record DirectedEdge(int from, int to) {
   /**

@@ -19,7 +19,7 @@ public final class DirectedGraph {
   /**
    * A graph of {@code size} nodes; an arc given twice counts once.
    *
-   * @throws IllegalArgumentException for no nodes, or an arc with a node that is not there
+   * @throws IllegalArgumentException if there are no nodes, or an arc has an unknown node
    */
   public static DirectedGraph of(int size, Collection<DirectedEdge> arcs) {
     if (size < 1) {
@@ -80,17 +80,17 @@ public final class DirectedGraph {
     return targets.length;
   }
 
-  /** To how many a node sends. */
+  /** Number of outgoing arcs. */
   public int outDegree(int node) {
     return targets[node].length;
   }
 
-  /** To whom a node sends, ascending; a copy. */
+  /** A node's out-neighbours, ascending; a copy. */
   public int[] targets(int node) {
     return targets[node].clone();
   }
 
-  /** From whom a node receives, ascending; a copy. */
+  /** A node's in-neighbours, ascending; a copy. */
   public int[] sources(int node) {
     return sources[node].clone();
   }

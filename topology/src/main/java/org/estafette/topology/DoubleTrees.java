@@ -2,7 +2,7 @@ package org.estafette.topology;
 
 /**
  * Two trees over the same nodes, each for half of the coordinates: the inner nodes of one are
- * (nearly all) leaves of the other, so that every node sends about as much.
+ * (nearly all) leaves of the other, so that every node sends about the same amount.
  *
  * @param a relays the even coordinates of the flat vector
  * @param b relays the odd ones
@@ -11,7 +11,7 @@ public record DoubleTrees(Graph a, Graph b) {
   /**
    * Checks the trees.
    *
-   * @throws IllegalArgumentException if one is no tree, or they differ in size
+   * @throws IllegalArgumentException if one is not a tree, or they differ in size
    */
   public DoubleTrees {
     if (a.size() != b.size() || !a.isTree() || !b.isTree()) {

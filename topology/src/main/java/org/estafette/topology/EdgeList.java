@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Edges as people write them: one a line, two node numbers from 0 with a space, comma or dash
- * between them; what follows a # is a remark.
+ * Parses edge lists: one edge per line, as two zero-based node numbers separated by a space, comma
+ * or dash. # starts a comment.
  */
 public final class EdgeList {
   private static final Pattern EDGE = Pattern.compile("(\\d{1,9})\\s*[\\s,;–-]\\s*(\\d{1,9})");
@@ -15,16 +15,16 @@ public final class EdgeList {
   private EdgeList() {}
 
   /**
-   * The edges of the lines.
+   * Parses the lines.
    *
-   * @throws IllegalArgumentException for a line that is no edge; the message names it
+   * @throws IllegalArgumentException for a line that is not an edge; the message names it
    */
   public static List<Edge> parse(List<String> lines) {
     List<Edge> edges = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
-      int remark = line.indexOf('#');
-      String content = (remark < 0 ? line : line.substring(0, remark)).strip();
+      int comment = line.indexOf('#');
+      String content = (comment < 0 ? line : line.substring(0, comment)).strip();
       if (content.isEmpty()) {
         continue;
       }
@@ -42,9 +42,7 @@ public final class EdgeList {
     return edges;
   }
 
-  /**
-   * The number of nodes that the edges need: the largest number and one; 1 where there are none.
-   */
+  /** The number of nodes that the edges need: the largest node plus one; 1 if there are none. */
   public static int nodes(List<Edge> edges) {
     return edges.stream().mapToInt(Edge::b).max().orElse(0) + 1;
   }

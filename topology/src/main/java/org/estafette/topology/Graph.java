@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /**
  * An immutable undirected graph over the nodes 0 … size − 1, without loops or parallel edges. It
- * may be disconnected: {@link #connected()} tells.
+ * may be disconnected; see {@link #connected()}.
  */
 public final class Graph {
   /** In {@link #distances()}: no path. */
@@ -25,7 +25,7 @@ public final class Graph {
   /**
    * A graph of {@code size} nodes. An edge given twice, or from both ends, counts once.
    *
-   * @throws IllegalArgumentException for no nodes, or an edge to a node that is not there
+   * @throws IllegalArgumentException if there are no nodes, or an edge has an unknown node
    */
   public static Graph of(int size, Collection<Edge> edges) {
     if (size < 1) {
@@ -52,8 +52,7 @@ public final class Graph {
     int[][] neighbours = new int[size][];
     Arrays.setAll(neighbours, i -> new int[degrees[i]]);
     int[] next = new int[size];
-    // Edges come sorted by both ends, so every row fills in ascending order: first the smaller
-    // ones.
+    // Edges are sorted, so adding the smaller neighbours first keeps every row ascending.
     for (Edge e : sorted) {
       neighbours[e.b()][next[e.b()]++] = e.a();
     }
@@ -112,7 +111,7 @@ public final class Graph {
     return edges.size() == size() - 1 && connected();
   }
 
-  /** The connected parts, each in ascending order, by their smallest node. */
+  /** The connected components, each in ascending order, by their smallest node. */
   public List<int[]> components() {
     boolean[] seen = new boolean[size()];
     List<int[]> parts = new ArrayList<>();
@@ -187,7 +186,7 @@ public final class Graph {
     return longest;
   }
 
-  /** The node whose farthest other node is nearest, the smallest of several: a good root. */
+  /** The node of minimum eccentricity, the smallest on ties: a good root. */
   public int centre() {
     int best = 0;
     int least = Integer.MAX_VALUE;

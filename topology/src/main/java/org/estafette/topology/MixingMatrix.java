@@ -16,10 +16,10 @@ public final class MixingMatrix {
   }
 
   /**
-   * A matrix of the caller's own.
+   * A matrix with the given weights.
    *
    * @param weights row by row, size × size
-   * @throws IllegalArgumentException for another length, or weights that are no numbers
+   * @throws IllegalArgumentException if the length is wrong or a weight is not finite
    */
   public static MixingMatrix of(int size, double[] weights) {
     if (size < 1 || weights.length != (long) size * size) {
@@ -50,8 +50,8 @@ public final class MixingMatrix {
   }
 
   /**
-   * The same given weight for every edge; what is left is the node's own. On an even ring 1/3 puts
-   * λ_min at exactly −1/3, where D² stops converging; 1/3 − 0.01 is safe.
+   * The same given weight for every edge; the remainder is the self-weight. On an even ring 1/3
+   * puts λ_min at exactly −1/3, where D² stops converging; 1/3 − 0.01 is safe.
    *
    * @throws IllegalArgumentException if a node's own weight would be negative
    */
@@ -141,9 +141,9 @@ public final class MixingMatrix {
   }
 
   /**
-   * What is left when a node dies: what the others gave it goes back to themselves, so that a
-   * symmetric W stays symmetric and doubly stochastic. The dead node keeps its number and only
-   * itself.
+   * The matrix after a node dies: its weight is added to each neighbour's self-weight, so that a
+   * symmetric W stays symmetric and doubly stochastic. The dead node keeps its index and is
+   * isolated.
    */
   public MixingMatrix without(int dead) {
     double[] w = weights.clone();
@@ -174,12 +174,12 @@ public final class MixingMatrix {
     return worst;
   }
 
-  /** Whether every row sums to 1: a model that all share stays as it is. */
+  /** Whether every row sums to 1: consensus is a fixed point. */
   public boolean rowStochastic() {
     return sumsToOne(false);
   }
 
-  /** Whether every column sums to 1: the mean over the nodes stays as it is. */
+  /** Whether every column sums to 1: the mean over the nodes is preserved. */
   public boolean columnStochastic() {
     return sumsToOne(true);
   }

@@ -8,14 +8,14 @@ import java.util.Comparator;
 public final class NameSuggestion {
   private NameSuggestion() {}
 
-  /** The one of {@code known}, which is not empty, that is nearest to {@code given}. */
+  /** The name closest to {@code given}; {@code known} must not be empty. */
   public static String nearest(String given, Collection<String> known) {
     return known.stream()
         .min(Comparator.<String>comparingInt(k -> distance(given, k)).thenComparing(k -> k))
         .orElseThrow();
   }
 
-  /** Levenshtein's distance: fewest characters to add, drop or change. */
+  /** The Levenshtein distance. */
   public static int distance(String a, String b) {
     int[] row = new int[b.length() + 1];
     Arrays.setAll(row, j -> j);

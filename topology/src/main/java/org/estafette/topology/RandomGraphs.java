@@ -13,8 +13,8 @@ final class RandomGraphs {
   private RandomGraphs() {}
 
   /**
-   * A connected graph whose nodes all have {@code degree} neighbours. Free ends are paired at
-   * random (Steger and Wormald); a pair that would make a loop or a double edge is drawn again.
+   * A connected graph whose nodes all have {@code degree} neighbours. Stubs are paired at random
+   * (Steger and Wormald); a pair that would make a loop or a double edge is drawn again.
    */
   static Graph regular(int n, int degree, long seed) {
     boolean possible = degree >= 1 && degree < n && (long) n * degree % 2 == 0;
@@ -36,28 +36,28 @@ final class RandomGraphs {
         }
       }
     }
-    throw hopeless("random-regular", "n=" + n + ", degree=" + degree, "a larger degree");
+    throw notConnected("random-regular", "n=" + n + ", degree=" + degree, "a larger degree");
   }
 
-  /** Pairs free ends until none fit any more; fewer than n·degree/2 edges is a failed attempt. */
+  /** Pairs stubs until no valid pair is found; fewer than n·degree/2 edges is a failed attempt. */
   private static Set<Edge> pairing(int n, int degree, SplittableRandom random) {
-    int[] ends = new int[n * degree];
-    for (int i = 0; i < ends.length; i++) {
-      ends[i] = i / degree;
+    int[] stubs = new int[n * degree];
+    for (int i = 0; i < stubs.length; i++) {
+      stubs[i] = i / degree;
     }
-    int left = ends.length;
+    int left = stubs.length;
     Set<Edge> edges = new HashSet<>();
     int misses = 0;
     while (left > 0 && misses < 10 * left + 100) {
       int i = random.nextInt(left);
       int j = random.nextInt(left);
-      if (ends[i] == ends[j] || !edges.add(new Edge(ends[i], ends[j]))) {
+      if (stubs[i] == stubs[j] || !edges.add(new Edge(stubs[i], stubs[j]))) {
         misses++;
         continue;
       }
       misses = 0;
-      ends[Math.max(i, j)] = ends[--left];
-      ends[Math.min(i, j)] = ends[--left];
+      stubs[Math.max(i, j)] = stubs[--left];
+      stubs[Math.min(i, j)] = stubs[--left];
     }
     return edges;
   }
@@ -84,20 +84,21 @@ final class RandomGraphs {
         return graph;
       }
     }
-    throw hopeless(
+    throw notConnected(
         "erdos-renyi",
         "n=" + n + ", probability=" + p,
         "a probability above ln n / n = " + Math.log(n) / n);
   }
 
-  private static IllegalArgumentException hopeless(String kind, String with, String remedy) {
+  private static IllegalArgumentException notConnected(
+      String kind, String settings, String remedy) {
     return new IllegalArgumentException(
         kind
             + ": "
-            + with
+            + settings
             + " gave no connected graph in "
             + ATTEMPTS
-            + " draws (expected one; take "
+            + " draws (expected one; use "
             + remedy
             + ")");
   }

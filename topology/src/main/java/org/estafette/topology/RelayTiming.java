@@ -7,7 +7,7 @@ public enum RelayTiming {
   /** One round later, so that sending overlaps with local steps: τ_ij = dist(i, j). */
   OVERLAPPED;
 
-  /** Rounds by which j's model is old when it reaches i over {@code distance} hops. */
+  /** Age in rounds of j's model when it reaches i over {@code distance} hops. */
   public int delay(int distance) {
     return this == OVERLAPPED ? distance : Math.max(distance - 1, 0);
   }

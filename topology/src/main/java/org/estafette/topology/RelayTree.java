@@ -9,9 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The tree along which RelaySum passes sums, at one epoch. Nodes keep their numbers for good: after
- * a repair the tree stands over a subset of them. The sum itself knows no root; the root says who
- * adopts whom when a node dies. Immutable.
+ * The tree along which RelaySum passes sums, at one epoch. Nodes keep their numbers across repairs,
+ * so the numbers may have gaps. The root does not affect the sum; it only determines which node
+ * adopts a dead node's children. Immutable.
  */
 public final class RelayTree {
   /** The parent of the root. */
@@ -39,7 +39,7 @@ public final class RelayTree {
   /**
    * The tree of epoch 0 over all nodes of a graph.
    *
-   * @throws IllegalArgumentException if the graph is no tree, or the root is not in it
+   * @throws IllegalArgumentException if the graph is not a tree, or the root is not in it
    */
   public static RelayTree of(Graph tree, int root) {
     if (!tree.isTree()) {
@@ -49,7 +49,7 @@ public final class RelayTree {
               + " edges without a cycle, was "
               + tree.edges().size()
               + (tree.connected() ? "" : " and not connected")
-              + "); take SpanningTree.of(graph, root, BFS)");
+              + "); use SpanningTree.of(graph, root, BFS)");
     }
     if (root < 0 || root >= tree.size()) {
       throw new IllegalArgumentException(
@@ -72,9 +72,9 @@ public final class RelayTree {
   /**
    * A tree over any nodes.
    *
-   * @param epoch counts the repairs
+   * @param epoch number of repairs so far
    * @param parentOf the parent of each node, {@link #NONE} for the root
-   * @throws IllegalArgumentException if that is no tree
+   * @throws IllegalArgumentException if that is not a tree
    */
   public static RelayTree of(long epoch, Map<Integer, Integer> parentOf) {
     TreeMap<Integer, Integer> parents = new TreeMap<>(parentOf);
@@ -89,7 +89,7 @@ public final class RelayTree {
         throw new IllegalArgumentException(
             "node "
                 + node
-                + " hangs under "
+                + " has parent "
                 + parent
                 + ", which is not in the tree (expected one of "
                 + parents.keySet()
@@ -105,11 +105,11 @@ public final class RelayTree {
       throw new IllegalArgumentException(
           "parents "
               + parents
-              + " form a circle (expected all "
+              + " form a cycle (expected all "
               + parents.size()
               + " nodes under root "
               + roots.getFirst()
-              + ", were "
+              + ", found "
               + reached
               + ")");
     }
@@ -163,12 +163,12 @@ public final class RelayTree {
     return i;
   }
 
-  /** Counts the repairs; a message of another epoch is refused. */
+  /** Number of repairs so far; messages from another epoch are refused. */
   public long epoch() {
     return epoch;
   }
 
-  /** Number of nodes alive. */
+  /** Number of live nodes. */
   public int size() {
     return nodes.length;
   }
@@ -198,12 +198,12 @@ public final class RelayTree {
     return parents[index(node)];
   }
 
-  /** The nodes under a node, ascending; a copy. */
+  /** A node's children, ascending; a copy. */
   public int[] children(int node) {
     return children[index(node)].clone();
   }
 
-  /** Parent and children, ascending: with whom a node exchanges messages. */
+  /** Parent and children, ascending. */
   public int[] neighbours(int node) {
     int parent = parent(node);
     int[] below = children[index(node)];
@@ -216,7 +216,7 @@ public final class RelayTree {
     return all;
   }
 
-  /** Steps up to the root. */
+  /** Hops to the root. */
   public int depth(int node) {
     return depths[index(node)];
   }
@@ -254,12 +254,12 @@ public final class RelayTree {
     return hops;
   }
 
-  /** τ_ij: by how many rounds j's model is old when it is averaged into i's. */
+  /** τ_ij: age in rounds of j's model when it is averaged into i's. */
   public int delay(int i, int j, RelayTiming timing) {
     return timing.delay(distance(i, j));
   }
 
-  /** τ_max: after that many rounds every node counts all others. */
+  /** τ_max: after that many rounds every node's sum includes all others. */
   public int maxDelay(RelayTiming timing) {
     return timing.delay(diameter());
   }
@@ -284,20 +284,20 @@ public final class RelayTree {
     return longest;
   }
 
-  /** Mean hops over all ordered pairs, a node and itself among them. */
+  /** Mean hops over all ordered pairs, including each node with itself. */
   public double meanDistance() {
     double n = nodes.length;
     double sum = 0;
     for (int i = 0; i < nodes.length; i++) {
-      // The edge above i lies on the way of everyone below it to everyone else; above the root: 0.
+      // The edge to i's parent is on every path into or out of i's subtree; the root adds 0.
       sum += 2.0 * sizes[i] * (n - sizes[i]);
     }
     return sum / (n * n);
   }
 
   /**
-   * κ = 1 + mean_ij τ_ij: by this factor RelaySGD moves slower than SGD at the same learning rate;
-   * multiply the rate by it to compare.
+   * κ = 1 + mean_ij τ_ij: the factor by which RelaySGD is slower than SGD at the same learning
+   * rate; multiply the rate by it to compare.
    */
   public double correction(RelayTiming timing) {
     double n = nodes.length;

@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who of 18 women went to which of 14 events (A. Davis, B. B. Gardner and M. R. Gardner, Deep
- * South, 1941). Women are the nodes 0–17, events 18–31, an edge is an attendance.
+ * The Southern Women graph: attendance of 18 women at 14 events (A. Davis, B. B. Gardner and M. R.
+ * Gardner, Deep South, 1941). Women are the nodes 0–17, events 18–31, an edge is an attendance.
  */
 final class SocialNetwork {
   static final int SIZE = 32;
 
-  /** One line a woman, in the order of the book; the letters A–N are the events 1–14. */
+  /** One entry per woman, in the order of the book; the letters A–N are the events 1–14. */
   private static final String[] ATTENDED = {
     "ABCDEFHI",
     "ABCEFGH",

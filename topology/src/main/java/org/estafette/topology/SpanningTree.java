@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A tree out of the edges of any connected graph: what makes a relay possible on it. */
+/** Spanning trees, which let a relay run on any connected graph. */
 public final class SpanningTree {
-  /** In which order nodes are reached. */
+  /** The traversal order. */
   public enum Search {
     /**
      * Breadth first: every node by the shortest path from the root, the smallest one in
@@ -22,14 +22,14 @@ public final class SpanningTree {
   /**
    * The tree over all nodes of the graph.
    *
-   * @throws IllegalArgumentException for a disconnected graph or a root that is not there
+   * @throws IllegalArgumentException for a disconnected graph or an unknown root
    */
   public static Graph of(Graph graph, int root, Search search) {
     if (root < 0 || root >= graph.size()) {
       throw new IllegalArgumentException(
           "root=" + root + " (expected a node 0 … " + (graph.size() - 1) + ")");
     }
-    List<Edge> edges = search == Search.BFS ? breadth(graph, root) : depth(graph, root);
+    List<Edge> edges = search == Search.BFS ? breadthFirst(graph, root) : depthFirst(graph, root);
     if (edges.size() != graph.size() - 1) {
       throw new IllegalArgumentException(
           "root "
@@ -45,7 +45,7 @@ public final class SpanningTree {
     return Graph.of(graph.size(), edges);
   }
 
-  private static List<Edge> breadth(Graph graph, int root) {
+  private static List<Edge> breadthFirst(Graph graph, int root) {
     boolean[] seen = new boolean[graph.size()];
     seen[root] = true;
     ArrayDeque<Integer> queue = new ArrayDeque<>(List.of(root));
@@ -63,8 +63,8 @@ public final class SpanningTree {
     return edges;
   }
 
-  /** With a stack of its own: a chain of a hundred thousand nodes must not overflow ours. */
-  private static List<Edge> depth(Graph graph, int root) {
+  /** Iterative, so that a chain of 100,000 nodes does not overflow the call stack. */
+  private static List<Edge> depthFirst(Graph graph, int root) {
     boolean[] seen = new boolean[graph.size()];
     int[] next = new int[graph.size()];
     seen[root] = true;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
 
-/** The graphs that follow from their size alone. */
+/** Graphs determined by their size. */
 final class StandardGraphs {
   private StandardGraphs() {}
 
@@ -26,7 +26,7 @@ final class StandardGraphs {
     return Graph.of(n, edges);
   }
 
-  /** Node 0 hangs under 1, node k ≥ 2 under ⌊k/2⌋. */
+  /** The parent of node 0 is 1, that of node k ≥ 2 is ⌊k/2⌋. */
   static Graph binaryTree(int n) {
     return tree(n, k -> k == 1 ? 0 : k / 2);
   }
@@ -53,7 +53,7 @@ final class StandardGraphs {
     return Graph.of(n, edges);
   }
 
-  /** Rows × columns with both directions closed; two rows make a single edge up and down. */
+  /** A grid that wraps around in both directions; with two rows, up and down are the same edge. */
   static Graph torus(int n, int rows) {
     int columns = columns(n, rows);
     int r = n / columns;
@@ -86,7 +86,7 @@ final class StandardGraphs {
           "torus: n="
               + n
               + (rows == 0 ? "" : ", rows=" + rows)
-              + " (expected rows × columns = n, both at least 2; take another n, or a ring)");
+              + " (expected rows × columns = n, both at least 2; use another n, or a ring)");
     }
     return n / r;
   }

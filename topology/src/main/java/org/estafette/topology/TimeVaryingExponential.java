@@ -2,8 +2,8 @@ package org.estafette.topology;
 
 /**
  * The one-peer exponential graph: in each averaging every node sends to the one 2^k ahead of it,
- * with k going round 0 … log₂ n − 1. After log₂ n averagings of equal weights all nodes hold the
- * exact mean.
+ * with k cycling through 0 … log₂ n − 1. After log₂ n averagings of equal weights all nodes hold
+ * the exact mean.
  *
  * @param n number of nodes, a power of two
  */
@@ -11,16 +11,16 @@ public record TimeVaryingExponential(int n) {
   /**
    * Checks the size.
    *
-   * @throws IllegalArgumentException if n is no power of two
+   * @throws IllegalArgumentException if n is not a power of two
    */
   public TimeVaryingExponential {
     if (n < 2 || Integer.bitCount(n) != 1) {
       throw new IllegalArgumentException(
-          "exponential: n=" + n + " (expected a power of two from 2; else take a static graph)");
+          "exponential: n=" + n + " (expected a power of two ≥ 2; otherwise use a static graph)");
     }
   }
 
-  /** Averagings until every node has heard of all: log₂ n. */
+  /** Averagings until every node has mixed with all others: log₂ n. */
   public int period() {
     return Integer.numberOfTrailingZeros(n);
   }
@@ -36,7 +36,7 @@ public record TimeVaryingExponential(int n) {
    *
    * @param t round, from 0
    * @param j averaging within the round, from 0
-   * @param perRound averagings of each round
+   * @param perRound averagings per round
    */
   public int offset(long t, int j, int perRound) {
     return offset(t * perRound + j);
@@ -44,19 +44,18 @@ public record TimeVaryingExponential(int n) {
 
   /**
    * What the deep-learning code published with RelaySGD computes: 2^((t·(perRound + j)) mod log₂
-   * n), a slip of precedence, by which not every offset is used equally often. Only for repeating
-   * its runs.
+   * n), an operator-precedence bug that uses the offsets unevenly. Only for reproducing its runs.
    */
   public int offsetAsPublished(long t, int j, int perRound) {
     return offset(t * (perRound + j));
   }
 
-  /** To whom a node sends at an offset. */
+  /** A node's receiver at an offset. */
   public int target(int node, int offset) {
     return Math.floorMod(node + offset, n);
   }
 
-  /** From whom a node receives at an offset. */
+  /** A node's sender at an offset. */
   public int source(int node, int offset) {
     return Math.floorMod(node - offset, n);
   }

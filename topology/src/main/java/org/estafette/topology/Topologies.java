@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Graphs by name, as configuration and command line name them. */
+/** Builds graphs from the names used in the configuration and on the command line. */
 public final class Topologies {
   private interface Builder {
     Graph build(int n, TopologyOptions options);
@@ -14,7 +14,7 @@ public final class Topologies {
 
   private static final Map<String, Builder> KINDS = new LinkedHashMap<>();
 
-  /** Names that papers and their code use for the same. */
+  /** Alternative names used by papers and their code. */
   private static final Map<String, String> ALIASES =
       Map.of(
           "line", "chain",
@@ -61,7 +61,7 @@ public final class Topologies {
     return KINDS.containsKey(canonical(kind));
   }
 
-  /** The name in {@link #kinds()} of a kind by another name; itself where there is none. */
+  /** Normalises a name and resolves aliases to a name in {@link #kinds()}. */
   public static String canonical(String kind) {
     String name = kind.strip().toLowerCase(Locale.ROOT).replace('_', '-');
     return ALIASES.getOrDefault(name, name);
@@ -70,11 +70,11 @@ public final class Topologies {
   /**
    * The graph of a kind.
    *
-   * @param kind one of {@link #kinds()}; capitals and underscores do not matter
+   * @param kind one of {@link #kinds()}; case and underscores do not matter
    * @param n number of nodes
-   * @param options what random kinds, torus and edges need in addition
+   * @param options parameters of the random kinds, torus and edges
    * @throws IllegalArgumentException for an unknown kind (the nearest is named), or a size or
-   *     option that the kind does not have
+   *     option that the kind does not support
    */
   public static Graph named(String kind, int n, TopologyOptions options) {
     Builder builder = KINDS.get(canonical(kind));

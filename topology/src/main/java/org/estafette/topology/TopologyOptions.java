@@ -3,13 +3,13 @@ package org.estafette.topology;
 import java.util.List;
 
 /**
- * What some kinds of graph need besides their name and size; the others ignore it.
+ * Parameters of some kinds of graph; the other kinds ignore them.
  *
  * @param seed of the random graphs
  * @param degree of random-regular, neighbours of each node
- * @param probability of an edge in erdos-renyi; 0 takes 2 ln n / n, which is nearly always
+ * @param probability of an edge in erdos-renyi; 0 means 2 ln n / n, which is nearly always
  *     connected
- * @param rows of the torus; 0 takes the most square form
+ * @param rows of the torus; 0 means the most square form
  * @param root of the spanning tree of social-tree
  * @param edges of the kind "edges"
  */
@@ -25,32 +25,32 @@ public record TopologyOptions(
     return new TopologyOptions(1, 3, 0, 0, 0, List.of());
   }
 
-  /** These with another seed. */
+  /** A copy with another seed. */
   public TopologyOptions withSeed(long other) {
     return new TopologyOptions(other, degree, probability, rows, root, edges);
   }
 
-  /** These with another degree. */
+  /** A copy with another degree. */
   public TopologyOptions withDegree(int other) {
     return new TopologyOptions(seed, other, probability, rows, root, edges);
   }
 
-  /** These with another probability. */
+  /** A copy with another probability. */
   public TopologyOptions withProbability(double other) {
     return new TopologyOptions(seed, degree, other, rows, root, edges);
   }
 
-  /** These with another number of rows. */
+  /** A copy with another number of rows. */
   public TopologyOptions withRows(int other) {
     return new TopologyOptions(seed, degree, probability, other, root, edges);
   }
 
-  /** These with another root. */
+  /** A copy with another root. */
   public TopologyOptions withRoot(int other) {
     return new TopologyOptions(seed, degree, probability, rows, other, edges);
   }
 
-  /** These with edges of the user's own. */
+  /** A copy with explicit edges. */
   public TopologyOptions withEdges(List<Edge> other) {
     return new TopologyOptions(seed, degree, probability, rows, root, other);
   }

@@ -7,19 +7,19 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Relay trees that lose and gain nodes. Every node computes the same new tree from the same old one
- * and the same news, so no vote is needed; each change is a new epoch, and messages of an old epoch
- * are refused.
+ * Removes nodes from relay trees and adds nodes to them. Every node computes the same new tree from
+ * the same old one and the same event, so no vote is needed; each change is a new epoch, and
+ * messages of an old epoch are refused.
  */
 public final class TreeRepair {
-  /** A joiner is attached to a node with fewer neighbours than this, where there is one. */
-  static final int WIDE = 3;
+  /** A new node is attached to a node with fewer neighbours than this. */
+  static final int MAX_DEGREE = 3;
 
   private TreeRepair() {}
 
   /**
-   * The tree without a dead node. Its children are adopted by their grandparent. Where the root
-   * died, its child with the smallest number takes its place and adopts its siblings.
+   * The tree without a dead node. Its children are adopted by their grandparent. If the root died,
+   * its child with the smallest number takes its place and adopts its siblings.
    *
    * @throws IllegalArgumentException if the node is not in the tree, or is the last one
    */
@@ -32,24 +32,24 @@ public final class TreeRepair {
     int grandparent = tree.parent(dead);
     Map<Integer, Integer> parents = new TreeMap<>(tree.parents());
     parents.remove(dead);
-    int heir = grandparent == RelayTree.NONE ? orphans[0] : grandparent;
+    int newParent = grandparent == RelayTree.NONE ? orphans[0] : grandparent;
     for (int orphan : orphans) {
-      parents.put(orphan, orphan == heir ? RelayTree.NONE : heir);
+      parents.put(orphan, orphan == newParent ? RelayTree.NONE : newParent);
     }
     return RelayTree.of(tree.epoch() + 1, parents);
   }
 
   /**
    * The tree with a new node under the node nearest to the root that has fewer than three
-   * neighbours; among those the one with the fewest neighbours, then the smallest number. A tree in
-   * which all have three does not exist, so a place is always found.
+   * neighbours; among those the one with the fewest neighbours, then the smallest number. Every
+   * tree has a leaf, so such a node exists.
    *
-   * @throws IllegalArgumentException if the node is there already
+   * @throws IllegalArgumentException if the node is already in the tree
    */
   public static RelayTree attach(RelayTree tree, int node) {
     int parent =
         IntStream.of(tree.nodes())
-            .filter(i -> tree.neighbours(i).length < WIDE)
+            .filter(i -> tree.neighbours(i).length < MAX_DEGREE)
             .boxed()
             .min(
                 Comparator.<Integer>comparingInt(tree::depth)
@@ -62,7 +62,7 @@ public final class TreeRepair {
   /**
    * The tree with a new leaf under a given node.
    *
-   * @throws IllegalArgumentException if the node is there already, or the parent is not
+   * @throws IllegalArgumentException if the node is already in the tree, or the parent is not
    */
   public static RelayTree attach(RelayTree tree, int node, int parent) {
     if (tree.contains(node)) {
@@ -73,7 +73,7 @@ public final class TreeRepair {
               + tree.epoch()
               + " already (expected none of "
               + Arrays.toString(tree.nodes())
-              + "; remove it first where it came back)");
+              + "; remove it first if it rejoined)");
     }
     Map<Integer, Integer> parents = new TreeMap<>(tree.parents());
     parents.put(node, parent);

@@ -1,7 +1,7 @@
 /**
  * Graphs and what they do to averaging.
  *
- * <p>May enter: graphs, mixing matrices, trees, as plain values. May not enter: anything else of
+ * <p>Contains: graphs, mixing matrices, trees, as plain values. Must not use: anything else of
  * Estafette, clocks, threads, sockets, files, loggers, unseeded randomness.
  */
 @NullMarked

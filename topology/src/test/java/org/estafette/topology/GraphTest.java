@@ -41,7 +41,7 @@ final class GraphTest {
   }
 
   @Test
-  void shouldTellThePartsOfADisconnectedGraph() {
+  void shouldFindConnectedComponents() {
     Graph graph = Graph.of(5, List.of(new Edge(0, 3), new Edge(1, 4)));
     assertThat(graph.connected()).isFalse();
     assertThat(graph.isTree()).isFalse();

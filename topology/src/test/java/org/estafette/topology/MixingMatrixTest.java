@@ -70,7 +70,7 @@ final class MixingMatrixTest {
   }
 
   @Test
-  void shouldWeighEveryEdgeAlikeWhereTold() {
+  void shouldUseTheGivenEdgeWeight() {
     Graph ring = Topologies.named("ring", 6, TopologyOptions.defaults());
     MixingMatrix w = MixingMatrix.edgeWeight(ring, 0.32);
     assertThat(w.weight(0, 5)).isEqualTo(0.32);
@@ -81,7 +81,7 @@ final class MixingMatrixTest {
   }
 
   @Test
-  void shouldRefuseWeightsThatAreNone() {
+  void shouldRefuseInvalidWeights() {
     assertThatThrownBy(() -> MixingMatrix.of(2, new double[] {1, 0, 0}))
         .hasMessageContaining("weights=3");
     assertThatThrownBy(() -> MixingMatrix.of(2, new double[] {1, 0, Double.NaN, 1}))

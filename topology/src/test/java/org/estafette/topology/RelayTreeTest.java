@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RelayTreeTest {
-  /** Of which round is each node's model in the sum of each other one, when rounds have passed. */
+  /** The round from which each node's model appears in each other node's sum. */
   private static int[][] relayed(RelayTree tree, RelayTiming timing, int rounds) {
     int n = tree.size();
     Map<String, int[]> held = new HashMap<>();
@@ -76,7 +76,7 @@ final class RelayTreeTest {
       }
       assertThat(tree.correction(timing)).isCloseTo(1 + sum / n / n, within(1e-12));
       if (delay > 0) {
-        // One round earlier somebody is still missing.
+        // One round earlier a node is still missing.
         assertThat(Arrays.deepToString(relayed(tree, timing, delay))).contains("-1");
       }
     }
@@ -99,7 +99,7 @@ final class RelayTreeTest {
   }
 
   @Test
-  void shouldStandOverNodesThatKeepTheirNumbers() {
+  void shouldAllowGapsInNodeNumbers() {
     RelayTree tree = RelayTree.of(4, Map.of(9, RelayTree.NONE, 2, 9, 5, 2));
     assertThat(tree.nodes()).containsExactly(2, 5, 9);
     assertThat(tree.root()).isEqualTo(9);
@@ -115,23 +115,23 @@ final class RelayTreeTest {
   }
 
   @Test
-  void shouldRefuseWhatIsNoTree() {
+  void shouldRefuseNonTrees() {
     Graph ring = Topologies.named("ring", 5, TopologyOptions.defaults());
     assertThatThrownBy(() -> RelayTree.of(ring, 0))
         .hasMessageContaining("expected n − 1 = 4 edges")
         .hasMessageContaining("SpanningTree");
     assertThatThrownBy(() -> RelayTree.of(0, Map.of(0, -1, 1, -1))).hasMessageContaining("[0, 1]");
     assertThatThrownBy(() -> RelayTree.of(0, Map.of(0, -1, 1, 7)))
-        .hasMessageContaining("1 hangs under 7");
+        .hasMessageContaining("1 has parent 7");
     assertThatThrownBy(() -> RelayTree.of(0, Map.of(0, -1, 1, 2, 2, 1)))
-        .hasMessageContaining("circle");
+        .hasMessageContaining("cycle");
   }
 
   @Test
-  void shouldBeNoBurdenForAThousandNodes() {
+  void shouldScaleToAThousandNodes() {
     RelayTree chain = RelayTree.of(Topologies.named("chain", 1000, TopologyOptions.defaults()), 0);
     assertThat(chain.maxDelay(RelayTiming.SYNCHRONOUS)).isEqualTo(998);
-    // Mean distance of a chain, itself among the pairs: (n² − 1) / 3n.
+    // Mean distance of a chain, including self-pairs: (n² − 1) / 3n.
     assertThat(chain.meanDistance()).isCloseTo((1e6 - 1) / 3e3, within(1e-9));
   }
 }

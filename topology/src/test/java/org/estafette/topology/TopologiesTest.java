@@ -51,7 +51,7 @@ final class TopologiesTest {
   }
 
   @Test
-  void shouldTakeTheMostSquareTorusUnlessTold() {
+  void shouldDefaultToTheMostSquareTorus() {
     assertThat(named("torus", 12).neighbours(0)).containsExactly(1, 3, 4, 8);
     assertThat(Topologies.named("torus", 12, DEFAULTS.withRows(4)).neighbours(0))
         .containsExactly(1, 2, 3, 9);
@@ -84,7 +84,7 @@ final class TopologiesTest {
   }
 
   @Test
-  void shouldRefuseRandomGraphsThatCannotBe() {
+  void shouldRefuseImpossibleRandomGraphs() {
     assertThatThrownBy(() -> named("random-regular", 7)).hasMessageContaining("n × degree even");
     assertThatThrownBy(() -> Topologies.named("random-regular", 4, DEFAULTS.withDegree(4)))
         .hasMessageContaining("degree < n");

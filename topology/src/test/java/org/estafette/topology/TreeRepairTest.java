@@ -14,7 +14,7 @@ final class TreeRepairTest {
   }
 
   @Test
-  void shouldHangChildrenUnderTheirGrandparent() {
+  void shouldAttachOrphansToTheirGrandparent() {
     RelayTree after = TreeRepair.remove(tree("binary-tree", 16, 1), 3);
     assertThat(after.children(1)).containsExactly(0, 2, 6, 7);
     assertThat(after.parent(6)).isEqualTo(1);

@@ -1,8 +1,8 @@
 package org.estafette.topology.advice;
 
-/** What is to be said about a plan before it starts. */
+/** The result of checking a plan before it starts. */
 public sealed interface Advice {
-  /** Nothing speaks against it. */
+  /** No problem was found. */
   record Ok() implements Advice {
     @Override
     public String toString() {
@@ -11,7 +11,7 @@ public sealed interface Advice {
   }
 
   /**
-   * It runs, but not as one might think.
+   * The plan runs, but may behave unexpectedly.
    *
    * @param reason what was seen
    * @param remedy what to do
@@ -24,7 +24,7 @@ public sealed interface Advice {
   }
 
   /**
-   * It cannot converge, or cannot run at all.
+   * The plan cannot converge, or cannot run at all.
    *
    * @param reason what was seen, and what was expected
    * @param remedy what to do

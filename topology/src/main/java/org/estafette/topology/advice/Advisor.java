@@ -11,22 +11,22 @@ import org.estafette.topology.spectrum.Spectrum;
 
 /** Judges a plan from its graph and weights alone. */
 public final class Advisor {
-  private static final double ROUNDING = 1e-9;
+  private static final double TOLERANCE = 1e-9;
 
   /** Nearer to its limit than this, a method converges only for very small step sizes. */
-  private static final double NARROW = 0.01;
+  private static final double MARGIN = 0.01;
 
   private Advisor() {}
 
-  /** The gravest thing that is to be said; may need the eigenvalues of W, n³ operations. */
+  /** Returns the most severe finding; may need the eigenvalues of W, n³ operations. */
   public static Advice judge(Plan plan) {
     return judge(plan, () -> Spectrum.of(plan.mixing()));
   }
 
   /**
-   * The same with a spectrum that is known already.
+   * As {@link #judge(Plan)}, with a precomputed spectrum.
    *
-   * @param spectrum of the plan's mixing matrix; asked only where W is symmetric
+   * @param spectrum of the plan's mixing matrix; used only if W is symmetric
    */
   public static Advice judge(Plan plan, Supplier<Spectrum> spectrum) {
     Graph graph = plan.graph();
@@ -42,18 +42,18 @@ public final class Advisor {
   }
 
   private static Advice disconnected(Graph graph) {
-    List<String> parts = graph.components().stream().limit(4).map(Advisor::shortly).toList();
+    List<String> parts = graph.components().stream().limit(4).map(Advisor::abbreviate).toList();
     int count = graph.components().size();
     return new Advice.Refused(
-        "the graph falls into "
+        "the graph splits into "
             + count
-            + " parts that never hear of each other: "
+            + " parts that cannot reach each other: "
             + String.join(", ", parts)
             + (count > parts.size() ? ", …" : ""),
-        "add edges between the parts, or take a connected kind such as ring or random-regular");
+        "add edges between the parts, or use a connected kind such as ring or random-regular");
   }
 
-  private static String shortly(int[] nodes) {
+  private static String abbreviate(int[] nodes) {
     return nodes.length <= 6
         ? Arrays.toString(nodes)
         : "[" + nodes[0] + " … " + nodes[nodes.length - 1] + ": " + nodes.length + " nodes]";
@@ -67,10 +67,10 @@ public final class Advisor {
               + " edges without a cycle, was "
               + graph.edges().size()
               + ")",
-          "relay over a spanning tree of this graph, or take chain, binary-tree or star");
+          "relay over a spanning tree of this graph, or use chain, binary-tree or star");
     }
     if (graph.size() <= harmfulDelay) {
-      return new Advice.Ok(); // No path is as long.
+      return new Advice.Ok(); // No path can be that long.
     }
     int delay = RelayTree.of(graph, 0).maxDelay(RelayTiming.SYNCHRONOUS);
     return delay < harmfulDelay
@@ -80,58 +80,58 @@ public final class Advisor {
                 + delay
                 + " rounds late, and this method is stable only for step sizes of the order of"
                 + " 1/τ_max",
-            "relay models instead, or take a shallower tree");
+            "relay models instead, or use a shallower tree");
   }
 
   /**
-   * What every averaging needs: the mean stays, all come together, and no eigenvalue is at or below
-   * the method's limit.
+   * Checks that W preserves the mean, reaches consensus, and has no eigenvalue at or below the
+   * method's limit.
    */
   private static Advice averaging(MixingMatrix w, Supplier<Spectrum> known, double above) {
     if (!w.rowStochastic()) {
       return new Advice.Refused(
-          "rows of W do not sum to 1 with weights from 0, so models that all agree would change",
-          "take Metropolis–Hastings weights, or push-sum for directed graphs");
+          "rows of W do not sum to 1 with non-negative weights, so identical models would change",
+          "use Metropolis–Hastings weights, or push-sum for directed graphs");
     }
     boolean limited = above > -1;
-    boolean symmetric = w.asymmetry() <= ROUNDING;
+    boolean symmetric = w.asymmetry() <= TOLERANCE;
     if (limited && !symmetric) {
       return new Advice.Refused(
           "it needs symmetric weights (W differs from its transpose by " + w.asymmetry() + ")",
-          "take Metropolis–Hastings weights");
+          "use Metropolis–Hastings weights");
     }
     if (!w.columnStochastic()) {
       return new Advice.Warning(
           "columns of W do not sum to 1, so nodes with many neighbours count for more in the"
               + " result",
-          "take Metropolis–Hastings weights");
+          "use Metropolis–Hastings weights");
     }
     if (!symmetric) {
       return new Advice.Ok();
     }
     Spectrum spectrum = known.get();
     double smallest = spectrum.smallest();
-    // Of (W + I) / 2 all eigenvalues are at least 0.
-    if ((above < -1 ? spectrum.gapOfSecond() : spectrum.gap()) < ROUNDING) {
+    // All eigenvalues of (W + I) / 2 are at least 0.
+    if ((above < -1 ? spectrum.gapOfSecond() : spectrum.gap()) < TOLERANCE) {
       return new Advice.Refused(
-          "averaging with W never brings all nodes together (λ₂="
+          "averaging with W never reaches consensus (λ₂="
               + rounded(spectrum.second())
               + ", λ_min="
               + rounded(smallest)
               + ", expected both within (−1, 1))",
-          "take the lazy weights (W + I) / 2, or Metropolis–Hastings");
+          "use the lazy weights (W + I) / 2, or Metropolis–Hastings");
     }
-    if (limited && smallest <= above + ROUNDING) {
+    if (limited && smallest <= above + TOLERANCE) {
       return new Advice.Refused(
-          "it diverges where λ_min ≤ " + rounded(above) + " (λ_min=" + rounded(smallest) + ")",
-          "take the lazy weights (W + I) / 2 (with d2 that is exact-diffusion), or another graph"
+          "it diverges if λ_min ≤ " + rounded(above) + " (λ_min=" + rounded(smallest) + ")",
+          "use the lazy weights (W + I) / 2 (with d2 that is exact-diffusion), or another graph"
               + " (complete, star, a small chain); on an even ring also a smaller edge weight, such"
               + " as 0.323");
     }
-    if (limited && smallest < above + NARROW - ROUNDING) {
+    if (limited && smallest < above + MARGIN - TOLERANCE) {
       return new Advice.Warning(
           "λ_min=" + rounded(smallest) + " is close to " + rounded(above) + ", where it diverges",
-          "keep the step size small, or take the lazy weights (W + I) / 2");
+          "keep the step size small, or use the lazy weights (W + I) / 2");
     }
     return new Advice.Ok();
   }

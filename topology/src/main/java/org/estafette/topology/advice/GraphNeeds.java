@@ -1,25 +1,25 @@
 package org.estafette.topology.advice;
 
-/** What a method needs of the graph over which its workers exchange, and of the weights there. */
+/** A method's requirements on the communication graph and its weights. */
 public sealed interface GraphNeeds {
   /**
-   * Nothing: the method brings a graph of its own.
+   * None: the method defines its own graph.
    *
-   * @param kind for people, as "exponential"
+   * @param kind display name, such as "exponential"
    */
   record OwnGraph(String kind) implements GraphNeeds {}
 
-  /** That every node hears of every other, whatever the weights. */
+  /** A connected graph, with any weights. */
   record Connection() implements GraphNeeds {}
 
   /**
    * A tree, over which each sum is passed on once per edge.
    *
-   * @param most how many trees may lie over each other, each for a part of the coordinates
-   * @param harmfulDelay rounds that a message may be late before step sizes have to be smaller
+   * @param most maximum number of trees, each for a part of the coordinates
+   * @param harmfulDelay delay in rounds at which step sizes have to be smaller
    */
   record Tree(int most, int harmfulDelay) implements GraphNeeds {
-    /** One tree, however deep. */
+    /** One tree, of any depth. */
     public Tree() {
       this(1, Integer.MAX_VALUE);
     }
@@ -28,7 +28,7 @@ public sealed interface GraphNeeds {
   /**
    * Weights W that bring all models to their mean.
    *
-   * @param above what every eigenvalue of W has to lie above: −1 for plain averaging, negative
+   * @param above exclusive lower bound on the eigenvalues of W: −1 for plain averaging, negative
    *     infinity for a method that uses (W + I) / 2 in place of W
    */
   record Averaging(double above) implements GraphNeeds {

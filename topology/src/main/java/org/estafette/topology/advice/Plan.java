@@ -4,11 +4,11 @@ import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 
 /**
- * What is to be run, as far as the graph matters.
+ * The graph-related settings of a run.
  *
- * @param needs of the method
- * @param graph who talks to whom
- * @param mixing with which weights; looked at for {@link GraphNeeds.Averaging} only
+ * @param needs the method's requirements
+ * @param graph the communication graph
+ * @param mixing its weights; used for {@link GraphNeeds.Averaging} only
  */
 public record Plan(GraphNeeds needs, Graph graph, MixingMatrix mixing) {
   /**

@@ -1,7 +1,7 @@
 /**
- * Which plans cannot work, said before they start: what is wrong and what to do instead.
+ * Detects plans that cannot work before they start, and says what is wrong and what to do instead.
  *
- * <p>May enter: judgements from graphs and their spectra. May not enter: algorithms themselves,
+ * <p>Contains: judgements from graphs and their spectra. Must not use: algorithms themselves,
  * configuration, printing.
  */
 @NullMarked

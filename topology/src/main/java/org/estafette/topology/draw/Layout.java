@@ -1,7 +1,7 @@
 package org.estafette.topology.draw;
 
 /**
- * Where the nodes stand: x to the right and y downwards, both in 0 … 1.
+ * Node positions: x to the right and y downwards, both in 0 … 1.
  *
  * @param x of each node
  * @param y of each node

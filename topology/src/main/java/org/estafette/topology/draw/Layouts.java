@@ -3,9 +3,7 @@ package org.estafette.topology.draw;
 import org.estafette.topology.Graph;
 import org.estafette.topology.RelayTree;
 
-/**
- * A place for each node: lines for chains, layers for trees, a grid for the torus, else circles.
- */
+/** Positions nodes: lines for chains, layers for trees, a grid for the torus, else circles. */
 public final class Layouts {
   private static final int CHAIN_ROW = 12;
 
@@ -32,7 +30,7 @@ public final class Layouts {
     };
   }
 
-  /** From end to end, in rows that turn back, so that an edge never crosses another. */
+  /** Rows alternate in direction, so that no edges cross. */
   private static Layout chain(Graph graph) {
     int n = graph.size();
     double[] x = new double[n];
@@ -123,14 +121,14 @@ public final class Layouts {
     for (int i = 0; i < n; i++) {
       int column = i % columns;
       int row = i / columns;
-      // Slightly askew: else the edges that close a row or column lie on top of the others.
+      // Staggered, so that wrap-around edges do not cover the others.
       x[i] = column + 0.16 * (row % 2);
       y[i] = row + 0.16 * (column % 2);
     }
     return Layout.scaled(x, y, (double) n / columns / columns);
   }
 
-  /** The row length by which every node finds its neighbour below, and the first row closes. */
+  /** Infers the number of columns of a torus from its edges. */
   private static int columnsOf(Graph graph) {
     int n = graph.size();
     for (int c = 2; c < n; c++) {
@@ -145,9 +143,7 @@ public final class Layouts {
     return n;
   }
 
-  /**
-   * The middle of the tree on top, leaves side by side, parents over the middle of their children.
-   */
+  /** The tree's centre on top, leaves side by side, parents over the middle of their children. */
   private static Layout layers(Graph graph) {
     RelayTree tree = RelayTree.of(graph, graph.centre());
     double[] x = new double[graph.size()];

@@ -4,7 +4,7 @@ import java.util.Locale;
 import org.estafette.topology.Edge;
 import org.estafette.topology.Graph;
 
-/** A graph as an SVG document of its own, readable on light and dark grounds. */
+/** Draws a graph as a standalone SVG document, readable on light and dark backgrounds. */
 public final class SvgDrawing {
   private static final double WIDTH = 720;
   private static final double MARGIN = 36;

@@ -7,8 +7,8 @@ import org.estafette.topology.Graph;
 
 /** A small graph in characters: edges as Braille dots, nodes as their numbers. */
 public final class TerminalDrawing {
-  private static final int MOST_NODES = 40;
-  private static final int MOST_EDGES = 100;
+  private static final int MAX_NODES = 40;
+  private static final int MAX_EDGES = 100;
 
   /** Dots of a Braille character, [row][column], as bits over U+2800. */
   private static final int[][] DOTS = {{0x01, 0x08}, {0x02, 0x10}, {0x04, 0x20}, {0x40, 0x80}};
@@ -24,12 +24,12 @@ public final class TerminalDrawing {
   }
 
   /**
-   * The picture; none where there is too much to see in characters.
+   * The picture; empty if the graph is too large to draw as text.
    *
    * @param columns width in characters
    */
   public static Optional<String> of(Graph graph, Layout layout, int columns) {
-    if (graph.size() > MOST_NODES || graph.edges().size() > MOST_EDGES) {
+    if (graph.size() > MAX_NODES || graph.edges().size() > MAX_EDGES) {
       return Optional.empty();
     }
     int rows = (int) Math.max(1, Math.min(32, Math.round(columns * layout.aspect() / 2)));

@@ -1,7 +1,7 @@
 /**
- * Pictures of graphs: where nodes stand, as SVG text and as characters for a terminal.
+ * Lays out graphs and draws them as SVG or as text for a terminal.
  *
- * <p>May enter: layouts and text. May not enter: files, terminals, numbers about graphs.
+ * <p>Contains: layouts and text. Must not use: files, terminals, graph metrics.
  */
 @NullMarked
 package org.estafette.topology.draw;

@@ -5,21 +5,21 @@ import org.estafette.topology.RelayTree;
 
 /**
  * RelaySum with overlap as one big averaging over the last τ_max + 1 models of each node: node i
- * takes 1/n of j's model of dist(i, j) rounds ago, and what is d rounds old becomes d + 1 rounds
- * old. RelaySGD's rate depends on how quickly this matrix W̃ forgets (Vogels et al., RelaySum,
- * 2021, appendix, figure 5).
+ * takes 1/n of j's model of dist(i, j) rounds ago, and every stored model ages by one round.
+ * RelaySGD's rate depends on how quickly this matrix W̃ mixes (Vogels et al., RelaySum, 2021,
+ * appendix, figure 5).
  */
 public final class DelayMatrix {
   /** How many powers are tried for {@link #mixing()}. */
   private static final int POWERS = 99;
 
-  private static final int TIMEOUT = 10;
+  private static final int MAX_WORSE_POWERS = 10;
 
   /**
-   * ‖W̃^m − W̃^∞‖² ≤ (1 − p)^2m ‖W̃ − W̃^∞‖²: after m rounds a share of p is forgotten in each.
+   * ‖W̃^m − W̃^∞‖² ≤ (1 − p)^2m ‖W̃ − W̃^∞‖²: over m rounds, disagreement contracts by p per round.
    *
    * @param m rounds
-   * @param p share
+   * @param p contraction per round
    */
   public record Mixing(int m, double p) {
     /** ρ = m / p, smaller is faster. */
@@ -32,7 +32,7 @@ public final class DelayMatrix {
   private final int n;
   private final int blocks;
 
-  /** What every model, new or old, weighs in the end: the left eigenvector of the eigenvalue 1. */
+  /** The stationary weight of every stored model: the left eigenvector of the eigenvalue 1. */
   private final double[] limit;
 
   private double second = Double.NaN;
@@ -44,7 +44,7 @@ public final class DelayMatrix {
     this.limit = limit();
   }
 
-  /** Of the nodes alive in a relay tree. */
+  /** The matrix for the live nodes of a relay tree. */
   public static DelayMatrix of(RelayTree tree) {
     Graph graph = tree.graph();
     return new DelayMatrix(graph.distances(), graph.diameter());
@@ -112,7 +112,8 @@ public final class DelayMatrix {
   }
 
   /**
-   * The second largest absolute eigenvalue of W̃: by this factor disagreement shrinks each round.
+   * The second largest absolute eigenvalue of W̃: the factor by which disagreement shrinks each
+   * round.
    */
   public double second() {
     if (Double.isNaN(second)) {
@@ -133,7 +134,7 @@ public final class DelayMatrix {
     double first = squaredNorm(1);
     Mixing best = new Mixing(POWERS, Double.MIN_NORMAL);
     int worse = 0;
-    for (int m = 1; m <= POWERS && worse <= TIMEOUT; m++) {
+    for (int m = 1; m <= POWERS && worse <= MAX_WORSE_POWERS; m++) {
       double left = squaredNorm(m) / first;
       double p = 1 - Math.pow(left, 0.5 / m);
       if (left < 1 && p < slowest) {

@@ -3,8 +3,8 @@ package org.estafette.topology.spectrum;
 import java.util.SplittableRandom;
 
 /**
- * The largest absolute eigenvalue of a matrix that is known by what it does to a vector: Arnoldi's
- * projection onto a growing Krylov space, with full orthogonalisation.
+ * The largest absolute eigenvalue of a matrix given as a linear operator: Arnoldi's projection onto
+ * a growing Krylov space, with full orthogonalisation.
  */
 final class Krylov {
   /** y = A x. */
@@ -13,7 +13,7 @@ final class Krylov {
     void apply(double[] x, double[] y);
   }
 
-  private static final double SETTLED = 1e-13;
+  private static final double TOLERANCE = 1e-13;
 
   private final Operator operator;
   private final int dimension;
@@ -32,7 +32,7 @@ final class Krylov {
   }
 
   private double run() {
-    // A start that leans to no symmetry of the graph; seeded, so that a run repeats itself.
+    // A random start avoids the graph's symmetries; seeded for reproducibility.
     SplittableRandom random = new SplittableRandom(0x5EED);
     double[] start = new double[dimension];
     for (int i = 0; i < dimension; i++) {
@@ -42,24 +42,24 @@ final class Krylov {
     basis[0] = start;
     double before = Double.NaN;
     int settled = 0;
-    int look = 12;
+    int nextCheck = 12;
     for (int k = 1; k <= dimension; k++) {
-      double rest = extend(k);
-      boolean whole = k == dimension || rest < 1e-14;
-      if (whole || k == look) {
+      double residual = extend(k);
+      boolean exhausted = k == dimension || residual < 1e-14;
+      if (exhausted || k == nextCheck) {
         double now = spectralRadius(projection(k));
-        settled = Math.abs(now - before) <= SETTLED * now ? settled + 1 : 0;
-        if (whole || settled == 2) {
+        settled = Math.abs(now - before) <= TOLERANCE * now ? settled + 1 : 0;
+        if (exhausted || settled == 2) {
           return now;
         }
         before = now;
-        look += Math.max(8, look / 4);
+        nextCheck += Math.max(8, nextCheck / 4);
       }
     }
     throw new IllegalStateException("dimension=" + dimension + " (expected at least 1)");
   }
 
-  /** Adds the k-th direction; returns the length of what was new in it. */
+  /** Adds the k-th direction; returns the norm of its residual. */
   private double extend(int k) {
     double[] next = new double[dimension];
     operator.apply(basis[k - 1], next);
@@ -74,14 +74,14 @@ final class Krylov {
         }
       }
     }
-    double rest = norm(next);
-    column[k] = rest;
+    double residual = norm(next);
+    column[k] = residual;
     columns[k - 1] = column;
-    if (rest > 0) {
-      scale(next, 1 / rest);
+    if (residual > 0) {
+      scale(next, 1 / residual);
     }
     basis[k] = next;
-    return rest;
+    return residual;
   }
 
   private double[][] projection(int k) {
@@ -95,7 +95,7 @@ final class Krylov {
   }
 
   /**
-   * Gelfand's formula, lim ‖H^N‖^(1/N), by squaring: N = 2⁵⁰ leaves nothing of the norm's constant.
+   * Gelfand's formula, lim ‖H^N‖^(1/N), by squaring: N = 2⁵⁰ makes the norm's constant negligible.
    * The QR iterations of libraries may fail to converge on these matrices; this cannot.
    */
   static double spectralRadius(double[][] h) {

@@ -12,7 +12,7 @@ public final class Spectrum {
 
   private final double[] values;
 
-  /** Squared entries of the eigenvectors, [node][k]: how much of value k a node sees. */
+  /** Squared entries of the eigenvectors, [node][k]: the weight of eigenvalue k at a node. */
   private final double[][] shares;
 
   private Spectrum(double[] values, double[][] shares) {
@@ -21,9 +21,9 @@ public final class Spectrum {
   }
 
   /**
-   * Of a symmetric W; n³ operations.
+   * Decomposes a symmetric W; n³ operations.
    *
-   * @throws IllegalArgumentException for another W
+   * @throws IllegalArgumentException if W is not symmetric
    */
   public static Spectrum of(MixingMatrix w) {
     if (w.asymmetry() > SYMMETRY) {
@@ -33,7 +33,7 @@ public final class Spectrum {
               + " (expected a symmetric one, as Metropolis–Hastings gives for every graph)");
     }
     int n = w.size();
-    // The library takes an epsilon for the symmetry; rounding of our own is averaged away before.
+    // Removes rounding errors, which could fail the library's own symmetry check.
     double[][] exact = new double[n][n];
     for (int i = 0; i < n; i++) {
       for (int j = 0; j < n; j++) {
@@ -66,7 +66,7 @@ public final class Spectrum {
     return values.clone();
   }
 
-  /** λ₂, the second largest; of a single node 0. */
+  /** λ₂, the second largest; 0 for a single node. */
   public double second() {
     return values.length == 1 ? 0 : values[values.length - 2];
   }
@@ -81,12 +81,12 @@ public final class Spectrum {
     return 1 - second();
   }
 
-  /** The spectral gap, 1 − max(|λ₂|, |λ_min|): 0 where averaging never brings all together. */
+  /** The spectral gap, 1 − max(|λ₂|, |λ_min|): 0 if averaging never reaches consensus. */
   public double gap() {
     return values.length == 1 ? 1 : 1 - Math.max(Math.abs(second()), Math.abs(smallest()));
   }
 
-  /** Mean over the nodes of Var y, y ← W(√γ y + ξ), ξ ~ N(0, I), when it no longer changes. */
+  /** Mean over the nodes of Var y, y ← W(√γ y + ξ), ξ ~ N(0, I), in the steady state. */
   double meanVariance(double gamma) {
     double sum = 0;
     for (double value : values) {
@@ -95,7 +95,7 @@ public final class Spectrum {
     return sum / values.length;
   }
 
-  /** The same of the node that averages worst. */
+  /** The largest such variance of any node. */
   double worstVariance(double gamma) {
     double[] each = new double[values.length];
     Arrays.setAll(each, k -> variance(values[k], gamma));

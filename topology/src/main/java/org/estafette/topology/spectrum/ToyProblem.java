@@ -9,8 +9,8 @@ import java.util.function.DoubleUnaryOperator;
  *
  * <pre>r = 1 − (1 − η)² − (ζ − 1) η² / n_W(γ),  γ = (1 − η)² / (1 − r)</pre>
  *
- * (Beyond spectral gap, section 3). Exact where all nodes are alike; with the worst node's n_W a
- * lower bound elsewhere. It tells, without training, how fast a graph can learn from noise and at
+ * (Beyond spectral gap, section 3). Exact if all nodes are alike; with the worst node's n_W a lower
+ * bound otherwise. It predicts, without training, how fast a graph can learn from noise and at
  * which step size.
  *
  * @param neighbours n_W
@@ -33,26 +33,26 @@ public record ToyProblem(EffectiveNeighbours neighbours, double zeta) {
    */
   public ToyProblem {
     if (!(zeta >= 1 && zeta < Double.POSITIVE_INFINITY)) {
-      throw new IllegalArgumentException("zeta=" + zeta + " (expected a number from 1)");
+      throw new IllegalArgumentException("zeta=" + zeta + " (expected a finite number ≥ 1)");
     }
   }
 
   /**
-   * The rate r at a step size; 0 where the problem does not converge.
+   * The rate r at a step size; 0 if the problem does not converge.
    *
    * @param stepSize η, 0 &lt; η ≤ 1
    */
   public double rate(double stepSize) {
-    double kept = (1 - stepSize) * (1 - stepSize);
+    double decay = (1 - stepSize) * (1 - stepSize);
     double noise = (zeta - 1) * stepSize * stepSize;
-    // From above: what is left after a step falls monotonically to the largest fixed point.
+    // From 1, the contraction factor falls monotonically to the largest fixed point.
     double left = 1;
     for (int i = 0; i < ITERATIONS; i++) {
-      double gamma = kept / left;
+      double gamma = decay / left;
       if (gamma >= 1) {
         return 0;
       }
-      double next = kept + noise / neighbours.at(gamma);
+      double next = decay + noise / neighbours.at(gamma);
       if (next >= 1) {
         return 0;
       }

@@ -2,7 +2,7 @@
  * What a graph does to averaging, in numbers: eigenvalues, gaps, effective neighbours, the best
  * rate on a noisy quadratic, and how quickly relayed delays mix.
  *
- * <p>May enter: linear algebra over graphs and mixing matrices. May not enter: algorithms, drawing,
+ * <p>Contains: linear algebra over graphs and mixing matrices. Must not use: algorithms, drawing,
  * advice.
  */
 @NullMarked

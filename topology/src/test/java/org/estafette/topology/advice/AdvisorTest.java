@@ -35,7 +35,7 @@ final class AdvisorTest {
     Advice advice = judge(D2, kind, n);
     assertThat(advice).isInstanceOf(Advice.Refused.class);
     assertThat(advice.toString())
-        .startsWith("refused: it diverges where λ_min ≤ -0.3333")
+        .startsWith("refused: it diverges if λ_min ≤ -0.3333")
         .contains("(W + I) / 2")
         .contains("exact-diffusion");
     assertThat(judge(EXACT_DIFFUSION, kind, n)).isEqualTo(new Advice.Ok());
@@ -83,7 +83,7 @@ final class AdvisorTest {
   }
 
   @Test
-  void shouldRefuseEveryMethodOnAGraphInPartsButOneWithItsOwn() {
+  void shouldRefuseADisconnectedGraphUnlessTheMethodHasItsOwn() {
     Graph parts = Graph.of(4, List.of(new Edge(0, 1), new Edge(2, 3)));
     for (GraphNeeds needs : List.of(GOSSIP, D2, RELAY, new GraphNeeds.Connection())) {
       Advice advice = Advisor.judge(Plan.of(needs, parts));
@@ -107,7 +107,7 @@ final class AdvisorTest {
     assertThat(Advisor.judge(losing)).isInstanceOf(Advice.Refused.class);
     Graph pair = graph("chain", 2);
     Plan swapping = new Plan(GOSSIP, pair, MixingMatrix.of(2, new double[] {0, 1, 1, 0}));
-    assertThat(Advisor.judge(swapping).toString()).contains("never brings all nodes together");
+    assertThat(Advisor.judge(swapping).toString()).contains("never reaches consensus");
     assertThatThrownBy(() -> new Plan(GOSSIP, star, swapping.mixing()))
         .hasMessageContaining("expected n=5");
   }

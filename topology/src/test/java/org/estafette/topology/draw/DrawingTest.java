@@ -65,7 +65,7 @@ final class DrawingTest {
   }
 
   @Test
-  void shouldNotTryWhatCannotBeSeen() {
+  void shouldNotDrawLargeGraphsAsText() {
     Graph dense = graph("complete");
     assertThat(TerminalDrawing.of(dense, Layouts.of("complete", dense), 60)).isEmpty();
   }

@@ -64,7 +64,7 @@ final class SpectrumTest {
   }
 
   @Test
-  void shouldKnowTheEndsOfTheToyProblem() {
+  void shouldMatchTheToyProblemsLimitCases() {
     ToyProblem alone = new ToyProblem(EffectiveNeighbours.worst(solo(4)), 50);
     assertThat(alone.best().stepSize()).isCloseTo(1.0 / 50, within(1e-6));
     assertThat(alone.best().rate()).isCloseTo(1.0 / 50, EXACT);
@@ -77,7 +77,7 @@ final class SpectrumTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void shouldStayBetweenAloneAndEverybody(long seed) {
+  void effectiveNeighboursShouldBeBetweenOneAndN(long seed) {
     Spectrum spectrum =
         Spectrum.of(MixingMatrix.metropolisHastings(RandomCases.graph(15, 0.3, seed)));
     assertThat(spectrum.values()[14]).isCloseTo(1, within(1e-12));
@@ -93,7 +93,7 @@ final class SpectrumTest {
 
   @Test
   void shouldFollowARandomWalkOfTheOnePeerGraph() {
-    // Var y by brute force: y ← W_k (√γ y + ξ), its covariance iterated to rest.
+    // Var y by brute force: y ← W_k (√γ y + ξ), its covariance iterated to convergence.
     TimeVaryingExponential graph = new TimeVaryingExponential(8);
     double gamma = 0.9;
     double[][] cov = new double[8][8];
@@ -120,7 +120,7 @@ final class SpectrumTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void shouldForgetDelaysAsTheWholeMatrixDoes(long seed) {
+  void delayMatrixShouldMatchTheDenseMatrix(long seed) {
     Graph tree = RandomCases.tree(7, seed);
     int blocks = tree.diameter() + 1;
     int size = 7 * blocks;
