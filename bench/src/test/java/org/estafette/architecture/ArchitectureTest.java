@@ -17,7 +17,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** The rooms know of each other what they should. */
+/** Enforces the dependency rules between packages. */
 final class ArchitectureTest {
   private static JavaClasses product;
 
@@ -31,7 +31,7 @@ final class ArchitectureTest {
   }
 
   @TestFactory
-  Stream<DynamicTest> theProjectKeeps() {
+  Stream<DynamicTest> projectShouldFollowRule() {
     return Rules.all().entrySet().stream()
         .map(r -> DynamicTest.dynamicTest(r.getKey(), () -> r.getValue().check(product)));
   }
@@ -70,9 +70,9 @@ final class ArchitectureTest {
             Rules.ACTORS.stream().map(p -> p.replaceFirst("\\..*", "")).distinct().toList());
   }
 
-  /** Each rule is broken once on purpose: a rule that cannot fail holds nothing. */
+  /** Each rule is broken once on purpose: a rule that cannot fail enforces nothing. */
   @TestFactory
-  Stream<DynamicTest> ruleIsBrokenByWrongCode() {
+  Stream<DynamicTest> ruleShouldCatchViolations() {
     JavaClasses wrong =
         new ClassFileImporter()
             .withImportOption(l -> l.contains("/wrong/"))
@@ -80,13 +80,13 @@ final class ArchitectureTest {
     return Rules.all().entrySet().stream()
         .map(r ->
             DynamicTest.dynamicTest(
-                "not so: " + r.getKey(),
+                "violated: " + r.getKey(),
                 () -> assertThat(broken(r.getValue(), wrong)).isNotEmpty()));
   }
 
-  /** One line of wrong code each: which of them the rules let through. */
+  /** Every kind of impure call is caught by a rule. */
   @Test
-  void shouldRefuseEveryWayToTimeIoAndChance() {
+  void shouldCatchClocksIoAndUnseededRandomness() {
     JavaClasses wrong =
         new ClassFileImporter()
             .withImportOption(l -> l.contains("/algorithm/wrong/"))

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What may know what. The sentences are the rules' names. */
+/** The architecture rules, by name. */
 final class Rules {
   private static final String[] PURE = {
     "org.estafette.topology..", "org.estafette.algorithm..", "org.estafette.simulation.."
@@ -49,7 +49,7 @@ final class Rules {
           "java.time.OffsetDateTime",
           "java.time.ZonedDateTime");
 
-  /** What formats for the default locale unless it is given one. */
+  /** Methods that use the default locale unless given one. */
   private static final Map<String, Set<String>> FORMATTERS =
       Map.of(
           "java.lang.String",
@@ -71,11 +71,11 @@ final class Rules {
 
   /**
    * The packages of {@code org.estafette.actor}, from the ground up: each may use those before it
-   * and none behind it. A package that is not listed counts as the one around it.
+   * and none after it. A package that is not listed counts as its parent.
    */
   static final List<String> ACTORS =
       List.of(
-          // What a run is made of; nothing here knows of nodes.
+          // Parts of a run, independent of nodes.
           "config",
           "tokenizer",
           "data",
@@ -91,7 +91,7 @@ final class Rules {
           "monitor",
           "process",
           "run",
-          // What trains: nodes, and the actors on them.
+          // Training: nodes, and the actors on them.
           "discovery",
           "protocol",
           "transport",
@@ -138,7 +138,7 @@ final class Rules {
             .resideInAnyPackage(PURE)
             .should(callMethodWhere(describe("reads a clock", Rules::readsClock))));
     rules.put(
-        "algorithms draw nothing unseeded",
+        "algorithms use no unseeded randomness",
         noClasses()
             .that()
             .resideInAnyPackage(PURE)
@@ -147,13 +147,13 @@ final class Rules {
                 ArchConditions.callConstructorWhere(
                     describe("is an unseeded source", Rules::isUnseeded))));
     rules.put(
-        "algorithms and native rooms know nothing of actors",
+        "algorithms and native packages know nothing of actors",
         noClasses()
             .that(resideInAnyPackage(PURE).or(resideInAnyPackage(NATIVE)))
             .should()
             .dependOnClassesThat(resideInAPackage("org.estafette.actor..")));
     rules.put(
-        "native rooms know nothing of algorithms",
+        "native packages know nothing of algorithms",
         noClasses()
             .that()
             .resideInAnyPackage(NATIVE)
@@ -174,7 +174,7 @@ final class Rules {
         onlyIn(
             resideInAnyPackage("io.aeron.."), "org.estafette.channel..", "org.estafette.bench.."));
     rules.put(
-        "only native rooms reach into native libraries",
+        "only native packages reach into native libraries",
         noClasses()
             .that(
                 resideInAPackage("org.estafette..")
@@ -185,7 +185,7 @@ final class Rules {
                 resideInAnyPackage("org.bytedeco..", "jdk.incubator.vector..")
                     .or(named("java.lang.foreign.Linker", "java.lang.foreign.SymbolLookup"))));
     rules.put(
-        "only native rooms know CUDA",
+        "only native packages know CUDA",
         onlyIn(
             resideInAnyPackage("org.estafette.device.cuda.."),
             "org.estafette.device.cuda..",
@@ -227,9 +227,9 @@ final class Rules {
     return rules;
   }
 
-  private static ArchRule onlyIn(DescribedPredicate<JavaClass> what, String... rooms) {
+  private static ArchRule onlyIn(DescribedPredicate<JavaClass> what, String... packages) {
     return noClasses()
-        .that(resideInAPackage("org.estafette..").and(not(resideInAnyPackage(rooms))))
+        .that(resideInAPackage("org.estafette..").and(not(resideInAnyPackage(packages))))
         .should()
         .dependOnClassesThat(what);
   }
@@ -261,7 +261,7 @@ final class Rules {
         || random && call.getTarget().getRawParameterTypes().isEmpty();
   }
 
-  /** In an application that embeds this one, numbers would have that user's digits and points. */
+  /** In an embedding application, numbers would follow that user's locale. */
   private static boolean formatsByDefaultLocale(JavaCall<?> call) {
     Set<String> names = FORMATTERS.getOrDefault(call.getTargetOwner().getName(), Set.of());
     return names.contains(call.getName())
@@ -281,21 +281,21 @@ final class Rules {
 
     @Override
     public void check(JavaClass item, ConditionEvents events) {
-      int own = place(item);
+      int own = rank(item);
       if (own < 0) {
         events.add(
             SimpleConditionEvent.violated(
                 item, item.getName() + ": its package has no place in the order of actors"));
       }
       for (Dependency use : item.getDirectDependenciesFromSelf()) {
-        if (place(use.getTargetClass().getBaseComponentType()) > own) {
+        if (rank(use.getTargetClass().getBaseComponentType()) > own) {
           events.add(SimpleConditionEvent.violated(item, use.getDescription()));
         }
       }
     }
 
-    /** Where the package of a class stands; −1 for classes that are not of actors. */
-    private static int place(JavaClass of) {
+    /** Index of a class's package in the order; −1 for classes outside actors. */
+    private static int rank(JavaClass of) {
       String prefix = "org.estafette.actor.";
       String name = of.getPackageName();
       while (name.startsWith(prefix)) {

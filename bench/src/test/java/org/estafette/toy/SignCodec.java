@@ -19,8 +19,8 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * All that a new codec takes. Of each tensor: the mean size of its elements, and their signs, a bit
- * each. What that leaves out is added to the next push.
+ * A complete codec in one file. Sends each tensor's mean magnitude and one sign bit per element.
+ * The residual is added to the next push.
  */
 @AutoService(CodecProvider.class)
 public final class SignCodec implements CodecProvider {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A codec that no other file knows trains wherever one that comes along does. */
+/** A codec that no other file refers to works wherever the built-in ones do. */
 @Timeout(120)
 final class SignCodecTest {
   private static final long TOKENS = 6_400;
@@ -92,7 +92,7 @@ final class SignCodecTest {
   }
 
   @Test
-  void shouldTrainInVirtualTimeAndGoOnBitForBitFromACheckpoint() throws Exception {
+  void shouldTrainInVirtualTimeAndResumeBitForBit() throws Exception {
     try (RunFactory factory =
         factory(
             "simulation.bandwidth", "50000", "staleness.max", "0", "workers.speeds", "[1, 0.4]")) {
@@ -120,7 +120,7 @@ final class SignCodecTest {
   }
 
   @Test
-  void shouldTakeAsMuchOfALinkAsItsBytes() throws Exception {
+  void transferTimeShouldFollowTheEncodedSize() throws Exception {
     double[] ended = new double[2];
     for (int i = 0; i < 2; i++) {
       // So slow that little else counts.

@@ -17,8 +17,8 @@ import org.estafette.memory.Precision;
 import org.estafette.topology.advice.GraphNeeds;
 
 /**
- * A relay method in one file: each worker tells a neighbour the mean of its own model and of what
- * came from the other sides, and goes on from the mean of all.
+ * A relay method in one file: each worker sends a neighbour the mean of its own model and of what
+ * came from the other sides, and continues from the mean of all.
  */
 final class ToyRelay implements PeerMethod {
   private final FlatVector own;

@@ -62,8 +62,8 @@ public final class ChannelBench {
     Float32Vector copy = random(settings.bytes());
     Float32Vector answer = random(settings.pingBytes());
     double idle;
-    Tally unpinned;
-    Tally pinned = null;
+    Measurements unpinned;
+    Measurements pinned = null;
     try (ChannelPath ipc = new ChannelPath(settings.ipc(), source, answer);
         ChannelPath udp = new ChannelPath(settings.udp("bench-udp"), source, answer)) {
       Process peer = startPeer(ipc.endpoint(), udp.endpoint());
@@ -101,24 +101,28 @@ public final class ChannelBench {
     report(unpinned, pinned, idle);
   }
 
-  private Tally measure(
+  private Measurements measure(
       String placement, Map<String, Route> paths, Float32Vector source, Float32Vector copy) {
-    Tally warmUp = new Tally("warm-up");
+    Measurements warmUp = new Measurements("warm-up");
     round(warmUp, paths, source, copy);
-    Tally tally = new Tally(placement);
+    Measurements measurements = new Measurements(placement);
     for (int i = 0; i < settings.number("--rounds"); i++) {
-      round(tally, paths, source, copy);
+      round(measurements, paths, source, copy);
     }
-    return tally;
+    return measurements;
   }
 
   private void round(
-      Tally tally, Map<String, Route> paths, Float32Vector source, Float32Vector copy) {
+      Measurements measurements,
+      Map<String, Route> paths,
+      Float32Vector source,
+      Float32Vector copy) {
     double bytes = settings.bytes();
-    tally.rate("copy", bytes / timed(() -> copy.copyFrom(source)));
-    paths.forEach((name, path) -> tally.rate(name, bytes / path.send()));
+    measurements.rate("copy", bytes / timed(() -> copy.copyFrom(source)));
+    paths.forEach((name, path) -> measurements.rate(name, bytes / path.send()));
     paths.forEach((name, path) ->
-        tally.roundTrips(name, path.pingPong(settings.pingBytes(), settings.number("--pings"))));
+        measurements.roundTrips(
+            name, path.pingPong(settings.pingBytes(), settings.number("--pings"))));
   }
 
   /** Pins a JVM to a core; returns false if that is not possible. */
@@ -206,7 +210,8 @@ public final class ChannelBench {
     return vector;
   }
 
-  private void report(Tally unpinned, @Nullable Tally pinned, double idle) throws IOException {
+  private void report(Measurements unpinned, @Nullable Measurements pinned, double idle)
+      throws IOException {
     List<Map<String, Object>> results = new ArrayList<>();
     results.add(unpinned.report());
     if (pinned != null) {

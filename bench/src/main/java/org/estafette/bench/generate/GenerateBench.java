@@ -23,7 +23,7 @@ import org.estafette.memory.Float32Vector;
 
 /**
  * Generates text with a Llama of 15 million parameters on one thread. Each token needs all weights,
- * so no more tokens are possible than the memory delivers weights.
+ * so memory bandwidth limits the rate.
  *
  * <pre>
  * java @conf/jvm.options -cp … org.estafette.bench.generate.GenerateBench [FILE]
@@ -62,7 +62,7 @@ public final class GenerateBench {
       model.initialize(weights, 1);
       DeviceVector parameters = arena.all();
       device.upload(weights, parameters);
-      // In the same memory, which has larger pages.
+      // The baseline reads the same memory, which uses huge pages.
       Float32Vector same = Objects.requireNonNull(device.onHost(parameters));
       Generator generator = new Generator(model, parameters);
       for (int round = 0; round < ROUNDS; round++) {
@@ -70,7 +70,7 @@ public final class GenerateBench {
         generator.generate(new int[] {1}, TOKENS, new Sampling(0.8, 40, round), token -> {});
         long between = THREADS.getCurrentThreadCpuTime();
         for (int i = 0; i < 20; i++) {
-          read += Reading.sum(same.segment());
+          read += ReadBandwidth.sum(same.segment());
         }
         long end = THREADS.getCurrentThreadCpuTime();
         tokens = Math.max(tokens, 1e9 * TOKENS / (between - start));

@@ -14,7 +14,7 @@ import org.estafette.kernel.TopK;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
-/** Compares a device's compression with the CPU's, to the bit: bytes, sent values and errors. */
+/** Compares a device's compression with the CPU's, bit for bit: bytes, sent values and errors. */
 final class CodecCases {
   /** Elements on either side of the part, which must stay as they are. */
   private static final int MARGIN = 3;

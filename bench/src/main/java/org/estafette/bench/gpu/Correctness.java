@@ -33,7 +33,7 @@ public final class Correctness {
             .flatMap(List::stream));
   }
 
-  /** Compares the kernels of compression, to the bit. */
+  /** Compares the compression kernels bit for bit. */
   public List<Agreement> codecs(long seed) {
     return CodecCases.compare(device, seed, 1, 257, 29_999);
   }

@@ -115,7 +115,7 @@ final class DecoderCases {
         });
   }
 
-  /** Norm and rotation of the heads in front of others. */
+  /** Norm and rotation of the leading heads of each row. */
   private void heads(int rows, int heads, int width, int others) {
     int rowWidth = (heads + others) * width;
     float[] a = numbers.normal((long) rows * rowWidth, 2);

@@ -144,7 +144,7 @@ final class Exchange {
       try {
         Lease answer = incoming.poll(60, TimeUnit.SECONDS);
         if (answer == null) {
-          throw new IllegalStateException("no answer of the server within 60 s");
+          throw new IllegalStateException("no answer from the server within 60 s");
         }
         return answer;
       } catch (InterruptedException e) {

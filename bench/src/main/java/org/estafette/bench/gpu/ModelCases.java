@@ -60,7 +60,7 @@ final class ModelCases {
     c.add("logistic", (d, b) -> new Logistic(d, 6, 0.1, b), c.rows(11, 6, 2), 1);
     List<QuadraticTerm> terms = List.of(c.term(20), c.term(9), c.term(31));
     c.add("quadratic", (d, b) -> new Quadratic(d, terms), c.rows(4, DIMENSION, 3), 1);
-    // Grouped queries; and biases, normed heads, windows and tensors that do not lie side by side.
+    // Grouped queries; and biases, normed heads, windows and non-contiguous tensors.
     c.llama(64, 64, 96, new Attention(2, 1, 32, false, false, false), LlamaConfig.ALL, 2);
     c.llama(13, 10, 14, new Attention(4, 2, 6, true, true, true), 5, 5);
     return c.cases;
@@ -108,7 +108,7 @@ final class ModelCases {
         0);
   }
 
-  /** The logits behind some tokens read at once, and behind two more read with the cache. */
+  /** The logits after a prefill, and after two more tokens decoded with the cache. */
   private static void continued(
       Side s, LanguageModel model, int[] tokens, DeviceVector parameters) {
     float[] logits = new float[model.vocabulary()];

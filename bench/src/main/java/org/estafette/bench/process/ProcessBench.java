@@ -20,7 +20,7 @@ import org.estafette.memory.Layout;
 /**
  * Measures how long parameters take from a worker into the arrays of a Python process and back, and
  * how long a step takes that does nothing: {@code dev/bench process [PYTHON [FLOATS [ROUNDS
- * [FILE]]]]}, with a Python that has NumPy. The copy to compare with is made by one thread.
+ * [FILE]]]]}, with a Python that has NumPy. The baseline is a single-threaded copy.
  */
 public final class ProcessBench {
   private static final String SCRIPT =

@@ -1,4 +1,4 @@
-/** Compares handing parameters to a process of the user's own with copying them. */
+/** Compares handing parameters to a user's training process with copying them. */
 @NullMarked
 package org.estafette.bench.process;
 

@@ -23,8 +23,8 @@ import org.estafette.memory.Lease;
 
 /**
  * Compares encoding and decoding a push with copying it, on one thread: {@code dev/bench quantize
- * [FLOATS [ROUNDS [FILE]]]}. Every codec is measured as a worker uses it, with error feedback where
- * it can have some; the result is the best time of all rounds.
+ * [FLOATS [ROUNDS [FILE]]]}. Every codec is measured as a worker uses it, with error feedback if it
+ * supports it; the result is the best time of all rounds.
  */
 public final class QuantizeBench {
   private static final int SIDE = 1024;

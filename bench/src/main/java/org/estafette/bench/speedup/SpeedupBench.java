@@ -10,7 +10,7 @@ import org.estafette.bench.Benchmarks;
 import org.estafette.simulation.experiment.Experiment;
 import org.estafette.simulation.experiment.ExperimentResult;
 
-/** Measures what several workers are worth, for {@code docs/results/speedup}. */
+/** Measures the speedup from several workers, for {@code docs/results/speedup}. */
 public final class SpeedupBench {
   private SpeedupBench() {}
 

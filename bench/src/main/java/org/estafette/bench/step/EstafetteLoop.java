@@ -18,7 +18,7 @@ import org.estafette.memory.Float32Vector;
 
 /** Estafette's own training loop. */
 final class EstafetteLoop implements StepLoop {
-  /** Of the first values. */
+  /** Seed of the initial parameters. */
   static final long SEED = 1;
 
   private static final OperatingSystemMXBean PROCESS =

@@ -9,7 +9,7 @@ interface StepLoop extends AutoCloseable {
    */
   double run(int steps);
 
-  /** CPU time that its process has needed so far, in nanoseconds. */
+  /** CPU time that its process has used so far, in nanoseconds. */
   long cpuNanos();
 
   @Override

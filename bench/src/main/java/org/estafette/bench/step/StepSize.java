@@ -12,7 +12,7 @@ import org.estafette.bench.NoiseText;
 import org.estafette.device.Device;
 
 /** The measured models. */
-@SuppressWarnings("ImmutableEnumChecker") // Forms of models are records, whoever implements them.
+@SuppressWarnings("ImmutableEnumChecker") // All model configurations are records.
 enum StepSize {
   /** A GPT over bytes, untied: 128 wide, 4 layers, 4 heads, context 128, batch 16. */
   S(new GptConfig(GptConfig.BYTES, 128, 4, 4, 128, false), 128, 16, 20, 60, 2, 1.8),
@@ -76,7 +76,7 @@ enum StepSize {
     return new NoiseText(context, config.vocabulary() / 2);
   }
 
-  /** The form as Python's transformers describes it. */
+  /** The configuration in the format of Hugging Face transformers. */
   Map<String, Object> transformersConfig() {
     return config instanceof LlamaConfig llama
         ? llama.forTransformers(context)

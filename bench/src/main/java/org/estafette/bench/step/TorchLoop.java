@@ -21,22 +21,22 @@ import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
 
 /**
- * The same model, first values, data and optimizer in PyTorch at its best: a Python process that
- * chooses the fastest of its modes (torch_loop.py).
+ * The same model, initial parameters, data and optimizer in PyTorch: a Python process that chooses
+ * the fastest of its modes (torch_loop.py).
  */
 final class TorchLoop implements StepLoop {
   private static final String SCRIPT = "torch_loop.py";
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** Settings that would hold the matrix library back, or give it more than a thread. */
-  private static final List<String> FOREIGN =
+  /** Environment variables that would slow down the matrix library or give it more threads. */
+  private static final List<String> UNSET_VARIABLES =
       List.of(
           "OPENBLAS_CORETYPE",
           "MKL_DEBUG_CPU_TYPE",
           "MKL_ENABLE_INSTRUCTIONS",
           "ATEN_CPU_CAPABILITY");
 
-  /** Different batches; then they begin anew. */
+  /** Number of distinct batches, which are cycled. */
   private static final int BATCHES = 32;
 
   private final Path folder;
@@ -46,7 +46,7 @@ final class TorchLoop implements StepLoop {
   private double seconds;
 
   /**
-   * Starts the process and waits until it has chosen, which takes a minute or two.
+   * Starts the process and waits until it has chosen a mode, which takes a minute or two.
    *
    * @param python an interpreter that has PyTorch
    */
@@ -56,7 +56,7 @@ final class TorchLoop implements StepLoop {
     ProcessBuilder builder =
         new ProcessBuilder(python, folder.resolve(SCRIPT).toString(), folder.toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    FOREIGN.forEach(builder.environment()::remove);
+    UNSET_VARIABLES.forEach(builder.environment()::remove);
     builder.environment().put("OMP_NUM_THREADS", "1");
     process = builder.start();
     answers = process.inputReader();
@@ -64,7 +64,7 @@ final class TorchLoop implements StepLoop {
   }
 
   /** Whether an interpreter has PyTorch. */
-  static boolean isIn(String python) throws InterruptedException {
+  static boolean isInstalled(String python) throws InterruptedException {
     try {
       return new ProcessBuilder(python, "-c", "import torch")
               .redirectErrorStream(true)
@@ -126,7 +126,7 @@ final class TorchLoop implements StepLoop {
     return JSON.readTree(line);
   }
 
-  /** Library, processor units and mode. */
+  /** Library, instruction set and mode. */
   String description() {
     return description;
   }

@@ -79,14 +79,14 @@ public final class TrainingStepBench {
       return null;
     }
     String python = option.equals("true") ? PYTHON : option;
-    if (TorchLoop.isIn(python)) {
+    if (TorchLoop.isInstalled(python)) {
       return python;
     }
     String missing = python + " has no PyTorch (pip install torch, or --torch PYTHON for another)";
     if (!option.equals(PYTHON)) {
       throw new IllegalArgumentException(missing);
     }
-    System.out.println("compared with nothing: " + missing);
+    System.out.println("no baseline: " + missing);
     return null;
   }
 

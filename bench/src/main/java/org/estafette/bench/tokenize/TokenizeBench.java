@@ -16,8 +16,8 @@ import org.estafette.bench.Machine;
 
 /**
  * Tokenizes a text as a run does at its start: {@code dev/bench tokenize TEXT TOKENIZER [FILE]}.
- * Every round loads the tokenizer anew, which is not counted, and has a cache folder of its own;
- * the first also has a JVM that has compiled nothing yet.
+ * Every round reloads the tokenizer, which is not timed, and uses an empty cache; the first round
+ * includes JIT warm-up.
  */
 public final class TokenizeBench {
   private static final int ROUNDS = 4;

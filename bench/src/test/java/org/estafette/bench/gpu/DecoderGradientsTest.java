@@ -43,7 +43,7 @@ class DecoderGradientsTest {
             "emulated GPU", () -> EmulatedGpuTest.emulation(0).open(ComputePrecision.FLOAT32)));
   }
 
-  /** An operation: its result, and behind it the gradients of its inputs. */
+  /** An operation: its result, followed by the gradients of its inputs. */
   @FunctionalInterface
   private interface Operation {
     /**

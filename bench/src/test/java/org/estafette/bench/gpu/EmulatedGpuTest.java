@@ -44,7 +44,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void aStartedCopyShouldHoldWhatWasThereThoughTheDeviceWorksOn() {
+  void anAsyncDownloadShouldNotBeAffectedByLaterWork() {
     try (Device device = open(ComputePrecision.BFLOAT16);
         DeviceArena arena = device.allocate("test", 3000)) {
       DeviceVector source = arena.all().slice(0, 1000);
@@ -64,7 +64,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void aStartedUploadShouldBringWhatIsInTheHostWhenItIsAwaited() {
+  void anAsyncUploadShouldBeCompleteOnceAwaited() {
     try (Device device = open(ComputePrecision.BFLOAT16);
         DeviceArena arena = device.allocate("test", 3000)) {
       DeviceVector target = arena.all().slice(0, 1000);
@@ -84,9 +84,9 @@ class EmulatedGpuTest extends GpuContract {
     }
   }
 
-  /** Copies are as late as the API allows, and the gradient's place is written meanwhile. */
+  /** Copies are as late as the API allows, and the gradient's memory is written meanwhile. */
   @Test
-  void aRoundWhoseBaseComesBesideItsStepsShouldBeAsOnTheCpu() {
+  void anOverlappedRoundShouldMatchTheCpu() {
     try (Device gpu = open(ComputePrecision.FLOAT32);
         Device cpu = Devices.open("cpu")) {
       float[][] there = overlappedRound(gpu);
@@ -103,7 +103,7 @@ class EmulatedGpuTest extends GpuContract {
     }
   }
 
-  /** Both pseudo-gradients of two rounds, the second of which has its base after two steps. */
+  /** Both pseudo-gradients of two rounds, the second of which receives its base after two steps. */
   private static float[][] overlappedRound(Device device) {
     Gpt2 model = Gpt2.small(1);
     try (DeviceTrainer trainer = model.trainer(device, true)) {
@@ -141,7 +141,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void aVectorThatComesAgainShouldBeCopiedDirectlyAndRightly() {
+  void aReusedVectorShouldBeCopiedDirectly() {
     try (Device device = open(ComputePrecision.FLOAT32);
         DeviceArena arena = device.allocate("test", 300_000)) {
       Float32Vector host = Float32Vector.allocate(300_000);
@@ -158,7 +158,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void aVectorThatIsLargerThanAllStagingShouldBeCopiedRightly() {
+  void aVectorLargerThanTheStagingBuffersShouldBeCopied() {
     try (Device device = open(ComputePrecision.FLOAT32);
         DeviceArena arena = device.allocate("test", 3_000_001)) {
       float[] numbers = new float[3_000_001];
@@ -191,7 +191,7 @@ class EmulatedGpuTest extends GpuContract {
     }
   }
 
-  /** As where one thread makes the trainers of several GPUs. */
+  /** As when one thread creates the trainers of several GPUs. */
   @Test
   void oneThreadShouldWorkWithSeveralGpusInTurn() {
     Emulation emulation = emulation(0);
@@ -223,7 +223,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void aGpuShouldTellItsMemoryAndLoad() {
+  void aGpuShouldReportItsMemoryAndLoad() {
     Emulation emulation = emulation(0);
     try (Device first = emulation.open(0, ComputePrecision.FLOAT32);
         Device second = emulation.open(1, ComputePrecision.FLOAT32);
@@ -238,7 +238,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void moreVectorsThanArePinnedShouldTravelAtOnceAndRightly() {
+  void concurrentCopiesShouldWorkBeyondThePinningLimit() {
     try (Device device = open(ComputePrecision.FLOAT32);
         DeviceArena arena = device.allocate("test", 40_000)) {
       List<Float32Vector> targets = new ArrayList<>();
@@ -310,7 +310,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void tooLittleMemoryShouldBeSaidWithTheNumbers() {
+  void outOfMemoryShouldReportTheSizes() {
     try (Device device = open(ComputePrecision.FLOAT32)) {
       assertThatThrownBy(() -> device.allocate("activations of a large model", 400_000_000))
           .isInstanceOf(DeviceMemoryException.class)
@@ -322,7 +322,7 @@ class EmulatedGpuTest extends GpuContract {
   }
 
   @Test
-  void aTrainerThatDoesNotFitShouldSayBothPartsAndTheTotalAndHoldNothing() {
+  void aTrainerThatDoesNotFitShouldReportItsSizesAndLeakNothing() {
     Emulation emulation = emulation(0);
     Gpt2 large = new Gpt2(new GptConfig(150_000, 1024, 1, 2, 16, true), 2);
     try (Device device = emulation.open(ComputePrecision.FLOAT32);

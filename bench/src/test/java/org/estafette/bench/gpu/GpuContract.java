@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What holds of a GPU, real or emulated. */
+/** Tests that every GPU must pass, real or emulated. */
 abstract class GpuContract {
   /** Replay: -Dtests.seed=N. */
   private final long seed = Long.getLong("tests.seed", 20261129);
@@ -85,7 +85,7 @@ abstract class GpuContract {
             .codecsInPieces(seed));
   }
 
-  /** To the bit: a run with quantized pushes does not depend on who trains where. */
+  /** Bit for bit: a run with quantized pushes must not depend on the workers' devices. */
   @Test
   void aQuantizedVectorShouldBeThatOfTheCpu() {
     Random random = new Random(seed);
@@ -108,7 +108,7 @@ abstract class GpuContract {
     }
   }
 
-  /** The bits of the elements behind {@code from}, rounded; closes the device. */
+  /** The bits of the elements starting at {@code from}, quantized; closes the device. */
   private int[] quantized(Device on, float[] x, int from, int bits) {
     try (on;
         DeviceArena arena = on.allocate("test", x.length)) {

@@ -16,12 +16,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The driver API over the CPU. What is queued in a stream runs as late as possible: when someone
- * waits for the stream, or for an event in it. So what is read without waiting is not there yet,
- * and what is overwritten too early is seen. Copies from and to memory that is not pinned are
- * refused, also where it is unpinned before they run, and memory has margins that must not be
- * written. There are two GPUs, each with a context of its own: what belongs to one is refused in a
- * thread that has made the other current.
+ * Emulates the driver API on the CPU. Queued work runs as late as possible, when the stream or one
+ * of its events is awaited, which exposes missing synchronisation. Copies fail unless the host
+ * memory is pinned both when they are queued and when they run, and allocations have guard regions.
+ * There are two GPUs, whose handles are valid only in their own context.
  */
 final class EmulatedDriver implements CudaDriver {
   private static final int GPUS = 2;
@@ -35,7 +33,7 @@ final class EmulatedDriver implements CudaDriver {
   private final List<String> moduleFiles = new ArrayList<>();
   private final Map<Long, Function> functions = new HashMap<>();
   private final Map<String, Long> functionIds = new HashMap<>();
-  private final TreeMap<Long, Piece> memory = new TreeMap<>();
+  private final TreeMap<Long, Allocation> memory = new TreeMap<>();
   private final TreeMap<Long, Long> pinned = new TreeMap<>();
   private final Map<Long, ArrayDeque<Runnable>> streams = new HashMap<>();
   private final Map<Long, Ticket> events = new HashMap<>();
@@ -56,7 +54,7 @@ final class EmulatedDriver implements CudaDriver {
 
   private record Function(String name, MethodHandle launcher) {}
 
-  private record Piece(Arena arena, MemorySegment whole, long bytes, long context) {}
+  private record Allocation(Arena arena, MemorySegment whole, long bytes, long context) {}
 
   private static final class Ticket {
     final long stream;
@@ -87,13 +85,13 @@ final class EmulatedDriver implements CudaDriver {
   }
 
   /** A new handle of something that belongs to the calling thread's context. */
-  private long made() {
+  private long newHandle() {
     contexts.put(handles, context());
     return handles++;
   }
 
   /** Refuses what belongs to another context than the calling thread's. */
-  private void mine(String what, long handle) {
+  private void checkContext(String what, long handle) {
     if (contexts.get(handle) != context()) {
       throw failed(what, 400, what + " of context " + contexts.get(handle) + " in " + context());
     }
@@ -152,7 +150,7 @@ final class EmulatedDriver implements CudaDriver {
   @Override
   public synchronized long loadModule(byte[] image, String name) {
     String file = new String(image, StandardCharsets.UTF_8);
-    long id = made();
+    long id = newHandle();
     modules.put(id, EmulatedKernels.launcher(file));
     moduleFiles.add(file);
     return id;
@@ -160,7 +158,7 @@ final class EmulatedDriver implements CudaDriver {
 
   @Override
   public synchronized void unloadModule(long module) {
-    mine("module", module);
+    checkContext("module", module);
     if (modules.remove(module) == null) {
       throw failed("cuModuleUnload", 400, "no module " + module);
     }
@@ -168,8 +166,8 @@ final class EmulatedDriver implements CudaDriver {
 
   @Override
   public synchronized long function(long module, String name) {
-    mine("module", module);
-    long id = made();
+    checkContext("module", module);
+    long id = newHandle();
     functions.put(id, new Function(name, modules.get(module)));
     functionIds.put(name, id);
     return id;
@@ -177,7 +175,7 @@ final class EmulatedDriver implements CudaDriver {
 
   @Override
   public synchronized void allowShared(long function, int bytes, String name) {
-    mine("function", function);
+    checkContext("function", function);
   }
 
   @Override
@@ -192,8 +190,8 @@ final class EmulatedDriver implements CudaDriver {
       MemorySegment parameters,
       int bytes,
       String name) {
-    mine("function", function);
-    mine("stream", stream);
+    checkContext("function", function);
+    checkContext("stream", stream);
     byte[] copy = parameters.asSlice(0, bytes).toArray(JAVA_BYTE);
     Function f = functions.get(function);
     ran.merge(name, 1, Integer::sum);
@@ -255,7 +253,7 @@ final class EmulatedDriver implements CudaDriver {
     whole.asSlice(MARGIN + bytes, MARGIN).fill(MARK);
     used[gpu] += bytes;
     allocations++;
-    memory.put(whole.address() + MARGIN, new Piece(arena, whole, bytes, gpu));
+    memory.put(whole.address() + MARGIN, new Allocation(arena, whole, bytes, gpu));
     return whole.address() + MARGIN;
   }
 
@@ -264,7 +262,7 @@ final class EmulatedDriver implements CudaDriver {
     for (long stream : streams.keySet().toArray(Long[]::new)) {
       all(stream);
     }
-    Piece piece = memory.remove(address);
+    Allocation piece = memory.remove(address);
     if (piece == null) {
       throw failed("cuMemFree", 1, "memory that is not there");
     }
@@ -273,7 +271,7 @@ final class EmulatedDriver implements CudaDriver {
     piece.arena().close();
   }
 
-  private static void margins(Piece p) {
+  private static void margins(Allocation p) {
     for (long i = 0; i < MARGIN; i++) {
       if (p.whole().get(JAVA_BYTE, i) != MARK
           || p.whole().get(JAVA_BYTE, MARGIN + p.bytes() + i) != MARK) {
@@ -288,7 +286,7 @@ final class EmulatedDriver implements CudaDriver {
   }
 
   private void inside(long address, long bytes) {
-    Map.Entry<Long, Piece> e = memory.floorEntry(address);
+    Map.Entry<Long, Allocation> e = memory.floorEntry(address);
     if (e == null
         || address + bytes > e.getKey() + e.getValue().bytes()
         || e.getValue().context() != context()) {
@@ -306,7 +304,7 @@ final class EmulatedDriver implements CudaDriver {
   @Override
   public synchronized void fill(long address, int word, long words, long stream) {
     inside(address, 4 * words);
-    mine("stream", stream);
+    checkContext("stream", stream);
     queue(stream)
         .add(() -> {
           for (long i = 0; i < words; i++) {
@@ -316,10 +314,10 @@ final class EmulatedDriver implements CudaDriver {
   }
 
   /**
-   * @param host the end that must be pinned still when it runs; 0 where there is none
+   * @param host the end that must still be pinned when the copy runs; 0 if there is none
    */
   private void copy(long to, long from, long bytes, long stream, long host) {
-    mine("stream", stream);
+    checkContext("stream", stream);
     queue(stream)
         .add(() -> {
           if (host != 0) {
@@ -385,7 +383,7 @@ final class EmulatedDriver implements CudaDriver {
 
   @Override
   public synchronized long createStream() {
-    long id = made();
+    long id = newHandle();
     streams.put(id, new ArrayDeque<>());
     return id;
   }
@@ -403,7 +401,7 @@ final class EmulatedDriver implements CudaDriver {
 
   @Override
   public synchronized long createEvent() {
-    long id = made();
+    long id = newHandle();
     events.put(id, new Ticket(0, true));
     return id;
   }
@@ -415,8 +413,8 @@ final class EmulatedDriver implements CudaDriver {
 
   @Override
   public synchronized void record(long event, long stream) {
-    mine("event", event);
-    mine("stream", stream);
+    checkContext("event", event);
+    checkContext("stream", stream);
     Ticket ticket = new Ticket(stream, false);
     events.put(event, ticket);
     queue(stream).add(() -> ticket.fired = true);
@@ -424,7 +422,7 @@ final class EmulatedDriver implements CudaDriver {
 
   @Override
   public synchronized void waitFor(long stream, long event) {
-    mine("stream", stream);
+    checkContext("stream", stream);
     Ticket ticket = events.get(event);
     queue(stream).add(() -> until(ticket));
   }
@@ -434,7 +432,7 @@ final class EmulatedDriver implements CudaDriver {
     until(events.get(event));
   }
 
-  /** As late as the API allows: nothing moves because somebody asks. */
+  /** As late as the API allows: polling makes no progress. */
   @Override
   public synchronized boolean reached(long event) {
     return events.get(event).fired;
@@ -448,7 +446,7 @@ final class EmulatedDriver implements CudaDriver {
 
   /** Queues what an emulated library does in a stream. */
   synchronized void enqueue(long stream, Runnable work) {
-    mine("stream", stream);
+    checkContext("stream", stream);
     queue(stream).add(work);
   }
 

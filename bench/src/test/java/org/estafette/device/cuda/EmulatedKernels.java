@@ -122,10 +122,10 @@ final class EmulatedKernels {
                 library.toString(),
                 source.toString()));
     Process p = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String said = new String(p.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(p.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
       if (!p.waitFor(5, TimeUnit.MINUTES) || p.exitValue() != 0) {
-        throw new IllegalStateException("g++ refuses " + source + ":\n" + said);
+        throw new IllegalStateException("g++ refuses " + source + ":\n" + output);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -32,7 +32,7 @@ public final class Emulation {
     runtime = new CudaRuntime(driver, compiler, new EmulatedBlas(driver), this::busy);
   }
 
-  /** The second GPU is a part of one, whose load nothing can tell. */
+  /** The second GPU is a MIG instance, whose load is unknown. */
   private double busy(String uuid) {
     return uuid.equals(driver.uuid(0)) ? 0.75 : Double.NaN;
   }
@@ -65,12 +65,12 @@ public final class Emulation {
     return driver.allocations;
   }
 
-  /** Bytes of one GPU that are not given back. */
+  /** Bytes of one GPU that are still allocated. */
   public long used(int ordinal) {
     return driver.used(ordinal);
   }
 
-  /** Bytes of the GPUs that are not given back. */
+  /** Bytes of the GPUs that are still allocated. */
   public long used() {
     return driver.used();
   }

@@ -37,7 +37,7 @@ class ThreadStreamTest {
 
   /** A worker that was killed is replaced in its process, and must fit where it did. */
   @Test
-  void whoComesAfterAThreadThatHasEndedShouldFitWhereThatOneDid() throws Exception {
+  void aNewThreadShouldReuseTheMemoryOfATerminatedOne() throws Exception {
     assumeTrue(Emulation.possible(), "skipped: GPU kernels are emulated with g++");
     Emulation emulation = new Emulation(384 << 20, 0);
     GpuContext gpu = new GpuContext(emulation.runtime, 0, ComputePrecision.FLOAT32);
@@ -59,7 +59,7 @@ class ThreadStreamTest {
   }
 
   @Test
-  void nothingShouldBeHeldWhereCublasDoesNotStart() {
+  void nothingShouldLeakIfCublasFailsToStart() {
     assumeTrue(Emulation.possible(), "skipped: GPU kernels are emulated with g++");
     Emulation emulation = new Emulation(1 << 30, 0);
     CudaRuntime runtime = emulation.runtime;

@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 
 /** The measurements for one placement of the two JVMs. */
-final class Tally {
+final class Measurements {
   private final String placement;
   private final Map<String, List<Double>> rates = new LinkedHashMap<>();
   private final Map<String, Double> medians = new LinkedHashMap<>();
   private final Map<String, Double> tails = new LinkedHashMap<>();
 
-  Tally(String placement) {
+  Measurements(String placement) {
     this.placement = placement;
   }
 

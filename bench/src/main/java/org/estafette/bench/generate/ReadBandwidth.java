@@ -7,17 +7,17 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
 /** Reads memory as fast as one thread can: the baseline for generating text. */
-final class Reading {
+final class ReadBandwidth {
   private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
   private static final ByteOrder ORDER = ByteOrder.nativeOrder();
   private static final int BYTES = FLOATS.vectorByteSize();
 
-  private Reading() {}
+  private ReadBandwidth() {}
 
   /**
-   * The sum of all floats, so that none can be left out.
+   * The sum of all floats, so that the JIT cannot eliminate any load.
    *
-   * @param memory less than 2 GiB; what is behind the last four vectors is left out
+   * @param memory less than 2 GiB; a remainder of less than four vectors is ignored
    */
   static float sum(MemorySegment memory) {
     FloatVector a = FloatVector.zero(FLOATS);
