@@ -31,16 +31,21 @@ final class EmbeddedDriver implements AutoCloseable {
   /**
    * Starts a driver in {@code config.directory()}.
    *
-   * @throws ChannelException if the directory is in use or the driver cannot start
+   * @throws ChannelException if the directory is in use or too small, or the driver cannot start
    */
   static EmbeddedDriver launch(ChannelConfig config, ChannelHooks hooks, ErrorHandler onError) {
+    StaleDirectories.sweep();
+    ShmCheck space = ShmCheck.of(config);
+    if (!space.enough()) {
+      throw new ChannelException(space.message(), null);
+    }
     DirectoryLock lock = DirectoryLock.acquire(config.directory());
     boolean launched = false;
     try {
       MediaDriver.Context context = context(config).errorHandler(onError);
       hooks.driver(context);
       EmbeddedDriver driver = new EmbeddedDriver(lock, MediaDriver.launch(context));
-      // Before there is any stream: tensors are none of other users' business.
+      // Before any stream exists, so that other users can never read tensors.
       Files.setPosixFilePermissions(
           config.directory(), PosixFilePermissions.fromString("rwx------"));
       launched = true;

@@ -10,12 +10,12 @@ package org.estafette.kernel;
 public interface DecoderKernels {
   /** The fastest implementation available in this JVM; see {@link RowKernels#best}. */
   static DecoderKernels best() {
-    return DecoderKernelsProvider.BEST;
+    return LayerKernelsProvider.BEST_DECODER;
   }
 
   /** The scalar reference implementation. */
   static DecoderKernels scalar() {
-    return DecoderKernelsProvider.SCALAR;
+    return LayerKernelsProvider.SCALAR_DECODER;
   }
 
   /** Name, for logs and benchmarks. */
@@ -76,6 +76,8 @@ public interface DecoderKernels {
    */
   void swiGlu(long out, long x, int rows, int width);
 
-  /** Gradient of {@link #swiGlu}: turns the derivatives in x into the gradient of what x was. */
+  /**
+   * Gradient of {@link #swiGlu}: turns the derivatives in x into the gradient of the original x.
+   */
   void swiGluBackward(long x, long dOut, int rows, int width);
 }

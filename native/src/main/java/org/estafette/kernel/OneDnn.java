@@ -26,14 +26,7 @@ final class OneDnn {
     if (loaded) {
       return;
     }
-    if (!NativeLibraries.isLinuxX64()) {
-      throw new GemmUnavailableException(
-          "oneDNN is bundled for Linux x86-64 only, and this is "
-              + System.getProperty("os.name")
-              + " "
-              + System.getProperty("os.arch")
-              + ".");
-    }
+    NativeLibraries.requireLinuxX64("oneDNN");
     try (NativeLibraries.Folder folder =
         NativeLibraries.extract(FOLDER, RESOURCES + "libgomp.so.1", RESOURCES + "libdnnl.so.3")) {
       libraries = folder.path();
@@ -67,7 +60,7 @@ final class OneDnn {
     static final SymbolLookup SYMBOLS = open();
     static final ThreadLocal<Boolean> ONE_THREAD = ThreadLocal.withInitial(Library::setOneThread);
 
-    /** Looked up through oneDNN: in the OpenMP that it uses, whichever that is. */
+    /** Looked up through oneDNN, to find the OpenMP runtime that it actually uses. */
     private static final MethodHandle SET_THREADS =
         function("omp_set_num_threads", FunctionDescriptor.ofVoid(JAVA_INT));
 

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.estafette.kernel.TopK.Levels;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,7 +99,7 @@ class TopKTest {
   }
 
   @Test
-  void wholeVectorsShouldGiveTheBitsOfOneElementAfterTheOther() {
+  void vectorAndScalarLoopsShouldBeBitIdentical() {
     TopK fast = new TopK(4096, 128, Levels.MEANS);
     TopK plain = new TopK(4096, 128, Levels.MEANS, false);
     for (int n : new int[] {1, 17, 4095, 4097, 20_003, 300_000}) {
@@ -161,7 +162,7 @@ class TopKTest {
 
   /** What a node of another release sends must stay readable. */
   @Test
-  void theFormShouldStayAsItIs() {
+  void theWireFormatShouldNotChange() {
     float[] x = new float[64];
     x[2] = 1;
     x[3] = -1;
@@ -204,5 +205,17 @@ class TopKTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new TopK(8192, 1, Levels.MEANS))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  /** If the threshold search overflows, it takes millions of passes over each chunk. */
+  @Test
+  @Timeout(5)
+  void valuesNearTheLargestFloatShouldNotSlowDownTheSearch() {
+    float[] push = new float[24 * TopK.CHUNK];
+    Arrays.fill(push, Float.MAX_VALUE);
+    float[] sent = encode(new TopK(TopK.CHUNK, 1, Levels.MEANS), new float[0], push).values();
+    assertThat(IntStream.range(0, sent.length).filter(i -> sent[i] != 0))
+        .hasSize(24)
+        .allMatch(i -> i % TopK.CHUNK == 0);
   }
 }

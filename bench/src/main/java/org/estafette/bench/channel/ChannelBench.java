@@ -1,7 +1,5 @@
 package org.estafette.bench.channel;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -9,16 +7,14 @@ import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.estafette.bench.Machine;
+import org.estafette.bench.Benchmarks;
 import org.estafette.channel.Endpoint;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
@@ -66,8 +62,8 @@ public final class ChannelBench {
     Float32Vector copy = random(settings.bytes());
     Float32Vector answer = random(settings.pingBytes());
     double idle;
-    Tally unpinned;
-    Tally pinned = null;
+    Measurements unpinned;
+    Measurements pinned = null;
     try (ChannelPath ipc = new ChannelPath(settings.ipc(), source, answer);
         ChannelPath udp = new ChannelPath(settings.udp("bench-udp"), source, answer)) {
       Process peer = startPeer(ipc.endpoint(), udp.endpoint());
@@ -105,24 +101,28 @@ public final class ChannelBench {
     report(unpinned, pinned, idle);
   }
 
-  private Tally measure(
+  private Measurements measure(
       String placement, Map<String, Route> paths, Float32Vector source, Float32Vector copy) {
-    Tally warmUp = new Tally("warm-up");
+    Measurements warmUp = new Measurements("warm-up");
     round(warmUp, paths, source, copy);
-    Tally tally = new Tally(placement);
+    Measurements measurements = new Measurements(placement);
     for (int i = 0; i < settings.number("--rounds"); i++) {
-      round(tally, paths, source, copy);
+      round(measurements, paths, source, copy);
     }
-    return tally;
+    return measurements;
   }
 
   private void round(
-      Tally tally, Map<String, Route> paths, Float32Vector source, Float32Vector copy) {
+      Measurements measurements,
+      Map<String, Route> paths,
+      Float32Vector source,
+      Float32Vector copy) {
     double bytes = settings.bytes();
-    tally.rate("copy", bytes / timed(() -> copy.copyFrom(source)));
-    paths.forEach((name, path) -> tally.rate(name, bytes / path.send()));
+    measurements.rate("copy", bytes / timed(() -> copy.copyFrom(source)));
+    paths.forEach((name, path) -> measurements.rate(name, bytes / path.send()));
     paths.forEach((name, path) ->
-        tally.roundTrips(name, path.pingPong(settings.pingBytes(), settings.number("--pings"))));
+        measurements.roundTrips(
+            name, path.pingPong(settings.pingBytes(), settings.number("--pings"))));
   }
 
   /** Pins a JVM to a core; returns false if that is not possible. */
@@ -210,23 +210,18 @@ public final class ChannelBench {
     return vector;
   }
 
-  private void report(Tally unpinned, @Nullable Tally pinned, double idle) throws IOException {
+  private void report(Measurements unpinned, @Nullable Measurements pinned, double idle)
+      throws IOException {
     List<Map<String, Object>> results = new ArrayList<>();
     results.add(unpinned.report());
     if (pinned != null) {
       results.add(pinned.report());
     }
     System.out.printf(Locale.ROOT, "%nidle channel: %.4f of a core%n", idle);
-    Map<String, Object> report = new LinkedHashMap<>();
-    report.put("benchmark", "channel");
-    report.put("machine", Machine.describe());
+    Map<String, Object> report = Benchmarks.report("channel");
     report.put("settings", settings.values());
-    report.put("measured", Instant.now().toString());
     report.put("results", results);
     report.put("idle_channel_of_a_core", idle);
-    Path out = Path.of(settings.text("--out"));
-    Files.createDirectories(out.toAbsolutePath().getParent());
-    new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT).writeValue(out.toFile(), report);
-    System.out.println("written: " + out);
+    Benchmarks.write(Path.of(settings.text("--out")), report);
   }
 }
