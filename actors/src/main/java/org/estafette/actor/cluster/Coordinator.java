@@ -147,13 +147,18 @@ public final class Coordinator implements AutoCloseable {
             config.cluster().port(),
             List.of("server", "worker"));
     DownedNode.watch(system, result);
-    this.management =
-        NodeManagement.ofRun(
-            system,
-            config,
-            new WorkerNode.Parts(plan.run(), plan.factory(), port, threads, plan.localWorkers()),
-            live,
-            control);
+    try {
+      this.management =
+          NodeManagement.ofRun(
+              system,
+              config,
+              new WorkerNode.Parts(plan.run(), plan.factory(), port, threads, plan.localWorkers()),
+              live,
+              control);
+    } catch (RuntimeException e) {
+      NodeActorSystem.end(system);
+      throw e;
+    }
     managed.complete(null);
   }
 

@@ -33,7 +33,7 @@ final class NodeManagement implements AutoCloseable {
   /**
    * Starts that of the node with the run's actor.
    *
-   * @throws PortInUseException if the port is taken; the system is ended then
+   * @throws PortInUseException if the port is taken
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
    */
   static NodeManagement ofRun(
@@ -55,7 +55,7 @@ final class NodeManagement implements AutoCloseable {
    * Starts that of a node with workers only.
    *
    * @param opening what the node opens; null before the run is known
-   * @throws PortInUseException if the port is taken; the system is ended then
+   * @throws PortInUseException if the port is taken
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
    */
   static NodeManagement ofWorkers(
@@ -89,12 +89,9 @@ final class NodeManagement implements AutoCloseable {
       return new NodeManagement(
           Management.start(system, config.management(), config.security(), own));
     } catch (PortInUseException e) {
-      NodeActorSystem.end(system); // The caller has no reference to it yet.
       throw e;
     } catch (RuntimeException e) {
-      RuntimeException why = DownedNode.orElse(e, system);
-      NodeActorSystem.end(system);
-      throw why;
+      throw DownedNode.orElse(e, system);
     }
   }
 

@@ -126,6 +126,7 @@ public final class WorkerNode implements AutoCloseable {
     try {
       this.management = NodeManagement.ofWorkers(system, own, () -> opening);
     } catch (RuntimeException e) {
+      NodeActorSystem.end(system);
       closeOpened(); // The cluster may have answered already.
       throw e;
     }

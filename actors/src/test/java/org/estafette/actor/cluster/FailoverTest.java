@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -228,6 +231,29 @@ final class FailoverTest {
         assertThat(ended.reason()).isEqualTo("enough");
         assertThat(CheckpointStore.verify(ended.checkpoint()).ok()).isTrue();
         over.set(true);
+      }
+    }
+  }
+
+  @Test
+  void shouldContinueATakenOverRunIfTheManagementPortIsInUse() throws Exception {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+        RunFactory factory = factory("management.port", String.valueOf(taken.getLocalPort()))) {
+      RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
+      ServerHost.Plan plan =
+          new ServerHost.Plan(
+              System.nanoTime(), factory, own, "", 0, null, List.of(), heir(factory, own));
+      try (ServerHost host = ServerHost.start(plan)) {
+        ServerHost.TakenOver run = host.takenOver().get(40, TimeUnit.SECONDS);
+        List<String> notices = new ArrayList<>();
+        assertThat(
+                host.manage(
+                    new ServerHost.TakenOver(2, run.monitor(), run.view(), run.control()),
+                    notices::add))
+            .isNull();
+        assertThat(notices).singleElement().asString().contains("no dashboard");
+        host.stop("enough");
+        assertThat(host.result().get(40, TimeUnit.SECONDS).reason()).isEqualTo("enough");
       }
     }
   }
