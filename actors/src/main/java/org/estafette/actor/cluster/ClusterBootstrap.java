@@ -4,7 +4,6 @@ import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent;
@@ -16,7 +15,6 @@ import akka.cluster.typed.Subscribe;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 import org.estafette.actor.config.RunConfig;
@@ -28,45 +26,37 @@ import org.estafette.actor.discovery.LookupException;
 
 /**
  * Lets a coordinator with seed nodes join their cluster. It forms a new one only if its own address
- * is the first seed and none of the others answers: by this rule of Akka's the same seeds never
- * have two clusters. If the cluster already has a coordinator, this one is refused.
+ * is the first seed and none of the others answers: this Akka rule keeps the same seeds from
+ * forming two clusters. If the cluster already has a coordinator, this one is refused.
  */
 final class ClusterBootstrap {
-  private static final Duration ANSWER = Duration.ofSeconds(5);
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(2);
 
-  /** Messages to this actor. */
-  sealed interface Step {
-    /** Seeds were found. */
-    record Found(List<HostPort> seeds) implements Step {}
+  sealed interface Message {}
 
-    /** No seeds were found. */
-    record None(String why) implements Step {}
+  private record Seeds(List<HostPort> seeds) implements Message {}
 
-    /** Look again. */
-    record Again() implements Step {}
+  private record NoSeeds(String why) implements Message {}
 
-    /** In the cluster. */
-    record Up(ClusterEvent.CurrentClusterState state) implements Step {}
+  private record LookUp() implements Message {}
 
-    /** The cluster has another coordinator already. */
-    record Other(String why) implements Step {}
+  private record Up(ClusterEvent.CurrentClusterState state) implements Message {}
 
-    /** The timeout is over. */
-    record TooLong() implements Step {}
-  }
+  private record OtherCoordinator(String why) implements Message {}
 
-  private final ActorContext<Step> context;
+  private record TimedOut() implements Message {}
+
+  private final ActorContext<Message> context;
   private final RunConfig config;
   private final Runnable begin;
   private final Consumer<JoinException> refused;
   private final AddressSource source;
-  private final Executor io;
-  private String last = "";
+  private String lastProblem = "";
   private List<HostPort> seeds = List.of();
 
   private ClusterBootstrap(
-      ActorContext<Step> context,
+      ActorContext<Message> context,
       RunConfig config,
       Runnable begin,
       Consumer<JoinException> refused) {
@@ -75,34 +65,30 @@ final class ClusterBootstrap {
     this.begin = begin;
     this.refused = refused;
     this.source = AddressSources.parse(config.cluster().join(), config.source());
-    this.io =
-        context
-            .getSystem()
-            .dispatchers()
-            .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
   }
 
   /**
-   * @param begin called once when this node may start its run, by another thread
+   * @param begin called once when this node may start its run, on another thread
    * @param refused called once if it may not, with the reason
    */
-  static Behavior<Step> create(RunConfig config, Runnable begin, Consumer<JoinException> refused) {
+  static Behavior<Message> create(
+      RunConfig config, Runnable begin, Consumer<JoinException> refused) {
     return Behaviors.setup(c -> new ClusterBootstrap(c, config, begin, refused).start());
   }
 
-  private Behavior<Step> start() {
+  private Behavior<Message> start() {
     ActorRef<SelfUp> up =
-        context.messageAdapter(SelfUp.class, s -> new Step.Up(s.currentClusterState()));
+        context.messageAdapter(SelfUp.class, s -> new Up(s.currentClusterState()));
     Cluster.get(context.getSystem()).subscriptions().tell(new Subscribe<>(up, SelfUp.class));
-    look();
-    context.scheduleOnce(config.cluster().timeout(), context.getSelf(), new Step.TooLong());
-    return Behaviors.receive(Step.class)
-        .onMessage(Step.Found.class, m -> found(m.seeds()))
-        .onMessage(Step.None.class, m -> none(m.why()))
-        .onMessage(Step.Again.class, m -> look())
-        .onMessage(Step.Up.class, m -> up(m.state()))
-        .onMessage(Step.Other.class, m -> end(m.why()))
-        .onMessage(Step.TooLong.class, m -> end(tooLong()))
+    lookUp();
+    context.scheduleOnce(config.cluster().timeout(), context.getSelf(), new TimedOut());
+    return Behaviors.receive(Message.class)
+        .onMessage(Seeds.class, m -> found(m.seeds()))
+        .onMessage(NoSeeds.class, m -> none(m.why()))
+        .onMessage(LookUp.class, m -> lookUp())
+        .onMessage(Up.class, m -> up(m.state()))
+        .onMessage(OtherCoordinator.class, m -> refuse(m.why()))
+        .onMessage(TimedOut.class, m -> refuse(timeoutMessage()))
         .onSignal(
             akka.actor.typed.PostStop.class,
             s -> {
@@ -112,40 +98,35 @@ final class ClusterBootstrap {
         .build();
   }
 
-  private Behavior<Step> look() {
-    CompletableFuture<List<HostPort>> looking =
+  private Behavior<Message> lookUp() {
+    CompletableFuture<Message> lookup =
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return source.look();
+                return new Seeds(source.look());
               } catch (LookupException e) {
-                throw new java.util.concurrent.CompletionException(e);
+                return new NoSeeds(String.valueOf(e.getMessage()));
               }
             },
-            io);
-    context.pipeToSelf(
-        looking,
-        (all, failure) ->
-            all != null
-                ? new Step.Found(all)
-                : new Step.None(String.valueOf(failure.getMessage())));
+            NodeActorSystem.io(context.getSystem()));
+    context.pipeToSelf(lookup, (m, e) -> m != null ? m : new NoSeeds(String.valueOf(e)));
     return Behaviors.same();
   }
 
-  private Behavior<Step> found(List<HostPort> all) {
+  private Behavior<Message> found(List<HostPort> all) {
     if (!all.equals(seeds)) {
       seeds = all;
-      last = "no cluster answers there";
+      lastProblem = "no cluster answers there";
       List<Address> addresses = all.stream().map(ClusterBootstrap::address).toList();
       Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(addresses));
     }
-    context.scheduleOnce(LOOK_AGAIN, context.getSelf(), new Step.Again());
+    context.scheduleOnce(LOOKUP_INTERVAL, context.getSelf(), new LookUp());
     return Behaviors.same();
   }
 
-  private Behavior<Step> none(String why) {
-    last = why.replaceFirst("^\\S*LookupException: ", "");
-    context.scheduleOnce(LOOK_AGAIN, context.getSelf(), new Step.Again());
+  private Behavior<Message> none(String why) {
+    lastProblem = why;
+    context.scheduleOnce(LOOKUP_INTERVAL, context.getSelf(), new LookUp());
     return Behaviors.same();
   }
 
@@ -153,26 +134,26 @@ final class ClusterBootstrap {
     return AddressFromURIString.parse("akka://" + NodeActorSystem.NAME + "@" + at);
   }
 
-  private Behavior<Step> up(ClusterEvent.CurrentClusterState state) {
+  private Behavior<Message> up(ClusterEvent.CurrentClusterState state) {
     Member self = Cluster.get(context.getSystem()).selfMember();
-    Member before =
+    Member older =
         StreamSupport.stream(state.getMembers().spliterator(), false)
             .filter(m -> m.hasRole("server") && !m.equals(self) && m.isOlderThan(self))
             .findFirst()
             .orElse(null);
-    if (before == null) {
+    if (older == null) {
       begin.run();
       return Behaviors.stopped();
     }
     HostPort other =
-        new HostPort(before.address().host().get(), (Integer) before.address().port().get());
+        new HostPort(older.address().host().get(), (Integer) older.address().port().get());
     context.pipeToSelf(
-        RunInfoActor.ask(context.getSystem(), other, ANSWER),
+        RunInfoActor.ask(context.getSystem(), other, ASK_TIMEOUT),
         (run, failure) ->
-            new Step.Other(
+            new OtherCoordinator(
                 (run == null
                         ? "a coordinator is in the cluster already, though it did not say within "
-                            + ANSWER.toSeconds()
+                            + ASK_TIMEOUT.toSeconds()
                             + " s what it runs, at "
                         : run.title() + " runs already at ")
                     + other
@@ -184,7 +165,7 @@ final class ClusterBootstrap {
     return Behaviors.same();
   }
 
-  private String tooLong() {
+  private String timeoutMessage() {
     Address self = Cluster.get(context.getSystem()).selfMember().address();
     boolean first = !seeds.isEmpty() && address(seeds.getFirst()).equals(self);
     return "no cluster found by cluster.join = "
@@ -192,15 +173,15 @@ final class ClusterBootstrap {
         + " within "
         + config.cluster().timeout().toSeconds()
         + " s: "
-        + last
+        + lastProblem
         + (first
             ? ""
             : "; this node, "
-                + self.hostPort().replaceFirst("^[^@]*@", "")
+                + NodeActorSystem.address(context.getSystem())
                 + ", may begin one only where its own address is the first there");
   }
 
-  private Behavior<Step> end(String why) {
+  private Behavior<Message> refuse(String why) {
     refused.accept(JoinException.lasting(why));
     return Behaviors.stopped();
   }

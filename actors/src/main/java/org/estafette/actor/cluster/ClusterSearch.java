@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class ClusterSearch {
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
+  private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(2);
   private static final Duration FIRST_DIAGNOSIS = Duration.ofSeconds(6);
   private static final Duration NEXT_DIAGNOSIS = Duration.ofSeconds(15);
   private static final int PROBE_MILLIS = 2000;
@@ -39,14 +39,14 @@ final class ClusterSearch {
   private final TimerScheduler<NodeMessage> timers;
   private final WorkerNode owner;
   private final WorkerNode.Plan plan;
-  private final RunConfig own;
+  private final RunConfig config;
   private final AddressSource source;
   private final Executor io;
   private List<HostPort> addresses = List.of();
   private Set<HostPort> tried = Set.of();
-  private String lookup = "no address yet";
-  private String said = "";
-  private boolean backwards;
+  private String lookupProblem = "no address yet";
+  private String lastReported = "";
+  private boolean reverseLookup;
   private boolean checkingTls;
   private boolean orphan;
   private boolean found;
@@ -56,20 +56,19 @@ final class ClusterSearch {
       TimerScheduler<NodeMessage> timers,
       WorkerNode owner,
       WorkerNode.Plan plan,
-      RunConfig own,
-      AddressSource source,
-      Executor io) {
+      RunConfig config,
+      AddressSource source) {
     this.context = context;
     this.timers = timers;
     this.owner = owner;
     this.plan = plan;
-    this.own = own;
+    this.config = config;
     this.source = source;
-    this.io = io;
+    this.io = NodeActorSystem.io(context.getSystem());
   }
 
   void begin() {
-    timers.startSingleTimer(new NodeMessage.TooLong(), own.cluster().timeout());
+    timers.startSingleTimer(new NodeMessage.TimedOut(), config.cluster().timeout());
     timers.startSingleTimer(new NodeMessage.Diagnose(), FIRST_DIAGNOSIS);
     lookUp();
   }
@@ -77,16 +76,16 @@ final class ClusterSearch {
   /** The run's actor has described the run. */
   void found() {
     found = true;
-    timers.cancel(new NodeMessage.TooLong());
+    timers.cancel(new NodeMessage.TimedOut());
   }
 
-  /** Looks up addresses; a message follows. */
+  /** Looks up addresses in the background and sends the result to the actor. */
   void lookUp() {
     if (found) {
       return;
     }
-    boolean names = backwards;
-    CompletableFuture<NodeMessage> looking =
+    boolean names = reverseLookup;
+    CompletableFuture<NodeMessage> pending =
         CompletableFuture.supplyAsync(
             () -> {
               try {
@@ -98,7 +97,7 @@ final class ClusterSearch {
             },
             io);
     context.pipeToSelf(
-        looking, (m, e) -> m != null ? m : new NodeMessage.NoAddresses(String.valueOf(e)));
+        pending, (m, e) -> m != null ? m : new NodeMessage.NoAddresses(String.valueOf(e)));
   }
 
   void onAddresses(NodeMessage.Addresses m) {
@@ -107,7 +106,7 @@ final class ClusterSearch {
     Set<HostPort> all = new HashSet<>(m.all());
     if (!all.equals(tried) && !found) {
       tried = all;
-      // Without this node's own address: were it the first, Akka would form a new cluster.
+      // Exclude this node's own address: if it came first, Akka would form a new cluster.
       List<Address> seeds =
           m.all().stream().map(ClusterBootstrap::address).filter(a -> !a.equals(self)).toList();
       if (!seeds.isEmpty()) {
@@ -116,7 +115,7 @@ final class ClusterSearch {
         checkTls(m.all());
       }
     }
-    timers.startSingleTimer(new NodeMessage.LookAgain(), LOOK_AGAIN);
+    timers.startSingleTimer(new NodeMessage.LookUp(), LOOKUP_INTERVAL);
   }
 
   /** Akka only logs that a connection has failed, not that the reason was the TLS handshake. */
@@ -125,42 +124,42 @@ final class ClusterSearch {
       checkingTls = true;
       TlsDiagnosis.watch(
           context.getSystem(),
-          own.security(),
-          seeds.getFirst().toString(),
+          config.security(),
+          seeds.getFirst(),
           why -> owner.failed(new ConfigException(why)));
     }
   }
 
   void onNoAddresses(NodeMessage.NoAddresses m) {
-    lookup = m.why();
+    lookupProblem = m.why();
     addresses = List.of();
-    timers.startSingleTimer(new NodeMessage.LookAgain(), LOOK_AGAIN);
+    timers.startSingleTimer(new NodeMessage.LookUp(), LOOKUP_INTERVAL);
   }
 
   /**
    * Finds out in the background why nobody answers.
    *
-   * @param last whether the timeout is over
-   * @return why there is no point in waiting longer; null if there may be
+   * @param last whether the timeout has expired
+   * @return the reason to give up; null to keep waiting
    */
   @Nullable JoinException diagnose(boolean last) {
     if (found && !last) {
       return null;
     }
-    backwards = true;
+    reverseLookup = true;
     List<HostPort> targets = addresses;
-    String nothing = lookup;
+    String problem = lookupProblem;
     AddressProbe probe =
-        new AddressProbe(plan.host(), !own.security().keys().isEmpty(), PROBE_MILLIS);
+        new AddressProbe(plan.host(), !config.security().keys().isEmpty(), PROBE_MILLIS);
     boolean up = Cluster.get(context.getSystem()).selfMember().status() == MemberStatus.up();
-    if (owner.stays() && orphaned(up)) {
+    if (owner.rejoins() && orphaned(up)) {
       return JoinException.passing(
           "the cluster that was found has no server, and nobody in it may have one");
     }
-    CompletableFuture<String> looking =
-        CompletableFuture.supplyAsync(() -> why(targets, nothing, probe, up), io);
+    CompletableFuture<String> pending =
+        CompletableFuture.supplyAsync(() -> why(targets, problem, probe, up), io);
     context.pipeToSelf(
-        looking,
+        pending,
         (text, e) -> new NodeMessage.Diagnosed(text != null ? text : String.valueOf(e), last));
     if (!last) {
       timers.startSingleTimer(new NodeMessage.Diagnose(), NEXT_DIAGNOSIS);
@@ -179,12 +178,13 @@ final class ClusterSearch {
     return still;
   }
 
-  private static String why(List<HostPort> targets, String lookup, AddressProbe probe, boolean up) {
+  private static String why(
+      List<HostPort> targets, String lookupProblem, AddressProbe probe, boolean up) {
     if (up) {
       return "in the cluster, but it has no server; its coordinator has ended, or not begun yet";
     }
     if (targets.isEmpty()) {
-      return lookup;
+      return lookupProblem;
     }
     List<String> sentences = new ArrayList<>();
     for (HostPort target : targets) {
@@ -206,14 +206,14 @@ final class ClusterSearch {
           "no server found behind "
               + source
               + " within "
-              + own.cluster().timeout().toSeconds()
+              + config.cluster().timeout().toSeconds()
               + " s: "
               + m.text());
     }
-    if (!m.text().equals(said)) {
-      said = m.text();
-      context.getLog().warn("not joined yet: {}", said);
-      plan.notices().accept("  waiting   " + said.replace("\n", "\n            "));
+    if (!m.text().equals(lastReported)) {
+      lastReported = m.text();
+      context.getLog().warn("not joined yet: {}", lastReported);
+      plan.notices().accept("  waiting   " + lastReported.replace("\n", "\n            "));
     }
     return null;
   }

@@ -4,40 +4,38 @@ import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Member;
 import akka.cluster.UniqueAddress;
-import akka.cluster.typed.Cluster;
 import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays a node's end until the cluster has downed a member that has just died. Akka's split-brain
- * resolver does not count members that are leaving: if a coordinator is killed and its machine's
- * worker leaves at once, a standby would be in the minority and be downed, too.
+ * Delays a node's shutdown until the cluster has downed a member that has just died. Akka's
+ * split-brain resolver does not count members that are leaving: if a coordinator is killed and its
+ * machine's worker leaves at once, a standby would be in the minority and be downed, too.
  */
 final class DowningWait {
-  private static final Duration EVERY = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final Duration MARGIN = Duration.ofSeconds(3);
 
   private final ActorSystem<?> system;
-  private final long longest;
+  private final long maxWait;
 
   /** When a node was removed, by {@code host:port}; recent ones only. */
   private final Map<String, Long> removed = new ConcurrentHashMap<>();
 
   DowningWait(ActorSystem<?> system) {
     this.system = system;
-    this.longest = longest(system).toNanos();
+    this.maxWait = maxWait(system).toNanos();
   }
 
   /** A node was downed, or has left. */
   void removed(Address node) {
     long now = System.nanoTime();
-    removed.values().removeIf(at -> now - at > longest);
+    removed.values().removeIf(at -> now - at > maxWait);
     removed.put(node.host().get() + ":" + node.port().get(), now);
   }
 
@@ -48,36 +46,37 @@ final class DowningWait {
    * @param dead the dead node, {@code host:port}; null if unknown
    */
   void await(@Nullable String dead, Runnable then) {
-    poll(members(), System.nanoTime() + longest, dead, then);
+    poll(members(), System.nanoTime() + maxWait, dead, then);
   }
 
   private void poll(Set<UniqueAddress> before, long until, @Nullable String dead, Runnable then) {
-    if (!members().containsAll(before) || decided(dead) || System.nanoTime() - until >= 0) {
+    if (!members().containsAll(before) || recentlyRemoved(dead) || System.nanoTime() - until >= 0) {
       then.run();
       return;
     }
     try {
       system
           .scheduler()
-          .scheduleOnce(EVERY, () -> poll(before, until, dead, then), system.executionContext());
+          .scheduleOnce(
+              POLL_INTERVAL, () -> poll(before, until, dead, then), system.executionContext());
     } catch (IllegalStateException e) {
       then.run(); // The scheduler has ended with the actor system.
     }
   }
 
-  /** A removal long ago was of another node with the same address. */
-  private boolean decided(@Nullable String dead) {
+  /** An older removal concerned another node with the same address. */
+  private boolean recentlyRemoved(@Nullable String dead) {
     Long at = dead == null ? null : removed.get(dead);
-    return at != null && System.nanoTime() - at <= longest;
+    return at != null && System.nanoTime() - at <= maxWait;
   }
 
   private Set<UniqueAddress> members() {
-    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
+    return NodeActorSystem.members(system)
         .map(Member::uniqueAddress)
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static Duration longest(ActorSystem<?> system) {
+  private static Duration maxWait(ActorSystem<?> system) {
     Config akka = system.settings().config().getConfig("akka.cluster");
     return akka.getDuration("failure-detector.acceptable-heartbeat-pause")
         .plus(akka.getDuration("split-brain-resolver.stable-after"))

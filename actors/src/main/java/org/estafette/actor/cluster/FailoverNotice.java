@@ -9,12 +9,10 @@ import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
-import akka.cluster.typed.Cluster;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.wire.ServiceKeys;
@@ -35,7 +33,6 @@ final class FailoverNotice {
 
   private FailoverNotice() {}
 
-  /** Messages between them. */
   sealed interface Message {}
 
   /** The run has ended. */
@@ -45,30 +42,23 @@ final class FailoverNotice {
 
   private record Ended(String reason) implements Message {}
 
-  /** Address and process of this node, for display. */
-  static String holder(ActorSystem<?> system) {
-    return Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", "")
-        + ", process "
-        + ProcessHandle.current().pid();
-  }
-
   /** Tells all standby nodes when the run has ended. */
   static void announce(ActorContext<?> context, CompletableFuture<RunResult> result) {
-    ActorRef<Message> herald = context.spawn(herald(), "succession");
-    result.thenAccept(ending -> herald.tell(new Ended(ending.reason())));
+    ActorRef<Message> announcer = context.spawn(announcer(), "succession");
+    result.thenAccept(ending -> announcer.tell(new Ended(ending.reason())));
   }
 
-  private static Behavior<Message> herald() {
+  private static Behavior<Message> announcer() {
     return Behaviors.setup(context -> {
       ActorRef<Receptionist.Listing> listing =
           context.messageAdapter(
               Receptionist.Listing.class, l -> new Standbys(l.getServiceInstances(KEY)));
       context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listing));
-      return telling(Set.of(), "");
+      return announcing(Set.of(), "");
     });
   }
 
-  private static Behavior<Message> telling(Set<ActorRef<Message>> standbys, String over) {
+  private static Behavior<Message> announcing(Set<ActorRef<Message>> standbys, String over) {
     return Behaviors.receive(Message.class)
         .onMessage(
             Standbys.class,
@@ -76,13 +66,13 @@ final class FailoverNotice {
               if (!over.isEmpty()) {
                 m.all().forEach(s -> s.tell(new RunOver(over)));
               }
-              return telling(m.all(), over);
+              return announcing(m.all(), over);
             })
         .onMessage(
             Ended.class,
             m -> {
               standbys.forEach(s -> s.tell(new RunOver(m.reason())));
-              return telling(standbys, m.reason());
+              return announcing(standbys, m.reason());
             })
         .build();
   }
@@ -108,16 +98,16 @@ final class FailoverNotice {
 
   /** Whether a node other than the lost one can take over or restart the server. */
   static boolean possibleWithout(ActorSystem<?> system, akka.actor.Address gone) {
-    return heirs(system).anyMatch(m -> !m.address().equals(gone));
+    return candidates(system).anyMatch(m -> !m.address().equals(gone));
   }
 
   /** Whether any node can take over or restart the server. */
   static boolean possible(ActorSystem<?> system) {
-    return heirs(system).findAny().isPresent();
+    return candidates(system).findAny().isPresent();
   }
 
-  private static Stream<Member> heirs(ActorSystem<?> system) {
-    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false)
+  private static Stream<Member> candidates(ActorSystem<?> system) {
+    return NodeActorSystem.members(system)
         .filter(m -> (m.hasRole(SERVER) || m.hasRole(LAUNCHER)) && m.status() == MemberStatus.up());
   }
 }

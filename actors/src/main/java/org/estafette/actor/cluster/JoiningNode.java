@@ -3,7 +3,6 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
-import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
@@ -46,9 +44,8 @@ import org.jspecify.annotations.Nullable;
 final class JoiningNode extends AbstractBehavior<NodeMessage> {
   private final WorkerNode owner;
   private final WorkerNode.Plan plan;
-  private final RunConfig own;
+  private final RunConfig config;
   private final AddressSource source;
-  private final Executor io;
   private final DowningWait downing;
   private final TimerScheduler<NodeMessage> timers;
   private final ClusterSearch search;
@@ -62,9 +59,10 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
   private @Nullable Throwable failure;
 
   static Behavior<NodeMessage> create(
-      WorkerNode owner, WorkerNode.Plan plan, RunConfig own, AddressSource source) {
+      WorkerNode owner, WorkerNode.Plan plan, RunConfig config, AddressSource source) {
     return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> new JoiningNode(context, timers, owner, plan, own, source)));
+        Behaviors.withTimers(
+            timers -> new JoiningNode(context, timers, owner, plan, config, source)));
   }
 
   private JoiningNode(
@@ -72,21 +70,16 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
       TimerScheduler<NodeMessage> timers,
       WorkerNode owner,
       WorkerNode.Plan plan,
-      RunConfig own,
+      RunConfig config,
       AddressSource source) {
     super(context);
     context.setLoggerName(JoiningNode.class); // The search writes to the same log.
     this.owner = owner;
     this.plan = plan;
-    this.own = own;
+    this.config = config;
     this.source = source;
     this.timers = timers;
-    this.io =
-        context
-            .getSystem()
-            .dispatchers()
-            .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
-    this.search = new ClusterSearch(context, timers, owner, plan, own, source, io);
+    this.search = new ClusterSearch(context, timers, owner, plan, config, source);
     this.downing = new DowningWait(context.getSystem());
     ActorRef<Receptionist.Listing> listing =
         context.messageAdapter(
@@ -107,9 +100,9 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
   @Override
   public Receive<NodeMessage> createReceive() {
     return newReceiveBuilder()
-        .onMessage(NodeMessage.Addresses.class, told(search::onAddresses))
-        .onMessage(NodeMessage.NoAddresses.class, told(search::onNoAddresses))
-        .onMessage(NodeMessage.LookAgain.class, told(m -> search.lookUp()))
+        .onMessage(NodeMessage.Addresses.class, stay(search::onAddresses))
+        .onMessage(NodeMessage.NoAddresses.class, stay(search::onNoAddresses))
+        .onMessage(NodeMessage.LookUp.class, stay(m -> search.lookUp()))
         .onMessage(NodeMessage.Diagnose.class, m -> orFail(search.diagnose(false)))
         .onMessage(NodeMessage.Diagnosed.class, m -> orFail(search.onDiagnosed(m)))
         .onMessage(NodeMessage.Servers.class, this::onServers)
@@ -118,7 +111,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
         .onMessage(NodeMessage.NoAnswer.class, m -> onNoAnswer(m.why()))
         .onMessage(NodeMessage.Opened.class, this::onOpened)
         .onMessage(NodeMessage.CannotOpen.class, m -> fail(m.cause()))
-        .onMessage(NodeMessage.TooLong.class, m -> orFail(search.diagnose(true)))
+        .onMessage(NodeMessage.TimedOut.class, m -> orFail(search.diagnose(true)))
         .onMessage(NodeMessage.Leave.class, m -> onLeave())
         .onMessage(NodeMessage.LeaveNow.class, m -> Behaviors.stopped())
         .onSignal(Terminated.class, this::onWorkerEnded)
@@ -131,9 +124,9 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
         .build();
   }
 
-  private <M> Function<M, Behavior<NodeMessage>> told(Consumer<M> part) {
+  private <M> Function<M, Behavior<NodeMessage>> stay(Consumer<M> handler) {
     return m -> {
-      part.accept(m);
+      handler.accept(m);
       return this;
     };
   }
@@ -181,8 +174,8 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
   }
 
   /**
-   * Whether it is this node that leaves the cluster. It is then notified that all other members are
-   * removed, though they were neither downed nor leaving.
+   * Whether the event only means that this node is leaving the cluster. It is then notified that
+   * all other members are removed, though they were neither downed nor leaving.
    */
   private static boolean isOwnRemoval(ClusterEvent.MemberRemoved e) {
     return !e.previousStatus().equals(MemberStatus.down())
@@ -190,11 +183,11 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
   }
 
   private Behavior<NodeMessage> onMemberLeft(NodeMessage.MemberLeft m) {
-    if (!m.thisOneGoes()) {
+    if (!m.selfLeaving()) {
       downing.removed(m.node());
     }
     ActorRef<ServerMessage> known = server;
-    if (m.thisOneGoes() || known == null || !known.path().address().equals(m.node())) {
+    if (m.selfLeaving() || known == null || !known.path().address().equals(m.node())) {
       return this; // The owner learns of this node's own end from its actor system.
     }
     if (FailoverNotice.possibleWithout(getContext().getSystem(), m.node())) {
@@ -227,7 +220,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     if (!refusal.isEmpty()) {
       return fail(JoinException.lasting(refusal));
     }
-    String keys = KeyDifference.between(described.keys(), own.security(), source.toString());
+    String keys = KeyDifference.between(described.keys(), config.security(), source.toString());
     if (!keys.isEmpty()) {
       return fail(new ConfigException(keys));
     }
@@ -235,8 +228,8 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
         CompletableFuture.supplyAsync(
             () ->
                 NodeResources.open(
-                    described, plan, own, owner.threads(), why -> channelLost(described, why)),
-            io);
+                    described, plan, config, owner.threads(), why -> channelLost(described, why)),
+            NodeActorSystem.io(getContext().getSystem()));
     owner.opening(opening);
     getContext()
         .pipeToSelf(
@@ -278,7 +271,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     return this;
   }
 
-  // The end.
+  // Shutdown.
 
   private Behavior<NodeMessage> onLeave() {
     if (running == 0) {
@@ -287,7 +280,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     if (!leaving) {
       leaving = true;
       workers.forEach(w -> w.tell(new WorkerMessage.Stop()));
-      timers.startSingleTimer(new NodeMessage.LeaveNow(), own.cluster().leaveWithin());
+      timers.startSingleTimer(new NodeMessage.LeaveNow(), config.cluster().leaveWithin());
     }
     return this;
   }

@@ -5,8 +5,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.receptionist.Receptionist;
-import akka.cluster.typed.Cluster;
-import akka.cluster.typed.JoinSeedNodes;
 import java.util.List;
 import java.util.Set;
 import org.estafette.actor.config.RunConfig;
@@ -28,32 +26,19 @@ public final class LauncherNode implements AutoCloseable {
    * @throws PortInUseException if the control port is taken
    */
   public LauncherNode(RunConfig config) {
-    Behavior<Void> guardian =
-        Behaviors.<Object>setup(
-                context -> {
-                  Cluster cluster = Cluster.get(context.getSystem());
-                  cluster
-                      .manager()
-                      .tell(new JoinSeedNodes(List.of(cluster.selfMember().address())));
-                  ActorRef<Receptionist.Listing> listing =
-                      context.messageAdapter(Receptionist.Listing.class, l -> l);
-                  context
-                      .getSystem()
-                      .receptionist()
-                      .tell(Receptionist.subscribe(ServerMessage.KEY, listing));
-                  return Behaviors.receive(Object.class)
-                      .onMessage(
-                          Receptionist.Listing.class,
-                          l -> {
-                            servers = l.getServiceInstances(ServerMessage.KEY);
-                            return Behaviors.same();
-                          })
-                      .build();
-                })
-            .narrow();
+    Behavior<Object> guardian =
+        Behaviors.setup(context -> {
+          NodeActorSystem.formCluster(context.getSystem());
+          ActorRef<Receptionist.Listing> self = context.getSelf().narrow();
+          context.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, self));
+          return Behaviors.receiveMessage(listing -> {
+            servers = ((Receptionist.Listing) listing).getServiceInstances(ServerMessage.KEY);
+            return Behaviors.same();
+          });
+        });
     this.system =
         NodeActorSystem.start(
-            guardian,
+            guardian.narrow(),
             config,
             config.cluster().host(),
             config.cluster().port(),
@@ -67,7 +52,7 @@ public final class LauncherNode implements AutoCloseable {
 
   /** Where other nodes join: {@code host:port}. */
   public String address() {
-    return Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", "");
+    return NodeActorSystem.address(system);
   }
 
   /**
@@ -77,12 +62,12 @@ public final class LauncherNode implements AutoCloseable {
    */
   public void died(String key, int status) {
     servers.forEach(s -> s.tell(new ServerMessage.Died(key, status)));
-    DeadNodeDowning.remove(system, DeadNodeDowning.roleOf(key));
+    NodeActorSystem.down(system, NodeActorSystem.roleOf(key));
   }
 
   /** Reports that the process of the node with that role has died. */
   public void dead(String role) {
-    DeadNodeDowning.remove(system, role);
+    NodeActorSystem.down(system, role);
   }
 
   /** Leaves the cluster. */

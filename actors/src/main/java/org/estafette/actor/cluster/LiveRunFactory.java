@@ -4,7 +4,6 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RunContext;
-import org.estafette.actor.monitor.FaultStatus;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunIdentity;
 import org.estafette.actor.monitor.RunMonitor;
@@ -34,7 +33,7 @@ public final class LiveRunFactory {
       CompletableFuture<RunResult> result) {
     LiveRun live =
         new LiveRun(
-            facts(run, factory, home, workers),
+            identity(run, factory, home, workers),
             monitor::now,
             clock,
             ConfigReader.render(factory.config()),
@@ -58,7 +57,7 @@ public final class LiveRunFactory {
     return live;
   }
 
-  private static RunIdentity facts(long run, RunFactory factory, RunContext home, int workers) {
+  private static RunIdentity identity(long run, RunFactory factory, RunContext home, int workers) {
     RunConfig config = factory.config();
     boolean star = !config.withoutServer();
     return new RunIdentity(
@@ -71,10 +70,5 @@ public final class LiveRunFactory {
         workers,
         factory.gain(),
         home.folder() == null ? null : home.folder().toAbsolutePath().normalize().toString());
-  }
-
-  /** Number of the next fault, higher than those before the run was resumed. */
-  static long nextFault(LiveRun live) {
-    return 1 + live.faults().stream().mapToLong(FaultStatus::id).max().orElse(0);
   }
 }

@@ -2,6 +2,11 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.cluster.Member;
+import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
+import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
@@ -11,6 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
@@ -19,15 +26,16 @@ import org.estafette.actor.security.ArteryTls;
 import org.estafette.actor.security.KeyFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.ExecutionContextExecutor;
 
-/** Starts and ends a node's actor system, configured for this run. */
+/** Starts, queries and terminates a node's actor system. */
 public final class NodeActorSystem {
   /** Name of every node's actor system. */
   static final String NAME = "estafette";
 
   /**
-   * The oldest node goes on even if it is alone, since it restarts the processes of the others, and
-   * even if members come and go for long.
+   * The oldest node restarts the other processes, so it survives even if it is alone or membership
+   * stays unstable.
    */
   private static final Map<String, Object> OLDEST_SURVIVES =
       Map.of(
@@ -40,7 +48,7 @@ public final class NodeActorSystem {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeActorSystem.class);
 
-  private static final Duration END = Duration.ofSeconds(20);
+  private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(20);
 
   private NodeActorSystem() {}
 
@@ -78,23 +86,61 @@ public final class NodeActorSystem {
     try {
       return ActorSystem.create(guardian, NAME, all);
     } catch (RuntimeException e) {
-      throw refusal(
+      throw explain(
           e,
           cluster.bindHost().isEmpty() ? host : cluster.bindHost(),
           cluster.bindPort().orElse(port));
     }
   }
 
-  /** Ends it, and waits for that up to 20 seconds. */
+  /** Terminates the system and waits for up to 20 seconds. */
   public static void end(ActorSystem<?> system) {
     system.terminate();
     try {
-      system.getWhenTerminated().toCompletableFuture().get(END.toSeconds(), TimeUnit.SECONDS);
+      system
+          .getWhenTerminated()
+          .toCompletableFuture()
+          .get(TERMINATION_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      system.log().warn("the actor system did not end in {} s", END.toSeconds());
+      system.log().warn("the actor system did not end in {} s", TERMINATION_TIMEOUT.toSeconds());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** This node's {@code host:port}. */
+  static String address(ActorSystem<?> system) {
+    return Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", "");
+  }
+
+  /** The dispatcher for blocking work. */
+  static ExecutionContextExecutor io(ActorSystem<?> system) {
+    return system.dispatchers().lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
+  }
+
+  static Stream<Member> members(ActorSystem<?> system) {
+    return StreamSupport.stream(Cluster.get(system).state().getMembers().spliterator(), false);
+  }
+
+  /** Makes this node the first member of a new cluster. */
+  static void formCluster(ActorSystem<?> system) {
+    Cluster cluster = Cluster.get(system);
+    cluster.manager().tell(new JoinSeedNodes(List.of(cluster.selfMember().address())));
+  }
+
+  /** The role that identifies the node with this key. */
+  static String roleOf(String key) {
+    return "key-" + key;
+  }
+
+  /**
+   * Downs the node with this role, whose process is known to be dead. Otherwise no node could join
+   * until the failure detector has noticed.
+   */
+  static void down(ActorSystem<?> system, String role) {
+    members(system)
+        .filter(m -> m.hasRole(role))
+        .forEach(m -> Cluster.get(system).manager().tell(new Down(m.address())));
   }
 
   private static Config tls(RunConfig config) {
@@ -106,10 +152,10 @@ public final class NodeActorSystem {
         .orElse(ConfigFactory.empty());
   }
 
-  private static RuntimeException refusal(RuntimeException e, String host, int port) {
+  private static RuntimeException explain(RuntimeException e, String host, int port) {
     for (Throwable t = e; t != null; t = t.getCause()) {
       if (String.valueOf(t.getMessage()).contains("Cannot assign requested address")) {
-        return notHere(host);
+        return notLocal(host);
       }
       if (t instanceof java.net.BindException
           || String.valueOf(t.getMessage()).contains("Address already in use")) {
@@ -123,13 +169,13 @@ public final class NodeActorSystem {
       }
       if (t instanceof java.net.UnknownHostException
           || t instanceof java.nio.channels.UnresolvedAddressException) {
-        return notHere(host);
+        return notLocal(host);
       }
     }
     return e;
   }
 
-  private static ConfigException notHere(String host) {
+  private static ConfigException notLocal(String host) {
     return new ConfigException(
         "estafette.cluster.host = "
             + host

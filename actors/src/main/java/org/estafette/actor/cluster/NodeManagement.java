@@ -22,16 +22,7 @@ final class NodeManagement implements AutoCloseable {
   }
 
   /**
-   * Checks the settings before a node starts anything.
-   *
-   * @throws org.estafette.actor.config.ConfigException if management would be open to others
-   */
-  static void check(RunConfig config) {
-    Management.check(config.management(), config.security());
-  }
-
-  /**
-   * Starts that of the node with the run's actor.
+   * Starts management on the node that hosts the run's actor.
    *
    * @throws PortInUseException if the port is taken
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
@@ -52,9 +43,9 @@ final class NodeManagement implements AutoCloseable {
   }
 
   /**
-   * Starts that of a node with workers only.
+   * Starts management on a worker node.
    *
-   * @param opening what the node opens; null before the run is known
+   * @param opening the node's resources; null until the run is known
    * @throws PortInUseException if the port is taken
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
    */

@@ -22,7 +22,7 @@ sealed interface NodeMessage {
   record NoAddresses(String why) implements NodeMessage {}
 
   /** Time to look for addresses again. */
-  record LookAgain() implements NodeMessage {}
+  record LookUp() implements NodeMessage {}
 
   /** Time to find out why nobody answers. */
   record Diagnose() implements NodeMessage {}
@@ -36,9 +36,9 @@ sealed interface NodeMessage {
   /**
    * A node was removed from the cluster.
    *
-   * @param thisOneGoes whether it is this node that leaves, while the other is still there
+   * @param selfLeaving whether it is this node that leaves, while the other is still there
    */
-  record MemberLeft(Address node, boolean thisOneGoes) implements NodeMessage {}
+  record MemberLeft(Address node, boolean selfLeaving) implements NodeMessage {}
 
   /** The description of the run. */
   record Described(RunDescription run, ActorRef<ServerMessage> server) implements NodeMessage {}
@@ -53,7 +53,7 @@ sealed interface NodeMessage {
   record CannotOpen(Throwable cause) implements NodeMessage {}
 
   /** The timeout is over. */
-  record TooLong() implements NodeMessage {}
+  record TimedOut() implements NodeMessage {}
 
   /** Submit rounds that are running, and end. */
   record Leave() implements NodeMessage {}

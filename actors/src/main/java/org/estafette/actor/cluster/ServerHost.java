@@ -4,47 +4,33 @@ import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.MailboxSelector;
-import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.ClusterSingleton;
-import akka.cluster.typed.ClusterSingletonSettings;
 import akka.cluster.typed.JoinSeedNodes;
-import akka.cluster.typed.SingletonActor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.estafette.actor.chaos.RunFaults;
-import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.RunContext;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
-import org.estafette.actor.mailbox.MailboxRegistry;
-import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
-import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.RunCheckpoints;
-import org.estafette.actor.run.RunClock;
 import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
-import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.server.RunSetup;
-import org.estafette.actor.transport.ChannelSettings;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.server.ServerState;
@@ -56,17 +42,13 @@ import org.jspecify.annotations.Nullable;
  * nodes need access to the run's folder, on the same machine or a shared file system.
  */
 public final class ServerHost implements AutoCloseable {
-  /** A successor need not wait for the former server's end, as that one can no longer write. */
+  /** Can be short, because the previous server is fenced off and can no longer write. */
   private static final Duration REMOVAL_MARGIN = Duration.ofMillis(100);
 
   private final Plan plan;
-  private final TensorPort port;
+  private final RunHost host;
   private final ActorSystem<Void> system;
-  private final CompletableFuture<RunResult> result = new CompletableFuture<>();
   private final CompletableFuture<TakenOver> takenOver = new CompletableFuture<>();
-  private final CompletableFuture<ActorRef<ServerMessage>> server = new CompletableFuture<>();
-  private final TrainingThreads threads = new TrainingThreads();
-  private final @Nullable RunFaults faults;
   private volatile @Nullable NodeManagement management;
 
   /**
@@ -74,12 +56,11 @@ public final class ServerHost implements AutoCloseable {
    *
    * @param run number of the run
    * @param checkpoints of the run's folder
-   * @param join nodes of the cluster, {@code host:port} with commas between them; empty to begin a
-   *     new one here
+   * @param join comma-separated {@code host:port} of cluster nodes; empty to form a new cluster
    * @param port for control messages, 0 for a free one
    * @param driver directory of a shared media driver; null to start one
-   * @param roles in the cluster besides that of a server
-   * @param succeed called once when the server starts here, on an actor's thread
+   * @param roles cluster roles in addition to the server role
+   * @param successor called once when the server starts here, on an actor's thread
    */
   public record Plan(
       long run,
@@ -89,7 +70,7 @@ public final class ServerHost implements AutoCloseable {
       int port,
       @Nullable Path driver,
       List<String> roles,
-      Successor succeed) {}
+      Successor successor) {}
 
   /** Opens the run's folder for a new server. */
   public interface Successor {
@@ -111,10 +92,10 @@ public final class ServerHost implements AutoCloseable {
    * @param monitor of the run, with the counts of its earlier part
    * @param resume state of the newest checkpoint; null if there is none
    * @param home name and folder of the run
-   * @param behind how far the former server had come
+   * @param position the previous server's last position
    */
   public record TakeoverState(
-      RunMonitor monitor, @Nullable ServerState resume, RunContext home, ResumePosition behind) {}
+      RunMonitor monitor, @Nullable ServerState resume, RunContext home, ResumePosition position) {}
 
   /**
    * The server runs at this node.
@@ -125,19 +106,18 @@ public final class ServerHost implements AutoCloseable {
    */
   public record TakenOver(long epoch, RunMonitor monitor, RunView view, RunControl control) {}
 
-  private record LocalServer(
-      RunDescription description, RunClock clock, ResumePosition behind, long nextFault) {}
+  private record Started(RunHost.Hosted hosted, ResumePosition position) {}
 
-  private ServerHost(Plan plan, TensorPort port, @Nullable RunFaults faults) {
+  private ServerHost(Plan plan, RunHost host) {
     this.plan = plan;
-    this.port = port;
-    this.faults = faults;
+    this.host = host;
     RunConfig config = plan.factory().config();
-    List<String> roles = new java.util.ArrayList<>(plan.roles());
+    List<String> roles = new ArrayList<>(plan.roles());
     roles.add(FailoverNotice.SERVER);
+    Behavior<Void> guardian = Behaviors.<Object>setup(this::guardian).narrow();
     this.system =
-        NodeActorSystem.start(guardian(), config, config.cluster().host(), plan.port(), roles);
-    DownedNode.watch(system, result);
+        NodeActorSystem.start(guardian, config, config.cluster().host(), plan.port(), roles);
+    DownedNode.watch(system, host.result);
   }
 
   /**
@@ -147,96 +127,44 @@ public final class ServerHost implements AutoCloseable {
    */
   public static ServerHost start(Plan plan) {
     RunConfig config = plan.factory().config();
-    plan.factory().checkMailbox();
-    NodeManagement.check(config);
     String name = "server-" + Long.toHexString(plan.run()) + "-" + ProcessHandle.current().pid();
-    Path driver = plan.driver();
-    CompletableFuture<String> lost = new CompletableFuture<>();
-    RunFaults faults = RunFaults.of(config);
-    TensorPort port =
-        new TensorPort(
-            driver == null
-                ? ChannelSettings.own(config, plan.run(), name)
-                : ChannelSettings.sharing(config, plan.run(), name, driver),
-            config.channel().advertise(),
-            faults == null ? null : faults.activeFaults(),
-            plan.factory().payloads(),
-            WorkerSpawner.expectedUpdates(plan.factory(), 0, config.workers().count()),
-            lost::complete);
+    int expected = WorkerSpawner.expectedUpdates(plan.factory(), 0, config.workers().count());
+    RunHost host =
+        new RunHost(plan.run(), plan.factory(), plan.checkpoints(), name, plan.driver(), expected);
     try {
-      port.history()
-          .begin(
-              config,
-              plan.run(),
-              "server",
-              plan.checkpoints().folder().toAbsolutePath().resolveSibling("history"));
-      ServerHost host = new ServerHost(plan, port, faults);
-      lost.thenAccept(why ->
-          host.result.completeExceptionally(
-              new org.estafette.channel.ChannelException(
-                  "the tensor channel ended: " + why, null)));
-      return host;
+      Path history = plan.checkpoints().folder().toAbsolutePath().resolveSibling("history");
+      host.port.history().begin(config, plan.run(), "server", history);
+      return new ServerHost(plan, host);
     } catch (RuntimeException e) {
-      port.close();
+      host.port.close();
       throw e;
     }
   }
 
-  private Behavior<Void> guardian() {
-    return Behaviors.<Object>setup(
-            context -> {
-              Cluster cluster = Cluster.get(context.getSystem());
-              cluster.manager().tell(new JoinSeedNodes(seeds(cluster)));
-              ActorRef<Object> self = context.getSelf();
-              context.spawn(
-                  FailoverNotice.standby(why -> {
-                    if (!takenOver.isDone()) {
-                      result.complete(new RunResult(why, null, ""));
-                    }
-                  }),
-                  "standby");
-              Behavior<ServerMessage> singleton =
-                  Behaviors.setup(c -> {
-                    if (plan.succeed().over()) {
-                      result.complete(new RunResult("the run is over", null, ""));
-                    }
-                    if (result.isDone()) {
-                      return Behaviors.stopped();
-                    }
-                    try {
-                      return RunActor.create(takeOver(c.getSystem(), self));
-                    } catch (IOException | RuntimeException e) {
-                      result.completeExceptionally(
-                          e instanceof UncheckedIOException io ? io.getCause() : e);
-                      return Behaviors.stopped();
-                    }
-                  });
-              MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
-                  .choose(plan.factory()::newMailbox);
-              server.complete(
-                  ClusterSingleton.get(context.getSystem())
-                      .init(
-                          SingletonActor.of(singleton, "server")
-                              .withProps(MailboxSelector.fromConfig("estafette-update-mailbox"))
-                              .withSettings(
-                                  ClusterSingletonSettings.create(context.getSystem())
-                                      .withRole(FailoverNotice.SERVER)
-                                      .withRemovalMargin(REMOVAL_MARGIN))));
-              return Behaviors.receive(Object.class)
-                  .onMessage(
-                      LocalServer.class,
-                      m -> {
-                        context.spawn(RunInfoActor.create(m::description), RunInfoActor.NAME);
-                        if (faults != null) {
-                          faults.serverMayCrash();
-                          faults.begin(context, m.clock(), m.behind(), port, m.nextFault());
-                        }
-                        FailoverNotice.announce(context, result);
-                        return Behaviors.same();
-                      })
-                  .build();
+  private Behavior<Object> guardian(ActorContext<Object> context) {
+    Cluster cluster = Cluster.get(context.getSystem());
+    cluster.manager().tell(new JoinSeedNodes(seeds(cluster)));
+    context.spawn(
+        FailoverNotice.standby(why -> {
+          if (!takenOver.isDone()) {
+            endStandby(why);
+          }
+        }),
+        "standby");
+    ActorRef<Object> self = context.getSelf();
+    host.startSingleton(
+        context.getSystem(), Behaviors.setup(c -> takeOver(c.getSystem(), self)), REMOVAL_MARGIN);
+    return Behaviors.receive(Object.class)
+        .onMessage(
+            Started.class,
+            m -> {
+              if (host.faults != null) {
+                host.faults.serverMayCrash();
+              }
+              host.startServices(context, m.hosted(), m.position());
+              return Behaviors.same();
             })
-        .narrow();
+        .build();
   }
 
   private List<Address> seeds(Cluster cluster) {
@@ -252,52 +180,31 @@ public final class ServerHost implements AutoCloseable {
   }
 
   /** Called on the server's thread, before workers can register. */
-  private RunSetup takeOver(ActorSystem<?> at, ActorRef<Object> guardian) throws IOException {
-    RunConfig config = plan.factory().config();
-    // Claim first: from now on the former server can no longer write what is read here.
-    FencingEpochs.Claim claim = plan.checkpoints().claim(FailoverNotice.holder(at), plan.run());
-    EpochMonitor.begin(at, claim, result::completeExceptionally);
-    TakeoverState from = plan.succeed().succeed(claim.epoch());
-    RunMonitor monitor = from.monitor();
-    RunClock clock = new RunClock(monitor.now().seconds());
-    LiveRun live =
-        LiveRunFactory.begin(
-            plan.run(),
-            plan.factory(),
-            monitor,
-            from.home(),
-            config.workers().count(),
-            clock,
-            result);
-    RunControl control = new ActorRunControl(this::tell, result, faults, clock);
-    if (faults != null) {
-      plan.checkpoints().diskFull(faults.activeFaults()::diskFull);
+  private Behavior<ServerMessage> takeOver(ActorSystem<?> at, ActorRef<Object> guardian) {
+    if (plan.successor().over()) {
+      endStandby("the run is over");
     }
-    guardian.tell(
-        new LocalServer(
-            RunDescription.of(plan.run(), config, port.endpoint(), port.keys(), at),
-            clock,
-            from.behind(),
-            LiveRunFactory.nextFault(live)));
-    takenOver.complete(new TakenOver(claim.epoch(), monitor, live, control));
-    return new RunSetup(
-        plan.run(),
-        plan.factory(),
-        port,
-        monitor,
-        plan.checkpoints(),
-        from.resume(),
-        live,
-        clock,
-        faults == null ? FaultHooks.NONE : faults,
-        from.home(),
-        claim.epoch(),
-        result);
+    if (host.result.isDone()) {
+      return Behaviors.stopped();
+    }
+    try {
+      // Claim first, so that the previous server can no longer change what is read next.
+      long epoch = host.claimEpoch(at);
+      TakeoverState from = plan.successor().succeed(epoch);
+      RunHost.Hosted hosted =
+          host.open(from.monitor(), from.home(), plan.factory().config().workers().count());
+      guardian.tell(new Started(hosted, from.position()));
+      takenOver.complete(new TakenOver(epoch, from.monitor(), hosted.live(), hosted.control()));
+      return host.runActor(hosted, from.resume(), epoch);
+    } catch (IOException | RuntimeException e) {
+      host.result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
+      return Behaviors.stopped();
+    }
   }
 
   /** Where other nodes join: {@code host:port}. */
   public String address() {
-    return Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", "");
+    return NodeActorSystem.address(system);
   }
 
   /** Whether this node is in a cluster. */
@@ -313,7 +220,7 @@ public final class ServerHost implements AutoCloseable {
   /**
    * Starts the run's management at this node.
    *
-   * @param notices told if its port is in use; a run that was taken over continues without it
+   * @param notices notified if the port is in use; a run that was taken over continues without it
    * @return its URL; null if there is none
    * @throws PortInUseException if its port is in use and the run is new
    */
@@ -323,7 +230,7 @@ public final class ServerHost implements AutoCloseable {
           NodeManagement.ofRun(
               system,
               plan.factory().config(),
-              new WorkerNode.Parts(plan.run(), plan.factory(), port, threads, 0),
+              new WorkerNode.Parts(plan.run(), plan.factory(), host.port, new TrainingThreads(), 0),
               run.view(),
               run.control());
       management = own;
@@ -339,33 +246,30 @@ public final class ServerHost implements AutoCloseable {
 
   /** Completed when the run has ended, here or elsewhere; fails if this node fails. */
   public CompletableFuture<RunResult> result() {
-    return result.copy();
+    return host.result.copy();
   }
 
   /** Stops the run if its server is here; otherwise leaves the cluster. */
   public void stop(String reason) {
     if (takenOver.isDone()) {
-      tell(new ServerMessage.StopRun(reason));
+      host.tell(new ServerMessage.StopRun(reason));
     } else {
-      result.complete(new RunResult(reason, null, ""));
+      endStandby(reason);
     }
   }
 
-  private void tell(ServerMessage message) {
-    server.thenAccept(to -> to.tell(message));
+  private void endStandby(String reason) {
+    host.result.complete(new RunResult(reason, null, ""));
   }
 
   /** Leaves the cluster and frees the channel. */
   @Override
   public void close() {
-    if (faults != null) {
-      faults.end();
-    }
     NodeManagement own = management;
     if (own != null) {
       own.close();
     }
-    NodeActorSystem.end(system);
-    port.close();
+    host.terminate(system);
+    host.port.close();
   }
 }

@@ -1,15 +1,14 @@
 package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.DispatcherSelector;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.TlsProbe;
 
@@ -19,7 +18,7 @@ import org.estafette.actor.security.TlsProbe;
  */
 final class TlsDiagnosis {
   /** Usually enough to join. */
-  private static final Duration AFTER = Duration.ofSeconds(3);
+  private static final Duration DELAY = Duration.ofSeconds(3);
 
   private static final int TIMEOUT_MILLIS = 1000;
 
@@ -29,20 +28,19 @@ final class TlsDiagnosis {
    * Checks repeatedly while the node is not in a cluster. Ends the actor system when a reason is
    * found.
    *
-   * @param join {@code host:port} of the node that was asked
+   * @param join the seed node
    * @param refused called once with the reason
    */
   static void watch(
-      ActorSystem<?> system, RunConfig.Security security, String join, Consumer<String> refused) {
-    Executor io =
-        system.dispatchers().lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
+      ActorSystem<?> system, RunConfig.Security security, HostPort join, Consumer<String> refused) {
     system
         .scheduler()
-        .scheduleOnce(AFTER, () -> probe(system, security, join, refused), asContext(io));
+        .scheduleOnce(
+            DELAY, () -> probe(system, security, join, refused), NodeActorSystem.io(system));
   }
 
   private static void probe(
-      ActorSystem<?> system, RunConfig.Security security, String join, Consumer<String> refused) {
+      ActorSystem<?> system, RunConfig.Security security, HostPort join, Consumer<String> refused) {
     MemberStatus status = Cluster.get(system).selfMember().status();
     if (system.getWhenTerminated().toCompletableFuture().isDone()
         || status == MemberStatus.up()
@@ -50,10 +48,7 @@ final class TlsDiagnosis {
         || status == MemberStatus.joining()) {
       return;
     }
-    int colon = join.lastIndexOf(':');
-    String host = join.substring(0, colon).replaceAll("[\\[\\]]", "");
-    InetSocketAddress at =
-        InetSocketAddress.createUnresolved(host, Integer.parseInt(join.substring(colon + 1)));
+    InetSocketAddress at = InetSocketAddress.createUnresolved(join.host(), join.port());
     try {
       TlsProbe.probe(KeyFolder.of(security).orElse(null), at, TIMEOUT_MILLIS)
           .ifPresentOrElse(
@@ -62,23 +57,19 @@ final class TlsDiagnosis {
                 refused.accept(why);
                 system.terminate();
               },
-              () -> again(system, security, join, refused));
+              () -> retry(system, security, join, refused));
     } catch (ConfigException e) {
       refused.accept(String.valueOf(e.getMessage()));
       system.terminate();
     }
   }
 
-  private static void again(
-      ActorSystem<?> system, RunConfig.Security security, String join, Consumer<String> refused) {
+  private static void retry(
+      ActorSystem<?> system, RunConfig.Security security, HostPort join, Consumer<String> refused) {
     try {
       watch(system, security, join, refused);
     } catch (IllegalStateException e) {
-      // The node is ending, and its timers have ended.
+      // The node is shutting down and its scheduler has stopped.
     }
-  }
-
-  private static scala.concurrent.ExecutionContext asContext(Executor executor) {
-    return scala.concurrent.ExecutionContext.fromExecutor(executor);
   }
 }

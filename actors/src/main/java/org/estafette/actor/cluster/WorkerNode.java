@@ -44,7 +44,7 @@ public final class WorkerNode implements AutoCloseable {
   private final CompletableFuture<ActorRef<NodeMessage>> node;
   private final TrainingThreads threads = new TrainingThreads();
   private final NodeManagement management;
-  private final boolean stays;
+  private final boolean rejoins;
   private volatile @Nullable CompletableFuture<Parts> opening;
 
   /**
@@ -93,8 +93,8 @@ public final class WorkerNode implements AutoCloseable {
     }
   }
 
-  private WorkerNode(Plan plan, RunConfig own, AddressSource source, boolean stays) {
-    this.stays = stays;
+  private WorkerNode(Plan plan, RunConfig own, AddressSource source, boolean rejoins) {
+    this.rejoins = rejoins;
     CompletableFuture<ActorRef<NodeMessage>> started = new CompletableFuture<>();
     this.node = started;
     this.system =
@@ -120,7 +120,7 @@ public final class WorkerNode implements AutoCloseable {
             own,
             plan.host(),
             plan.port(),
-            List.of("worker", DeadNodeDowning.roleOf(plan.key())));
+            List.of("worker", NodeActorSystem.roleOf(plan.key())));
     // Akka ends the actor system where this node is considered lost, without telling its actors.
     DownedNode.watch(system, result);
     try {
@@ -148,9 +148,9 @@ public final class WorkerNode implements AutoCloseable {
   }
 
   /**
-   * @param stays whether it is started again when it ends
+   * @param rejoins whether it is started again when it ends
    */
-  static WorkerNode start(Plan plan, boolean stays) {
+  static WorkerNode start(Plan plan, boolean rejoins) {
     AddressSources.check(plan.join());
     if (!ActorPath.isValidPathElement(plan.key())) {
       throw new ConfigException(
@@ -166,7 +166,7 @@ public final class WorkerNode implements AutoCloseable {
               : plan.host();
       settings.put("cluster.host", '"' + host + '"');
       RunConfig own = ConfigReader.read(null, settings);
-      return new WorkerNode(plan.at(host, settings), own, source, stays);
+      return new WorkerNode(plan.at(host, settings), own, source, rejoins);
     } catch (RuntimeException e) {
       source.close();
       throw e;
@@ -217,8 +217,8 @@ public final class WorkerNode implements AutoCloseable {
   }
 
   /** Whether it is started again when it ends. */
-  boolean stays() {
-    return stays;
+  boolean rejoins() {
+    return rejoins;
   }
 
   TrainingThreads threads() {

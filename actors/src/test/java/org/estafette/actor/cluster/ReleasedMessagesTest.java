@@ -140,7 +140,7 @@ final class ReleasedMessagesTest {
     assertThat(RunInfoActor.NAME).as("akka://estafette@HOST:PORT/user/…").isEqualTo("door");
     assertThat(FailoverNotice.SERVER).isEqualTo("server");
     assertThat(FailoverNotice.LAUNCHER).isEqualTo("launcher");
-    assertThat(DeadNodeDowning.roleOf("local-1")).isEqualTo("key-local-1");
+    assertThat(NodeActorSystem.roleOf("local-1")).isEqualTo("key-local-1");
   }
 
   /** Akka lets no node join that would settle a partition otherwise than the cluster does. */

@@ -1,0 +1,195 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.MailboxSelector;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.cluster.typed.ClusterSingleton;
+import akka.cluster.typed.ClusterSingletonSettings;
+import akka.cluster.typed.SingletonActor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.chaos.RunFaults;
+import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.control.RunContext;
+import org.estafette.actor.mailbox.MailboxRegistry;
+import org.estafette.actor.manage.Management;
+import org.estafette.actor.monitor.FaultStatus;
+import org.estafette.actor.monitor.LiveRun;
+import org.estafette.actor.monitor.RunControl;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.run.RunCheckpoints;
+import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.server.FaultHooks;
+import org.estafette.actor.server.ResumePosition;
+import org.estafette.actor.server.RunActor;
+import org.estafette.actor.server.RunResult;
+import org.estafette.actor.server.RunSetup;
+import org.estafette.actor.transport.ChannelSettings;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.channel.ChannelException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a node that can host the run's actor, shared by {@link Coordinator} and {@link
+ * ServerHost}: tensor port, fault injection, fencing epoch and cluster singleton.
+ */
+final class RunHost {
+  private static final Duration EPOCH_CHECK_INTERVAL = Duration.ofMillis(500);
+
+  final TensorPort port;
+  final @Nullable RunFaults faults;
+  final CompletableFuture<RunResult> result = new CompletableFuture<>();
+
+  private final long run;
+  private final RunFactory factory;
+  private final RunCheckpoints checkpoints;
+  private final CompletableFuture<ActorRef<ServerMessage>> actor = new CompletableFuture<>();
+
+  /** The live state of a run that is hosted on this node. */
+  record Hosted(
+      RunMonitor monitor, RunContext home, RunClock clock, LiveRun live, RunControl control) {}
+
+  /**
+   * Checks the settings and opens the tensor port, which the caller must close.
+   *
+   * @param name of the tensor channel
+   * @param driver directory of a shared media driver; null to start one
+   * @param capacity maximum number of received updates held at once
+   */
+  RunHost(
+      long run,
+      RunFactory factory,
+      RunCheckpoints checkpoints,
+      String name,
+      @Nullable Path driver,
+      int capacity) {
+    this.run = run;
+    this.factory = factory;
+    this.checkpoints = checkpoints;
+    RunConfig config = factory.config();
+    factory.checkMailbox(); // Akka would only log an error in a user's class.
+    Management.check(config.management(), config.security());
+    this.faults = RunFaults.of(config);
+    this.port =
+        new TensorPort(
+            driver == null
+                ? ChannelSettings.own(config, run, name)
+                : ChannelSettings.sharing(config, run, name, driver),
+            config.channel().advertise(),
+            faults == null ? null : faults.activeFaults(),
+            factory.payloads(),
+            capacity,
+            why ->
+                result.completeExceptionally(
+                    new ChannelException("the tensor channel ended: " + why, null)));
+  }
+
+  /** Starts the run's clock and live status. */
+  Hosted open(RunMonitor monitor, RunContext home, int workers) {
+    if (faults != null) {
+      checkpoints.diskFull(faults.activeFaults()::diskFull);
+    }
+    RunClock clock = new RunClock(monitor.now().seconds());
+    LiveRun live = LiveRunFactory.begin(run, factory, monitor, home, workers, clock, result);
+    return new Hosted(
+        monitor, home, clock, live, new ActorRunControl(this::tell, result, faults, clock));
+  }
+
+  /**
+   * Claims the next epoch and keeps renewing the claim. The run fails here once another server has
+   * claimed a later epoch, so a node that was frozen notices before the cluster tells it.
+   */
+  long claimEpoch(ActorSystem<?> system) throws IOException {
+    String holder = NodeActorSystem.address(system) + ", process " + ProcessHandle.current().pid();
+    FencingEpochs.Claim claim = checkpoints.claim(holder, run);
+    Runnable renew =
+        () -> {
+          try {
+            claim.check();
+            claim.alive();
+          } catch (FencingEpochs.SupersededException e) {
+            result.completeExceptionally(e);
+          } catch (IOException e) {
+            // Checkpoints will fail too, and that is reported.
+            system.log().debug("cannot access the epoch folder: {}", e.toString());
+          }
+        };
+    system
+        .scheduler()
+        .scheduleWithFixedDelay(
+            EPOCH_CHECK_INTERVAL, EPOCH_CHECK_INTERVAL, renew, NodeActorSystem.io(system));
+    return claim.epoch();
+  }
+
+  Behavior<ServerMessage> runActor(Hosted hosted, @Nullable ServerState resume, long epoch) {
+    return RunActor.create(
+        new RunSetup(
+            run,
+            factory,
+            port,
+            hosted.monitor(),
+            checkpoints,
+            resume,
+            hosted.live(),
+            hosted.clock(),
+            faults == null ? FaultHooks.NONE : faults,
+            hosted.home(),
+            epoch,
+            result));
+  }
+
+  /**
+   * Runs {@code behavior} once this is the oldest node with the server role.
+   *
+   * @param removalMargin delay after the previous host was removed; zero for the cluster's default
+   */
+  void startSingleton(
+      ActorSystem<?> system, Behavior<ServerMessage> behavior, Duration removalMargin) {
+    MailboxRegistry.get(system.classicSystem()).choose(factory::newMailbox);
+    SingletonActor<ServerMessage> singleton =
+        SingletonActor.of(behavior, "server")
+            .withSettings(
+                ClusterSingletonSettings.create(system)
+                    .withRole(FailoverNotice.SERVER)
+                    .withRemovalMargin(removalMargin));
+    if (!factory.config().withoutServer()) {
+      singleton = singleton.withProps(MailboxSelector.fromConfig("estafette-update-mailbox"));
+    }
+    actor.complete(ClusterSingleton.get(system).init(singleton));
+  }
+
+  /** Spawns the actors that inject faults, describe the run and announce its end. */
+  void startServices(ActorContext<?> guardian, Hosted hosted, ResumePosition position) {
+    if (faults != null) {
+      long lastFault = hosted.live().faults().stream().mapToLong(FaultStatus::id).max().orElse(0);
+      faults.begin(guardian, hosted.clock(), position, port, lastFault + 1);
+    }
+    RunDescription description =
+        RunDescription.of(
+            run, factory.config(), port.endpoint(), port.keys(), guardian.getSystem());
+    guardian.spawn(RunInfoActor.create(() -> description), RunInfoActor.NAME);
+    FailoverNotice.announce(guardian, result);
+  }
+
+  /** Sends a message to the run's actor as soon as the singleton has been started. */
+  void tell(ServerMessage message) {
+    actor.thenAccept(to -> to.tell(message));
+  }
+
+  /** Ends injected faults, which could block the shutdown, and terminates the actor system. */
+  void terminate(ActorSystem<?> system) {
+    if (faults != null) {
+      faults.end();
+    }
+    NodeActorSystem.end(system);
+  }
+}
