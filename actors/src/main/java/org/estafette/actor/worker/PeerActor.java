@@ -5,17 +5,18 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.mailbox.MailboxRegistry;
+import org.estafette.actor.mailbox.UpdateMessageQueue;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.transport.UpdateSink;
@@ -29,6 +30,7 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.View;
 import org.estafette.algorithm.peer.Peer;
@@ -45,22 +47,23 @@ import org.jspecify.annotations.Nullable;
  * workers are live. Workers send models to each other, and to the registrar only on request.
  */
 final class PeerActor extends TrainingActor {
-  private static final Duration SEND_AGAIN = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private final UpdateSink sink;
-  private final PeerReports reports;
+  private final @Nullable UpdateMessageQueue mailbox;
+  private long supersededReported;
   private Map<Integer, WorkerMessage.Address> addresses = Map.of();
   private long epoch = -1;
-  private WorkerMessage.@Nullable PeerRegistered admitted;
-  private WorkerMessage.@Nullable LiveWorkers neighbours;
+  private WorkerMessage.@Nullable PeerRegistered registered;
+  private WorkerMessage.@Nullable LiveWorkers liveWorkers;
   private WorkerMessage.@Nullable ParametersWanted wanted;
   private @Nullable Lease resumed;
   private @Nullable Peer peer;
-  private boolean knows;
+  private boolean hasParameters;
 
   static Behavior<WorkerMessage> create(WorkerSetup setup) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> new PeerActor(context, timers, setup).behindFaults()));
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new PeerActor(context, timers, setup)));
   }
 
   private PeerActor(
@@ -79,25 +82,27 @@ final class PeerActor extends TrainingActor {
             me.tell(new WorkerMessage.Deliver(update));
           }
         });
-    this.reports =
-        new PeerReports(
-            MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
-                .find(Adapter.toClassic(me)));
+    this.mailbox =
+        MailboxRegistry.get(context.getSystem().classicSystem()).find(Adapter.toClassic(me));
   }
 
   @Override
-  protected ReceiveBuilder<WorkerMessage> understand(ReceiveBuilder<WorkerMessage> builder) {
-    return builder
-        .onMessage(WorkerMessage.PeerRegistered.class, this::onRegistered)
-        .onMessage(WorkerMessage.LiveWorkers.class, this::onNeighbours)
-        .onMessage(WorkerMessage.SetPace.class, this::onPace)
-        .onMessage(WorkerMessage.Deliver.class, this::onDeliver)
-        .onMessage(WorkerMessage.NeighbourPull.class, this::onPull)
-        .onMessage(WorkerMessage.MailboxRefused.class, this::onMailboxRefused)
-        .onMessage(WorkerMessage.ParametersWanted.class, this::onWanted)
-        .onMessage(WorkerMessage.ParametersNotSent.class, this::onParametersNotSent)
-        .onMessage(WorkerMessage.RegisterAgain.class, m -> onReportAgain())
-        .onMessage(WorkerMessage.NotSent.class, this::onNotSent);
+  protected void onOther(WorkerMessage message) {
+    switch (message) {
+      case WorkerMessage.Deliver m -> event(new Event.Received(m.update(), now()));
+      case WorkerMessage.MailboxRefused m ->
+          event(new Event.Rejected(m.header(), m.reason(), now()));
+      case WorkerMessage.PeerRegistered m -> onRegistered(m);
+      case WorkerMessage.LiveWorkers m -> onLiveWorkers(m);
+      case WorkerMessage.SetPace m -> onPace(m);
+      case WorkerMessage.NeighbourPull m -> onPull(m);
+      case WorkerMessage.ParametersWanted m -> onWanted(m);
+      case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
+      case WorkerMessage.RegisterAgain m -> onRegisterAgain();
+      case WorkerMessage.NotSent m ->
+          getContext().getLog().info("{}: a message was lost: {}", setup.key(), m.reason());
+      default -> {}
+    }
   }
 
   @Override
@@ -105,16 +110,16 @@ final class PeerActor extends TrainingActor {
     return peer;
   }
 
-  private Behavior<WorkerMessage> onRegistered(WorkerMessage.PeerRegistered a) {
+  private void onRegistered(WorkerMessage.PeerRegistered a) {
     if (a.first() != WorkerMessage.First.SENT) {
-      welcomed(); // Otherwise the worker keeps registering until its initial parameters arrive.
+      server.confirmed(); // Otherwise keep registering until the initial parameters arrive.
     }
     telemetry(a.telemetry());
-    if (a.equals(admitted)) {
-      return this; // The answer to a repeated registration.
+    if (a.equals(registered)) {
+      return; // The answer to a repeated registration.
     }
     leave();
-    admitted = a;
+    registered = a;
     epoch = -1;
     PeerId id = PeerId.worker(a.slot());
     slot(id);
@@ -125,20 +130,18 @@ final class PeerActor extends TrainingActor {
         .getLog()
         .info("{} has slot {}, incarnation {}", setup.key(), a.slot(), incarnation);
     begin();
-    return this;
   }
 
-  /** A newer list of live workers. */
-  private Behavior<WorkerMessage> onNeighbours(WorkerMessage.LiveWorkers n) {
+  private void onLiveWorkers(WorkerMessage.LiveWorkers n) {
     boolean present =
         self != null
             && n.live().stream()
                 .anyMatch(a -> a.slot() == self.slot() && a.incarnation() == incarnation);
     if (!present || n.epoch() <= epoch) {
-      return this;
+      return;
     }
     epoch = n.epoch();
-    neighbours = n;
+    liveWorkers = n;
     Map<Integer, WorkerMessage.Address> now = new HashMap<>();
     n.live().forEach(a -> now.put(a.slot(), a));
     forgetGone(addresses, now);
@@ -148,21 +151,19 @@ final class PeerActor extends TrainingActor {
     } else {
       event(new Event.PeersChanged(view(n), now()));
     }
-    return this;
   }
 
-  private Behavior<WorkerMessage> onPace(WorkerMessage.SetPace m) {
-    WorkerMessage.PeerRegistered a = admitted;
+  private void onPace(WorkerMessage.SetPace m) {
+    WorkerMessage.PeerRegistered a = registered;
     if (peer != null && a != null) {
       peer.pace(new RoundPace(m.steps(), m.length(), m.stride()), m.reached() - positionBefore(a));
     }
-    return this;
   }
 
   private View view(WorkerMessage.LiveWorkers n) {
     TreeSet<PeerId> live = new TreeSet<>();
     n.live().forEach(a -> live.add(PeerId.worker(a.slot())));
-    return new View(java.util.Objects.requireNonNull(self), incarnation, n.epoch(), live);
+    return new View(Objects.requireNonNull(self), incarnation, n.epoch(), live);
   }
 
   /** Closes the streams to endpoints without a live worker. */
@@ -170,8 +171,8 @@ final class PeerActor extends TrainingActor {
       Map<Integer, WorkerMessage.Address> before, Map<Integer, WorkerMessage.Address> now) {
     Set<Endpoint> live = new HashSet<>();
     now.values().forEach(a -> live.add(a.endpoint()));
-    if (admitted != null) {
-      live.add(admitted.registrar());
+    if (registered != null) {
+      live.add(registered.registrar());
     }
     Set<Endpoint> gone = new HashSet<>();
     before.values().forEach(a -> gone.add(a.endpoint()));
@@ -184,25 +185,27 @@ final class PeerActor extends TrainingActor {
    * parameters have arrived.
    */
   private void begin() {
-    WorkerMessage.PeerRegistered a = admitted;
-    WorkerMessage.LiveWorkers n = neighbours;
-    if (a == null || n == null || epoch < 0 || peer != null || waitsForFirst(a)) {
+    WorkerMessage.PeerRegistered a = registered;
+    WorkerMessage.LiveWorkers n = liveWorkers;
+    if (a == null || n == null || epoch < 0 || peer != null || awaitsParameters(a)) {
       return;
     }
     peer =
-        setup.factory().newPeer(setup.run(), first(), a.first() == WorkerMessage.First.NEIGHBOUR);
+        setup
+            .factory()
+            .newPeer(setup.run(), initialParameters(), a.first() == WorkerMessage.First.NEIGHBOUR);
     event(new Event.Started(view(n), now()));
   }
 
-  private boolean waitsForFirst(WorkerMessage.PeerRegistered a) {
+  private boolean awaitsParameters(WorkerMessage.PeerRegistered a) {
     return a.first() == WorkerMessage.First.SENT && resumed == null;
   }
 
-  private Float32Vector first() {
+  private Float32Vector initialParameters() {
     if (resumed == null) {
       return setup.factory().seeded()
           ? setup.factory().initialParameters()
-          : Float32Vector.allocate(setup.factory().layout().length()); // A neighbour has some.
+          : Float32Vector.allocate(setup.factory().layout().length()); // Filled by a neighbour.
     }
     Float32Vector parameters = Float32Vector.allocate(setup.factory().layout().length());
     parameters.copyFrom(resumed.vector());
@@ -211,12 +214,7 @@ final class PeerActor extends TrainingActor {
     return parameters;
   }
 
-  private Behavior<WorkerMessage> onDeliver(WorkerMessage.Deliver m) {
-    event(new Event.Received(m.update(), now()));
-    return this;
-  }
-
-  private Behavior<WorkerMessage> onPull(WorkerMessage.NeighbourPull p) {
+  private void onPull(WorkerMessage.NeighbourPull p) {
     Header h =
         new Header(
             p.run(),
@@ -227,45 +225,29 @@ final class PeerActor extends TrainingActor {
             p.version(),
             p.round());
     event(new Event.Received(new Pull(h, p.secondsPerStep()), now()));
-    return this;
   }
 
-  private Behavior<WorkerMessage> onMailboxRefused(WorkerMessage.MailboxRefused m) {
-    event(new Event.Rejected(m.header(), m.reason(), now()));
-    return this;
-  }
-
-  private Behavior<WorkerMessage> onWanted(WorkerMessage.ParametersWanted m) {
+  private void onWanted(WorkerMessage.ParametersWanted m) {
     if (wanted != null && wanted.id() > m.id()) {
-      return this;
+      return;
     }
     wanted = m;
     answerWanted();
-    return this;
   }
 
   /** The channel's queue is full: tries again later, unless a newer request has come. */
-  private Behavior<WorkerMessage> onParametersNotSent(WorkerMessage.ParametersNotSent m) {
+  private void onParametersNotSent(WorkerMessage.ParametersNotSent m) {
     getContext().getLog().info("{}: parameters not sent yet: {}", setup.key(), m.reason());
     if (wanted == null) {
-      getContext().scheduleOnce(SEND_AGAIN, getContext().getSelf(), m.wanted());
+      getContext().scheduleOnce(RETRY_DELAY, getContext().getSelf(), m.wanted());
     }
-    return this;
   }
 
-  /**
-   * The registrar had given this worker up, and the others have refused its messages since then.
-   */
-  private Behavior<WorkerMessage> onReportAgain() {
+  /** The registrar removed this worker as lost, so the others refuse its messages. */
+  private void onRegisterAgain() {
     leave();
-    admitted = null;
-    hello();
-    return this;
-  }
-
-  private Behavior<WorkerMessage> onNotSent(WorkerMessage.NotSent m) {
-    getContext().getLog().info("{}: a message is lost: {}", setup.key(), m.reason());
-    return this;
+    registered = null;
+    server.register();
   }
 
   @Override
@@ -275,7 +257,7 @@ final class PeerActor extends TrainingActor {
         model.discard();
       } else {
         resumed = model.parameters();
-        welcomed();
+        server.confirmed();
         begin();
       }
       return;
@@ -290,8 +272,8 @@ final class PeerActor extends TrainingActor {
    */
   @Override
   protected TrainOrder order(TrainOrder order) {
-    WorkerMessage.PeerRegistered a = java.util.Objects.requireNonNull(admitted);
-    knows = true; // A worker that trains has valid parameters.
+    WorkerMessage.PeerRegistered a = Objects.requireNonNull(registered);
+    hasParameters = true; // A worker that trains has valid parameters.
     return new TrainOrder(
         order.steps(),
         Math.floorMod(order.shard(), setup.factory().dataset().shards()),
@@ -308,14 +290,14 @@ final class PeerActor extends TrainingActor {
 
   private void answerWanted() {
     WorkerMessage.ParametersWanted w = wanted;
-    WorkerMessage.PeerRegistered a = admitted;
+    WorkerMessage.PeerRegistered a = registered;
     if (w == null || a == null || self == null) {
       return;
     }
     Peer p = peer;
-    if (p == null || !knows) {
+    if (p == null || !hasParameters) {
       // Before it has heard from the others, its parameters are not part of the run's model.
-      tellServer(new ServerMessage.NoParameters(self.slot(), incarnation, w.id()));
+      server.tell(new ServerMessage.NoParameters(self.slot(), incarnation, w.id()));
       wanted = null;
       return;
     }
@@ -385,12 +367,55 @@ final class PeerActor extends TrainingActor {
 
   @Override
   protected void decided(Decision decision) {
-    int slot = java.util.Objects.requireNonNull(self).slot();
-    ServerMessage report = reports.of(slot, incarnation, decision);
-    if (report != null) {
-      tellServer(report);
+    int slot = Objects.requireNonNull(self).slot();
+    switch (decision) {
+      case Decision.Mixed m -> server.tell(mixed(slot, m));
+      case Decision.Refused r -> server.tell(refused(slot, r));
+      case Decision.Rewired r ->
+          server.tell(
+              new ServerMessage.Rewired(
+                  slot,
+                  incarnation,
+                  r.epoch(),
+                  r.neighbours().stream().map(PeerId::slot).toList()));
+      default -> {}
     }
     getContext().getLog().debug("{}: {}", setup.key(), decision);
+  }
+
+  private ServerMessage mixed(int slot, Decision.Mixed m) {
+    long superseded = mailbox == null ? 0 : mailbox.superseded() - supersededReported;
+    supersededReported += superseded;
+    RoundReport r = m.report();
+    return new ServerMessage.Mixed(
+        slot,
+        incarnation,
+        m.round(),
+        r.steps(),
+        r.tokens(),
+        r.seconds(),
+        r.meanLoss(),
+        r.shard(),
+        m.fresh(),
+        m.held(),
+        m.mass(),
+        m.spread(),
+        superseded);
+  }
+
+  private ServerMessage refused(int slot, Decision.Refused r) {
+    Header h = r.header();
+    return new ServerMessage.NeighbourRefused(
+        slot,
+        incarnation,
+        h.sender().slot(),
+        h.incarnation(),
+        h.sequence(),
+        h.epoch(),
+        h.version(),
+        h.round(),
+        r.reason(),
+        r.detail());
   }
 
   /** Ends the current incarnation. */
@@ -407,7 +432,7 @@ final class PeerActor extends TrainingActor {
       resumed = null;
     }
     wanted = null;
-    knows = false;
+    hasParameters = false;
   }
 
   @Override

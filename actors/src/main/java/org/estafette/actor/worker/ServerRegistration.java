@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * too long. Used by the worker's actor.
  */
 final class ServerRegistration {
-  private static final Duration HELLO_AGAIN = Duration.ofSeconds(3);
-  private static final String HELLO = "hello";
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(3);
+  private static final String REGISTER = "register";
   // Longer than any partition that the cluster survives. Without the run's actor there is nothing
   // to train for.
-  private static final Duration GIVE_UP = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String LOST = "lost";
 
   private final ActorContext<WorkerMessage> context;
@@ -48,34 +48,34 @@ final class ServerRegistration {
     if (found != null) {
       timers.cancel(LOST);
     } else if (server != null) {
-      timers.startSingleTimer(LOST, new WorkerMessage.TimerDue(LOST), GIVE_UP);
+      timers.startSingleTimer(LOST, new WorkerMessage.TimerDue(LOST), TIMEOUT);
     }
     server = found;
     if (found != null && !found.equals(before)) {
       context.getLog().debug("{} found the run at {}", setup.key(), found.path());
-      hello();
+      register();
     }
   }
 
   /** The model is loaded: the worker can train now. */
   void ready() {
     ready = true;
-    hello();
+    register();
   }
 
-  /** Registers the worker, repeatedly until {@link #welcomed}. */
-  void hello() {
+  /** Registers the worker, repeatedly until {@link #confirmed}. */
+  void register() {
     if (server == null || !ready) {
       return;
     }
     server.tell(
         new ServerMessage.Register(setup.key(), context.getSelf(), setup.port().endpoint()));
-    timers.startSingleTimer(HELLO, new WorkerMessage.TimerDue(HELLO), HELLO_AGAIN);
+    timers.startSingleTimer(REGISTER, new WorkerMessage.TimerDue(REGISTER), RETRY_INTERVAL);
   }
 
   /** The worker is registered: stops repeating. */
-  void welcomed() {
-    timers.cancel(HELLO);
+  void confirmed() {
+    timers.cancel(REGISTER);
   }
 
   /** Sends a message to the run's actor; drops it if the actor is unreachable. */
@@ -86,18 +86,18 @@ final class ServerRegistration {
   }
 
   /**
-   * Handles a timer; returns false if it is not one of this class.
+   * Handles a timer; returns false if it belongs to someone else.
    *
    * @throws JoinException if the run's actor could not be reached for too long
    */
   boolean due(String timer) {
     switch (timer) {
-      case HELLO -> hello();
+      case REGISTER -> register();
       case LOST ->
           throw JoinException.passing(
               setup.key()
                   + ": no server could be reached for "
-                  + GIVE_UP.toSeconds()
+                  + TIMEOUT.toSeconds()
                   + " s; was the run's first node ended?");
       default -> {
         return false;

@@ -7,8 +7,10 @@ import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
-import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.control.PausableTimers;
@@ -17,6 +19,7 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.ProcessUsage;
 import org.estafette.actor.run.RunClock;
+import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -24,6 +27,7 @@ import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.TrainOrder;
@@ -33,12 +37,15 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all worker actors have in common: they register with the run's actor, drive a participant,
- * and run its local steps on a separate thread.
+ * Base class of the worker actors: they register with the run's actor, drive a participant, and run
+ * its local steps on a separate thread.
  */
 abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
-  /** Seconds between two reports to people: rounds of small models take milliseconds. */
+  /** Minimum seconds between telemetry reports; rounds of small models take milliseconds. */
   private static final double TELEMETRY_EVERY = 1;
+
+  private static final String PAUSE_REPORT = "pause-report";
+  private static final Duration PAUSE_REPORT_INTERVAL = Duration.ofSeconds(3);
 
   private final TimerScheduler<WorkerMessage> timers;
   private final TrainingThread thread;
@@ -46,12 +53,20 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final WorkerInbox inbox = new WorkerInbox();
   private final Effects effects = new TrainingEffects();
   private final RunClock clock = new RunClock(0);
-  private final PausableTimers<WorkerMessage> own;
+  private final PausableTimers<WorkerMessage> pausable;
   private final StagedVectors staged;
-  private final ServerRegistration server;
-  private final WorkerPause pause;
-  private final @Nullable EvaluationRequests evaluations;
+  private final Consumer<Update> evaluations = this::evaluate;
   private final KeptErrors errors;
+
+  /**
+   * Messages that arrived while a fault froze this worker. Not a {@code StashBuffer}, which sends
+   * the rest to dead letters, leases included, if the actor stops while unstashing.
+   */
+  private final Deque<WorkerMessage> deferred = new ArrayDeque<>();
+
+  /** Number of the latest pause. */
+  private long pause;
+
   private boolean leaving;
   private boolean telemetry;
   private double telemetryDue;
@@ -59,7 +74,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   /** Whether a round has been started whose answer has not arrived yet. */
   protected boolean roundUnderWay;
 
-  /** How it was set up. */
+  protected final ServerRegistration server;
   protected final WorkerSetup setup;
 
   /** Encodes the pushes of all its incarnations; null if they are not encoded. */
@@ -84,7 +99,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     super(context);
     context.setLoggerName(TrainingActor.class); // Its helpers use the same name.
     this.timers = timers;
-    this.own = new PausableTimers<>(timers, clock);
+    this.pausable = new PausableTimers<>(timers, clock);
     this.setup = setup;
     this.staged = new StagedVectors(setup.port()::lease);
     this.faults = new WorkerFaults(setup.port().activeFaults(), setup.port()::killDriver);
@@ -98,9 +113,6 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
             faults,
             inbox(context.getSelf()));
     setup.threads().start(thread);
-    this.evaluations =
-        setup.factory().trainsInProcesses() ? new EvaluationRequests(setup.port(), thread) : null;
-    this.pause = new WorkerPause(timers, own, thread, this::reportPaused);
     this.server = new ServerRegistration(context, timers, setup);
   }
 
@@ -112,13 +124,31 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     };
   }
 
-  /** Called when the worker is given its slot: the configuration goes by slots, not by starts. */
+  /**
+   * Called when the worker is assigned its slot. Its speed depends on the slot, not on start order.
+   */
   protected final void slot(PeerId id) {
+    stopEvaluating();
     self = id;
     faults.self(id);
     thread.speed(setup.factory().config().workers().speed(id.slot()));
-    if (evaluations != null) {
-      evaluations.open(id);
+    if (setup.factory().trainsInProcesses()) {
+      setup.port().register(TensorPort.evaluatorOf(id), evaluations);
+    }
+  }
+
+  private void stopEvaluating() {
+    if (self != null) {
+      setup.port().unregister(TensorPort.evaluatorOf(self), evaluations);
+    }
+  }
+
+  /** Receives a model for the training process to evaluate; called on the channel's thread. */
+  private void evaluate(Update update) {
+    if (update instanceof GlobalModel model) {
+      thread.evaluate(model.header().version(), model.parameters());
+    } else {
+      update.discard();
     }
   }
 
@@ -136,32 +166,65 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     return order;
   }
 
-  /** Adds the messages that only this kind of worker receives. */
-  protected abstract ReceiveBuilder<WorkerMessage> understand(
-      ReceiveBuilder<WorkerMessage> builder);
+  /** Handles the messages that are specific to this kind of worker. */
+  protected abstract void onOther(WorkerMessage message);
 
   /** Releases everything that the subclass holds, when the actor stops. */
   protected abstract void release();
 
   @Override
   public final Receive<WorkerMessage> createReceive() {
-    return understand(newReceiveBuilder())
-        .onMessage(WorkerMessage.Servers.class, this::onServers)
-        .onMessage(WorkerMessage.Waiting.class, m -> onWaiting())
-        .onMessage(WorkerMessage.TimerDue.class, this::onTimer)
-        .onMessage(WorkerMessage.Pause.class, this::onHalt)
-        .onMessage(WorkerMessage.Resume.class, this::onGoOn)
-        .onMessage(WorkerMessage.InjectFault.class, this::onInjectFault)
-        .onMessage(WorkerMessage.FaultOver.class, this::onFaultOver)
-        .onMessage(WorkerMessage.Kill.class, this::onKill)
-        .onMessage(WorkerMessage.RunOver.class, m -> onRunOver(m.reason()))
-        .onMessage(WorkerMessage.Stop.class, m -> onStop())
+    return newReceiveBuilder()
+        .onAnyMessage(this::deferOrHandle)
         .onSignal(PostStop.class, s -> onPostStop())
         .build();
   }
 
-  private Behavior<WorkerMessage> onServers(WorkerMessage.Servers m) {
-    server.onServers(m);
+  /**
+   * A frozen worker handles only faults; other messages, timers included, follow later in order.
+   */
+  private Behavior<WorkerMessage> deferOrHandle(WorkerMessage message) {
+    double frozenFor = faults.frozenFor();
+    if ((frozenFor == 0 && deferred.isEmpty())
+        || message instanceof WorkerMessage.InjectFault
+        || message instanceof WorkerMessage.Kill
+        || message instanceof WorkerMessage.FaultOver) {
+      return handle(message);
+    }
+    deferred.add(message);
+    if (frozenFor > 0) {
+      timers.startSingleTimer(
+          new WorkerMessage.Unfreeze(), Duration.ofNanos((long) (frozenFor * 1e9)));
+      return this;
+    }
+    Behavior<WorkerMessage> next = this;
+    while (Behavior.isAlive(next) && !deferred.isEmpty()) {
+      next = handle(deferred.remove());
+    }
+    return next;
+  }
+
+  private Behavior<WorkerMessage> handle(WorkerMessage message) {
+    switch (message) {
+      case WorkerMessage.Waiting m -> {
+        return onWaiting();
+      }
+      case WorkerMessage.RunOver m -> {
+        return onRunOver(m.reason());
+      }
+      case WorkerMessage.Stop m -> {
+        return onStop();
+      }
+      case WorkerMessage.Servers m -> server.onServers(m);
+      case WorkerMessage.TimerDue m -> onTimer(m.timer());
+      case WorkerMessage.Pause m -> onPause(m);
+      case WorkerMessage.Resume m -> onResume(m);
+      case WorkerMessage.InjectFault m -> faults.on(m, timers::startSingleTimer);
+      case WorkerMessage.FaultOver m -> onFaultOver(m);
+      case WorkerMessage.Kill m -> onKill(m);
+      case WorkerMessage.Unfreeze m -> {}
+      default -> onOther(message);
+    }
     return this;
   }
 
@@ -192,7 +255,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
       }
       case WorkerMessage.RoundDropped m -> dropped(m);
       case WorkerMessage.Evaluated m -> evaluated(m);
-      case WorkerMessage.Paused m -> pause.threadPaused(m.pause());
+      case WorkerMessage.Paused m -> reportPaused(m.pause());
       // Stops this actor with a failure, so that its node does not take it for the end of the run.
       case WorkerMessage.TrainingFailed m -> {
         ProcessFailure process = ProcessFailure.in(m.cause());
@@ -212,7 +275,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     if (telemetry && self != null && round.steps() > 0 && now() >= telemetryDue) {
       telemetryDue = now() + TELEMETRY_EVERY;
       ProcessUsage.Reading usage = setup.factory().usage().now();
-      tellServer(
+      server.tell(
           new ServerMessage.Telemetry(
               self.slot(),
               incarnation,
@@ -227,7 +290,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private void evaluated(WorkerMessage.Evaluated m) {
     if (self != null) {
       Score score = m.score();
-      tellServer(
+      server.tell(
           new ServerMessage.Evaluated(
               self.slot(),
               incarnation,
@@ -258,24 +321,9 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     thread.giveUp(why);
   }
 
-  /** Registers the worker, repeatedly until {@link #welcomed}. */
-  protected final void hello() {
-    server.hello();
-  }
-
-  /** The worker is registered: stops repeating. */
-  protected final void welcomed() {
-    server.welcomed();
-  }
-
   /** Sets whether the run's actor understands telemetry; older releases do not. */
   protected final void telemetry(boolean understood) {
     telemetry = understood;
-  }
-
-  /** Sends a message to the run's actor; drops it if the actor is unreachable. */
-  protected final void tellServer(ServerMessage message) {
-    server.tell(message);
   }
 
   /** Passes an event to the participant. Before there is one, updates are released. */
@@ -283,46 +331,51 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     Participant p = participant();
     if (p != null) {
       p.on(event, effects);
-    } else if (event instanceof Event.Received r
-        && r.message() instanceof org.estafette.algorithm.Update u) {
+    } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
       u.discard();
     }
   }
 
-  private Behavior<WorkerMessage> onHalt(WorkerMessage.Pause m) {
-    pause.pause(m, inbox(getContext().getSelf()));
-    return this;
-  }
-
-  private void reportPaused(long inPause) {
-    if (self != null) {
-      tellServer(new ServerMessage.WorkerPaused(self.slot(), incarnation, inPause));
+  /** Stops the clock, the participant's timers and the training thread. Repeats are ignored. */
+  private void onPause(WorkerMessage.Pause m) {
+    if (m.pause() > pause) {
+      pause = m.pause();
+      pausable.pause();
+      Consumer<WorkerMessage> deliver = inbox(getContext().getSelf());
+      thread.pause(() -> deliver.accept(new WorkerMessage.Paused(m.pause())));
     }
   }
 
-  private Behavior<WorkerMessage> onGoOn(WorkerMessage.Resume m) {
-    pause.resume(m);
-    return this;
-  }
-
-  private Behavior<WorkerMessage> onInjectFault(WorkerMessage.InjectFault m) {
-    faults.on(m, (again, after) -> timers.startSingleTimer(again, again, after));
-    return this;
-  }
-
-  private Behavior<WorkerMessage> onKill(WorkerMessage.Kill m) {
-    if (setup.port().activeFaults() == null) {
-      return this; // No replacement would be started.
+  /** Reports that the training thread has paused, repeatedly until the worker is resumed. */
+  private void reportPaused(long number) {
+    if (number == pause && pausable.paused()) {
+      if (self != null) {
+        server.tell(new ServerMessage.WorkerPaused(self.slot(), incarnation, pause));
+      }
+      timers.startSingleTimer(
+          PAUSE_REPORT, new WorkerMessage.TimerDue(PAUSE_REPORT), PAUSE_REPORT_INTERVAL);
     }
-    throw new WorkerFaults.Killed(setup.key() + " was killed by fault " + m.id(), m.downtime());
   }
 
-  private Behavior<WorkerMessage> onFaultOver(WorkerMessage.FaultOver m) {
-    long met = faults.report(m);
-    if (met > 0 && self != null) {
-      tellServer(new ServerMessage.FaultReport(self.slot(), incarnation, m.id(), met));
+  private void onResume(WorkerMessage.Resume m) {
+    if (m.pause() >= pause && pausable.paused()) {
+      timers.cancel(PAUSE_REPORT);
+      pausable.resume();
+      thread.resume();
     }
-    return this;
+  }
+
+  private void onKill(WorkerMessage.Kill m) {
+    if (setup.port().activeFaults() != null) { // Otherwise nothing would restart the worker.
+      throw new WorkerFaults.Killed(setup.key() + " was killed by fault " + m.id(), m.downtime());
+    }
+  }
+
+  private void onFaultOver(WorkerMessage.FaultOver m) {
+    long hits = faults.report(m);
+    if (hits > 0 && self != null) {
+      server.tell(new ServerMessage.FaultReport(self.slot(), incarnation, m.id(), hits));
+    }
   }
 
   /** Called with a round's pseudo-gradient before the participant sees it. */
@@ -333,24 +386,18 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     return faults;
   }
 
-  /** This actor; if the run allows faults, behind an interceptor that can freeze it. */
-  protected final Behavior<WorkerMessage> behindFaults() {
-    return setup.port().activeFaults() == null
-        ? this
-        : FreezeInterceptor.before(this, faults::frozenFor);
-  }
-
   /** Starts a timer of the participant, or restarts it. */
   protected final void startTimer(String timer, double seconds) {
-    own.start(timer, new WorkerMessage.TimerDue(timer), seconds);
+    pausable.start(timer, new WorkerMessage.TimerDue(timer), seconds);
   }
 
-  private Behavior<WorkerMessage> onTimer(WorkerMessage.TimerDue m) {
-    if (!server.due(m.timer()) && !pause.due(m.timer())) {
-      own.fired(m.timer());
-      event(new Event.TimerFired(m.timer(), now()));
+  private void onTimer(String timer) {
+    if (timer.equals(PAUSE_REPORT)) {
+      reportPaused(pause);
+    } else if (!server.due(timer)) {
+      pausable.fired(timer);
+      event(new Event.TimerFired(timer, now()));
     }
-    return this;
   }
 
   private Behavior<WorkerMessage> onRunOver(String reason) {
@@ -366,7 +413,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private Behavior<WorkerMessage> onStop() {
     // During a pause no round ends, so there is nothing to wait for.
-    leaving = !own.paused() && submitsBeforeLeaving();
+    leaving = !pausable.paused() && submitsBeforeLeaving();
     if (leaving) {
       giveUp("the worker leaves");
       return this;
@@ -380,17 +427,20 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
       errors.delete();
     }
     if (self != null) {
-      tellServer(new ServerMessage.Deregister(self.slot(), incarnation, failure));
+      server.tell(new ServerMessage.Deregister(self.slot(), incarnation, failure));
     }
   }
 
   private Behavior<WorkerMessage> onPostStop() {
     if (leaving) {
-      deregister(null); // The node did not wait any longer for the last answer.
+      deregister(null); // The node stopped waiting for the last answer.
     }
     release();
-    if (evaluations != null) {
-      evaluations.close();
+    stopEvaluating();
+    for (WorkerMessage m : deferred) {
+      if (m instanceof WorkerMessage.Deliver d) {
+        d.update().discard();
+      }
     }
     staged.close();
     inbox.close();
@@ -471,7 +521,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
     @Override
     public void cancelTimer(String timer) {
-      own.cancel(timer);
+      pausable.cancel(timer);
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.estafette.actor.worker;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -261,7 +262,7 @@ final class TrainingThread extends Thread {
       order = ahead;
       try (OverlappedRound next = new OverlappedRound(t, leases, tell, done)) {
         pace = new Pace(task.registration());
-        result = t.train(order, new StepInterleaver(t, pace, next)::betweenSteps);
+        result = t.train(order, betweenSteps(t, pace, next));
         done = new FinishedRound(task.registration(), done.round() + 1, result, pace.end());
         stepsTaken += result.steps();
         awaitBase(t, next, task.registration());
@@ -325,18 +326,8 @@ final class TrainingThread extends Thread {
   }
 
   /** Handles the tasks that arrive between two steps of a provisional round. */
-  private final class StepInterleaver {
-    private final LocalTrainer trainer;
-    private final Pace pace;
-    private final OverlappedRound round;
-
-    StepInterleaver(LocalTrainer trainer, Pace pace, OverlappedRound round) {
-      this.trainer = trainer;
-      this.pace = pace;
-      this.round = round;
-    }
-
-    boolean betweenSteps() {
+  private BooleanSupplier betweenSteps(LocalTrainer trainer, Pace pace, OverlappedRound round) {
+    return () -> {
       boolean over = pace.betweenSteps();
       while (!over && upcoming == null) {
         Task task = tasks.poll();
@@ -347,7 +338,7 @@ final class TrainingThread extends Thread {
       }
       round.pollCopies();
       return over || round.givenUp();
-    }
+    };
   }
 
   /**

@@ -3,7 +3,6 @@ package org.estafette.actor.worker;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.util.List;
 import java.util.TreeSet;
@@ -39,11 +38,11 @@ final class WorkerActor extends TrainingActor {
   private double askedAt;
 
   private @Nullable ServerWorker participant;
-  private WorkerMessage.@Nullable Registered welcome;
+  private WorkerMessage.@Nullable Registered registered;
 
   static Behavior<WorkerMessage> create(WorkerSetup setup) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers -> new WorkerActor(context, timers, setup).behindFaults()));
+    return Behaviors.setup(
+        context -> Behaviors.withTimers(timers -> new WorkerActor(context, timers, setup)));
   }
 
   private WorkerActor(
@@ -56,11 +55,16 @@ final class WorkerActor extends TrainingActor {
   }
 
   @Override
-  protected ReceiveBuilder<WorkerMessage> understand(ReceiveBuilder<WorkerMessage> builder) {
-    return builder
-        .onMessage(WorkerMessage.Registered.class, this::onWelcome)
-        .onMessage(WorkerMessage.NotSent.class, this::onNotSent)
-        .onMessage(WorkerMessage.Keys.class, this::onKeys);
+  protected void onOther(WorkerMessage message) {
+    switch (message) {
+      case WorkerMessage.Registered m -> onRegistered(m);
+      case WorkerMessage.Keys m -> onKeys(m);
+      case WorkerMessage.NotSent m ->
+          getContext()
+              .getLog()
+              .warn("{}: push not sent, it will be sent again: {}", setup.key(), m.reason());
+      default -> {}
+    }
   }
 
   @Override
@@ -68,27 +72,27 @@ final class WorkerActor extends TrainingActor {
     return participant;
   }
 
-  private Behavior<WorkerMessage> onWelcome(WorkerMessage.Registered w) {
-    if (welcome != null && w.epoch() < welcome.epoch()) {
+  private void onRegistered(WorkerMessage.Registered w) {
+    if (registered != null && w.epoch() < registered.epoch()) {
       getContext()
           .getLog()
           .warn(
               "{}: welcomed by a server of epoch {} (expected >= {}): it has been taken over",
               setup.key(),
               w.epoch(),
-              welcome.epoch());
-      return this;
+              registered.epoch());
+      return;
     }
-    welcomed();
+    server.confirmed();
     telemetry(w.telemetry());
-    if (w.equals(welcome)) {
-      return this; // The answer to a repeated registration: the worker has already started.
+    if (w.equals(registered)) {
+      return; // The answer to a repeated registration: the worker has already started.
     }
     if (participant != null) {
       giveUp("it has registered again");
     }
     release();
-    welcome = w;
+    registered = w;
     PeerId id = PeerId.worker(w.slot());
     slot(id);
     sent = 0;
@@ -98,7 +102,7 @@ final class WorkerActor extends TrainingActor {
     roundUnderWay = false;
     setup.port().register(id, sink);
 
-    agree(w);
+    negotiateCodec(w);
     participant = setup.factory().newWorker(setup.run(), timeout(), Double.NaN, encoder);
     getContext()
         .getLog()
@@ -109,11 +113,10 @@ final class WorkerActor extends TrainingActor {
             incarnation,
             w.epoch());
     event(new Event.Started(new View(id, incarnation, w.epoch(), new TreeSet<>()), now()));
-    return this;
   }
 
   /** Pushes are encoded only for a server that can decode them. */
-  private void agree(WorkerMessage.Registered w) {
+  private void negotiateCodec(WorkerMessage.Registered w) {
     List<String> readable = w.codecs() == null ? PayloadReader.UNNAMED : w.codecs();
     if (encoder != null && !encoder.agree(readable)) {
       getContext()
@@ -126,17 +129,16 @@ final class WorkerActor extends TrainingActor {
     }
   }
 
-  private Behavior<WorkerMessage> onKeys(WorkerMessage.Keys m) {
+  private void onKeys(WorkerMessage.Keys m) {
     if (participant != null) {
       Header header =
           new Header(m.run(), PeerId.SERVER, 0, m.sequence(), m.epoch(), m.version(), m.round());
       KeyMessage.Topic topic = KeyMessage.Topic.valueOf(m.topic());
       event(new Event.Received(KeyMessage.of(header, topic, m.values()), now()));
     }
-    return this;
   }
 
-  /** Codec and timeout go by the link, which is measured on the server's answers. */
+  /** Adapts codec and timeout to the link's throughput, as measured on the server's answers. */
   @Override
   protected void event(Event event) {
     if (encoder != null && event instanceof Event.Received) {
@@ -155,13 +157,6 @@ final class WorkerActor extends TrainingActor {
 
   private double timeout() {
     return setup.factory().config().workers().timeout().toNanos() / 1e9;
-  }
-
-  private Behavior<WorkerMessage> onNotSent(WorkerMessage.NotSent m) {
-    getContext()
-        .getLog()
-        .warn("{}: push not sent, it will be sent again: {}", setup.key(), m.reason());
-    return this;
   }
 
   /** The round is completed, pushed and answered first. */
@@ -200,7 +195,7 @@ final class WorkerActor extends TrainingActor {
     switch (message) {
       case Pull p when !faults().passes(to) -> {}
       case Pull p ->
-          tellServer(
+          server.tell(
               new ServerMessage.PullRequest(
                   p.header().run(),
                   p.header().sender().slot(),
@@ -212,7 +207,7 @@ final class WorkerActor extends TrainingActor {
                   p.diverged() ? p.header().round() : 0,
                   p.codecs()));
       case KeyMessage k ->
-          tellServer(
+          server.tell(
               new ServerMessage.Keys(
                   k.header().run(),
                   k.header().sender().slot(),
@@ -239,7 +234,7 @@ final class WorkerActor extends TrainingActor {
   protected void decided(Decision decision) {
     getContext().getLog().debug("{}: {}", setup.key(), decision);
     if (decision instanceof Decision.Wasted w) {
-      tellServer(
+      server.tell(
           new ServerMessage.Wasted(
               w.worker().slot(), w.incarnation(), w.round(), w.steps(), w.tokens(), w.reason()));
     }

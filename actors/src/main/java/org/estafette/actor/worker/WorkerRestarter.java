@@ -8,7 +8,6 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
-import java.util.function.Function;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.jspecify.annotations.Nullable;
@@ -22,40 +21,36 @@ final class WorkerRestarter {
   /** After this many lost processes in a row without a completed round, there is no replacement. */
   private static final int MAX_FAILED_STARTS = 4;
 
-  private static final long LONGEST_PAUSE_SECONDS = 30;
+  private static final long MAX_BACKOFF_SECONDS = 30;
 
   private final ActorContext<WorkerMessage> context;
   private final TimerScheduler<WorkerMessage> timers;
-  private final Function<Integer, ActorRef<WorkerMessage>> start;
+  private final WorkerSetup setup;
   private @Nullable ActorRef<WorkerMessage> worker;
   private int incarnations;
-  private int lostInRow;
+  private int consecutiveFailures;
 
   private WorkerRestarter(
       ActorContext<WorkerMessage> context,
       TimerScheduler<WorkerMessage> timers,
-      Function<ActorContext<WorkerMessage>, Function<Integer, ActorRef<WorkerMessage>>> start) {
+      WorkerSetup setup) {
     this.context = context;
     this.timers = timers;
-    this.start = start.apply(context);
+    this.setup = setup;
   }
 
-  /**
-   * @param start starts a worker as a child, given this actor's context and the number of workers
-   *     before it
-   */
-  static Behavior<WorkerMessage> create(
-      Function<ActorContext<WorkerMessage>, Function<Integer, ActorRef<WorkerMessage>>> start) {
+  static Behavior<WorkerMessage> create(WorkerSetup setup) {
     return Behaviors.setup(c ->
         Behaviors.withTimers(t -> {
-          WorkerRestarter place = new WorkerRestarter(c, t, start);
-          place.begin();
-          return place.behavior();
+          WorkerRestarter restarter = new WorkerRestarter(c, t, setup);
+          restarter.begin();
+          return restarter.behavior();
         }));
   }
 
   private void begin() {
-    ActorRef<WorkerMessage> next = start.apply(incarnations++);
+    ActorRef<WorkerMessage> next =
+        WorkerSpawner.start(context, setup, "incarnation-" + ++incarnations);
     context.watch(next);
     worker = next;
   }
@@ -98,11 +93,14 @@ final class WorkerRestarter {
     }
     ProcessFailure process = ProcessFailure.in(failed.cause());
     if (process != null) {
-      lostInRow = process.worked() ? 1 : lostInRow + 1;
-      if (lostInRow < MAX_FAILED_STARTS) {
-        long pause = lostInRow <= 2 ? 0 : Math.min(LONGEST_PAUSE_SECONDS, 1L << (lostInRow - 2));
-        context.getLog().warn("{}\nAnother starts in {} s.", process.getMessage(), pause);
-        timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(pause));
+      consecutiveFailures = process.worked() ? 1 : consecutiveFailures + 1;
+      if (consecutiveFailures < MAX_FAILED_STARTS) {
+        long backoff =
+            consecutiveFailures <= 2
+                ? 0
+                : Math.min(MAX_BACKOFF_SECONDS, 1L << (consecutiveFailures - 2));
+        context.getLog().warn("{}\nAnother starts in {} s.", process.getMessage(), backoff);
+        timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(backoff));
         return Behaviors.same();
       }
     }

@@ -27,16 +27,12 @@ public final class WorkerSpawner {
     ActorRef<WorkerMessage> worker =
         setup.port().activeFaults() == null && !setup.factory().trainsInProcesses()
             ? start(context, setup, setup.key())
-            : context.spawn(
-                WorkerRestarter.create(
-                    place -> earlier -> start(place, setup, "incarnation-" + (earlier + 1))),
-                setup.key());
+            : context.spawn(WorkerRestarter.create(setup), setup.key());
     context.watch(worker);
     return worker;
   }
 
-  private static ActorRef<WorkerMessage> start(
-      ActorContext<?> context, WorkerSetup setup, String name) {
+  static ActorRef<WorkerMessage> start(ActorContext<?> context, WorkerSetup setup, String name) {
     return setup.factory().config().withoutServer()
         ? context.spawn(
             PeerActor.create(setup), name, MailboxSelector.fromConfig("estafette-update-mailbox"))
