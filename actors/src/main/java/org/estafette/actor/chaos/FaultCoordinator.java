@@ -31,10 +31,10 @@ import org.estafette.fault.VersionTriggers;
  */
 final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> {
   /** How long to wait for the reports of other nodes after a fault is over. */
-  private static final Duration REPORTS = Duration.ofSeconds(1);
+  private static final Duration REPORT_WAIT = Duration.ofSeconds(1);
 
   /** How much earlier than the run's clock a timer may fire, in seconds. */
-  private static final double EARLY = 0.01;
+  private static final double TIMER_TOLERANCE = 0.01;
 
   private final TimerScheduler<Message> timers;
   private final RunFaults run;
@@ -42,7 +42,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private final TensorPort port;
   private final Consumer<ServerMessage> server;
   private final VersionTriggers triggers;
-  private final FaultTracker book;
+  private final FaultTracker tracker;
   private final Map<PeerId, RegisteredWorker> workers = new TreeMap<>();
   private final Map<Long, Active> active = new TreeMap<>();
   private long timed;
@@ -81,19 +81,19 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private record Over(long id) implements Message {}
 
   /**
-   * @param behind how far a resumed run had come
+   * @param position how far a resumed run had come
    * @param first number of the next fault; higher than those before the run was resumed
    */
   static Behavior<Message> create(
       RunFaults run,
       RunClock clock,
-      ResumePosition behind,
+      ResumePosition position,
       TensorPort port,
       long first,
       Consumer<ServerMessage> server) {
     return Behaviors.setup(c ->
         Behaviors.withTimers(
-            t -> new FaultCoordinator(c, t, run, clock, behind, port, first, server)));
+            t -> new FaultCoordinator(c, t, run, clock, position, port, first, server)));
   }
 
   private FaultCoordinator(
@@ -101,7 +101,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       TimerScheduler<Message> timers,
       RunFaults run,
       RunClock clock,
-      ResumePosition behind,
+      ResumePosition position,
       TensorPort port,
       long first,
       Consumer<ServerMessage> server) {
@@ -112,14 +112,14 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     this.port = port;
     this.server = server;
     this.triggers = new VersionTriggers(run.plan());
-    this.book =
+    this.tracker =
         new FaultTracker(
             (at, event) -> server.accept(new ServerMessage.FaultOccurred(event)), first);
     this.seed = run.plan().seed();
     // Faults before the position that a run is resumed at have happened.
-    double since = behind.seconds() == 0 ? 0 : behind.seconds() + 2 * EARLY;
+    double since = position.seconds() == 0 ? 0 : position.seconds() + 2 * TIMER_TOLERANCE;
     run.plan().faults().stream().filter(t -> t.at() >= since).forEach(this::schedule);
-    triggers.reached(behind.version());
+    triggers.reached(position.version());
     run.awaits(triggers.next());
   }
 
@@ -129,64 +129,64 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private void arm(Due due) {
     double left = Math.max(0, due.at() - clock.getAsDouble());
-    timers.startSingleTimer(due, due, Duration.ofNanos((long) (left * 1e9)));
+    timers.startSingleTimer(due, Duration.ofNanos((long) (left * 1e9)));
   }
 
   @Override
   public Receive<Message> createReceive() {
-    return newReceiveBuilder()
-        .onMessage(Joined.class, this::onJoined)
-        .onMessage(Left.class, this::onLeft)
-        .onMessage(Version.class, this::onVersion)
-        .onMessage(Reported.class, this::onReported)
-        .onMessage(Plan.class, this::onPlan)
-        .onMessage(Due.class, this::onDue)
-        .onMessage(Over.class, m -> over(m.id()))
-        .onMessage(End.class, m -> onEnd())
-        .build();
+    return newReceiveBuilder().onAnyMessage(this::handle).build();
   }
 
-  private Behavior<Message> onJoined(Joined m) {
+  private Behavior<Message> handle(Message message) {
+    switch (message) {
+      case Joined m -> onJoined(m);
+      case Left m -> onLeft(m);
+      case Version m -> onVersion(m);
+      case Reported m -> onReported(m);
+      case Plan m -> onPlan(m);
+      case Due m -> onDue(m);
+      case Over m -> over(m.id());
+      case End m -> onEnd();
+    }
+    return this;
+  }
+
+  private void onJoined(Joined m) {
     RegisteredWorker worker = m.worker();
     workers.put(worker.id(), worker);
-    book.joined(now(), worker.id(), worker.incarnation());
+    tracker.joined(now(), worker.id(), worker.incarnation());
     active.forEach((id, a) -> {
       if (concerns(a.fault(), worker.id()) && !(a.fault() instanceof Fault.Freeze)) {
         tell(worker, id, a);
       }
     });
-    return this;
   }
 
-  private Behavior<Message> onLeft(Left m) {
+  private void onLeft(Left m) {
     RegisteredWorker worker = workers.get(m.worker());
     if (worker != null && worker.incarnation() == m.incarnation()) {
       workers.remove(m.worker());
     }
-    return this;
   }
 
-  private Behavior<Message> onVersion(Version m) {
+  private void onVersion(Version m) {
     triggers.reached(m.version()).forEach(this::dispatch);
     run.awaits(triggers.next());
-    return this;
   }
 
-  private Behavior<Message> onPlan(Plan m) {
+  private void onPlan(Plan m) {
     seed = m.plan().seed() == 0 ? seed : m.plan().seed();
     m.plan().faults().forEach(this::schedule);
     m.plan().versioned().forEach(triggers::add);
     run.awaits(triggers.next());
-    return this;
   }
 
-  private Behavior<Message> onDue(Due m) {
-    if (clock.getAsDouble() < m.at() - EARLY) {
+  private void onDue(Due m) {
+    if (clock.getAsDouble() < m.at() - TIMER_TOLERANCE) {
       arm(m); // The run was paused since the timer was started.
     } else {
       dispatch(m.fault());
     }
-    return this;
   }
 
   private void dispatch(Fault fault) {
@@ -207,12 +207,12 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   }
 
   private void refuse(Fault fault, String why) {
-    book.refused(now(), fault, why);
+    tracker.refused(now(), fault, why);
   }
 
   private void killServer(Fault.Kill k) {
     if (run.canCrashServer()) {
-      book.began(now(), k);
+      tracker.began(now(), k);
       server.accept(new ServerMessage.CrashServer());
     } else {
       refuse(k, "no other node can take the server over; train --processes --standby starts one");
@@ -225,7 +225,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       refuse(k, k.who() + " does not take part now");
       return;
     }
-    long id = book.began(now(), k);
+    long id = tracker.began(now(), k);
     if (!run.processes().kill(worker.key(), k.downtime())) {
       worker.actor().tell(new WorkerMessage.Kill(id, k.downtime()));
     }
@@ -236,21 +236,21 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     boolean own =
         k.who().isServer() || worker != null && worker.endpoint().sharesMemoryWith(port.endpoint());
     if (own) {
-      book.ended(now(), book.began(now(), k));
+      tracker.ended(now(), tracker.began(now(), k));
       port.killDriver();
     } else if (worker == null) {
       refuse(k, k.who() + " does not take part now");
     } else {
-      long id = book.began(now(), k);
+      long id = tracker.began(now(), k);
       tell(worker, id, new Active(k, System.nanoTime()));
-      book.ended(now(), id);
+      tracker.ended(now(), id);
     }
   }
 
   /** Starts a fault that lasts for a while, here and at the nodes of the workers concerned. */
   private void begin(Fault fault) {
     double seconds = fault.seconds();
-    long id = book.began(now(), fault);
+    long id = tracker.began(now(), fault);
     Active a = new Active(fault, System.nanoTime() + (long) (seconds * 1e9));
     active.put(id, a);
     run.activeFaults().begin(id, fault, seconds, seed);
@@ -259,8 +259,8 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
         .forEach(worker -> tell(worker, id, a));
     timers.startSingleTimer(
         new Over(id),
-        new Over(id),
-        Duration.ofNanos((long) (seconds * 1e9)).plus(reported(fault) ? REPORTS : Duration.ZERO));
+        Duration.ofNanos((long) (seconds * 1e9))
+            .plus(reported(fault) ? REPORT_WAIT : Duration.ZERO));
   }
 
   /** Whether a worker's node has to inject it; faults of messages are injected by the sender. */
@@ -288,29 +288,26 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     }
   }
 
-  private Behavior<Message> onReported(Reported m) {
+  private void onReported(Reported m) {
     if (active.containsKey(m.id())) {
-      book.addEffects(m.id(), m.met());
+      tracker.addEffects(m.id(), m.met());
     } else {
-      book.late(now(), m.id(), m.met());
+      tracker.late(now(), m.id(), m.met());
     }
-    return this;
   }
 
-  private Behavior<Message> over(long id) {
+  private void over(long id) {
     Active a = active.remove(id);
     long here = run.activeFaults().met(id);
-    book.addEffects(id, a != null && a.fault() instanceof Fault.Freeze ? 1 : here);
-    book.ended(now(), id);
-    return this;
+    tracker.addEffects(id, a != null && a.fault() instanceof Fault.Freeze ? 1 : here);
+    tracker.ended(now(), id);
   }
 
   /** Ends all faults, and records them as far as they are known here. */
-  private Behavior<Message> onEnd() {
+  private void onEnd() {
     timers.cancelAll();
     List.copyOf(active.keySet()).forEach(this::over);
     run.awaits(Long.MAX_VALUE);
-    return this;
   }
 
   private double now() {

@@ -24,12 +24,7 @@ final class SelfNameQuery {
     try {
       HttpURLConnection http =
           (HttpURLConnection)
-              URI.create(
-                      "http://"
-                          + (host.contains(":") ? "[" + host + "]" : host)
-                          + ":"
-                          + port
-                          + "/cluster/members")
+              URI.create("http://" + new HostPort(host, port) + "/cluster/members")
                   .toURL()
                   .openConnection();
       http.setConnectTimeout(timeout);

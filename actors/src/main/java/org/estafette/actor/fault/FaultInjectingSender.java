@@ -78,12 +78,7 @@ public final class FaultInjectingSender implements FrameSender {
     this.fates = fates;
     this.later =
         new ScheduledThreadPoolExecutor(
-            1,
-            r -> {
-              Thread t = new Thread(r, "estafette-faults-" + name);
-              t.setDaemon(true);
-              return t;
-            });
+            1, Thread.ofPlatform().name("estafette-faults-" + name).daemon().factory());
     later.setKeepAliveTime(1, TimeUnit.SECONDS);
     later.allowCoreThreadTimeOut(true);
   }

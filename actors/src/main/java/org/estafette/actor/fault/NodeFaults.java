@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.DoubleSupplier;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.fault.ActiveFaults;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeFaults {
   private final long node;
-  private final DoubleSupplier clock;
   private final Set<Long> known = new HashSet<>();
   private final Map<Long, Long> met = new HashMap<>();
   private final Map<PeerId, Double> frozen = new HashMap<>();
@@ -30,12 +28,11 @@ public final class NodeFaults {
    * @param node name of the node, which makes its random choices differ from those of other nodes
    */
   public NodeFaults(String node) {
-    this(node, () -> System.nanoTime() / 1e9);
+    this.node = node.hashCode();
   }
 
-  NodeFaults(String node, DoubleSupplier clock) {
-    this.node = node.hashCode();
-    this.clock = clock;
+  private static double now() {
+    return System.nanoTime() / 1e9;
   }
 
   /**
@@ -50,7 +47,7 @@ public final class NodeFaults {
     if (!known.add(id)) {
       return false;
     }
-    double now = clock.getAsDouble();
+    double now = now();
     if (fault instanceof Fault.Freeze f) {
       frozen.merge(f.who(), now + left, Math::max);
       return true;
@@ -64,40 +61,38 @@ public final class NodeFaults {
 
   /** Decides what happens to the next message between these participants. */
   public synchronized ActiveFaults.Fate fate(PeerId from, PeerId to) {
-    return activeFaults == null
-        ? ActiveFaults.CLEAR
-        : activeFaults.fate(clock.getAsDouble(), from, to);
+    return activeFaults == null ? ActiveFaults.CLEAR : activeFaults.fate(now(), from, to);
   }
 
   /** Whether messages in this direction are cut off. */
   public synchronized boolean cut(PeerId from, PeerId to) {
-    return activeFaults != null && activeFaults.cut(clock.getAsDouble(), from, to);
+    return activeFaults != null && activeFaults.cut(now(), from, to);
   }
 
   /** Factor by which a worker's steps are slowed down. */
   public synchronized double slowness(PeerId who) {
-    return activeFaults == null ? 1 : activeFaults.slowness(clock.getAsDouble(), who);
+    return activeFaults == null ? 1 : activeFaults.slowness(now(), who);
   }
 
   /** The faults that poison a worker's pseudo-gradients now. */
   public synchronized List<Fault.Corruption> corruptions(PeerId who) {
-    return activeFaults == null ? List.of() : activeFaults.corruptions(clock.getAsDouble(), who);
+    return activeFaults == null ? List.of() : activeFaults.corruptions(now(), who);
   }
 
   /** Whether writes to this node's disk fail. */
   public synchronized boolean diskFull() {
-    return activeFaults != null && activeFaults.diskFull(clock.getAsDouble());
+    return activeFaults != null && activeFaults.diskFull(now());
   }
 
   /** Whether a new stream at this node finds no space in shared memory. */
   public synchronized boolean sharedMemoryFull() {
-    return activeFaults != null && activeFaults.sharedMemoryFull(clock.getAsDouble());
+    return activeFaults != null && activeFaults.sharedMemoryFull(now());
   }
 
   /** Remaining seconds for which a participant is frozen; 0 if it is not. */
   public synchronized double frozenFor(PeerId who) {
     Double until = frozen.get(who);
-    return until == null ? 0 : Math.max(0, until - clock.getAsDouble());
+    return until == null ? 0 : Math.max(0, until - now());
   }
 
   /** How many times a fault has taken effect here since the last call. */
@@ -106,7 +101,7 @@ public final class NodeFaults {
     if (w == null) {
       return 0;
     }
-    w.over(clock.getAsDouble()).forEach(o -> met.merge(o.id(), o.met(), Long::sum));
+    w.over(now()).forEach(o -> met.merge(o.id(), o.met(), Long::sum));
     Long past = met.remove(id);
     return w.takeEffectCount(id) + (past == null ? 0 : past);
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -135,9 +136,9 @@ public final class RunHistory {
       interrupted |= !s.ended();
       s.facts().forEach(f -> count(f));
     }
-    infer(all, newest, closed);
+    infer(newest, closed);
     for (Session s : all) {
-      s.facts().forEach(facts::add);
+      facts.addAll(s.facts());
       if (!s.ended()) {
         s.undecided()
             .forEach(n -> {
@@ -182,7 +183,7 @@ public final class RunHistory {
   }
 
   /** Adds the sending of received pushes that is missing from the files. */
-  private void infer(List<Session> all, Map<Sender, Long> newest, Map<Sender, Boolean> closed) {
+  private void infer(Map<Sender, Long> newest, Map<Sender, Boolean> closed) {
     seen.forEach((name, copies) -> {
       Sender sender = Sender.of(name);
       boolean lags = !closed.getOrDefault(sender, false);
@@ -303,11 +304,7 @@ public final class RunHistory {
         }
       }
       List<PushId> names = new ArrayList<>();
-      open.forEach((name, n) -> {
-        for (int i = 0; i < n; i++) {
-          names.add(name);
-        }
-      });
+      open.forEach((name, copies) -> names.addAll(Collections.nCopies(copies, name)));
       return names;
     }
   }

@@ -21,8 +21,8 @@ public final class MailboxRegistry implements Extension {
   private MailboxRegistry() {}
 
   /**
-   * Sets the policy of all later mailboxes whose configuration section names none. A joining node
-   * learns the run's policy only when its actor system already exists.
+   * Sets the policy of all mailboxes created from now on. A joining node learns the run's policy
+   * only when its actor system already exists.
    */
   public void choose(Supplier<UpdateQueue> policy) {
     chosen = policy;
@@ -32,7 +32,7 @@ public final class MailboxRegistry implements Extension {
     Supplier<UpdateQueue> policy = chosen;
     if (policy == null) {
       throw new IllegalStateException(
-          "a mailbox without policy (expected Mailboxes.choose before its actor is spawned)");
+          "a mailbox without policy (expected MailboxRegistry.choose before its actor is spawned)");
     }
     return policy.get();
   }

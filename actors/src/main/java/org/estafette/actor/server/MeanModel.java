@@ -276,7 +276,7 @@ final class MeanModel implements ModelSource {
     if (!ending.isEmpty()) {
       lastRound = -1;
       if (!setup.factory().measuredByWorkers()) {
-        dismiss(ending);
+        workers.dismiss(ending);
       }
       if (ending.equals(RunActor.FINISHED)) {
         RunMonitor.Snapshot now = monitor.now();
@@ -371,13 +371,8 @@ final class MeanModel implements ModelSource {
     if (peers.started()) {
       gather(true);
     } else {
-      dismiss(reason);
+      workers.dismiss(reason);
     }
-  }
-
-  @Override
-  public void dismiss(String reason) {
-    workers.tellAll(new WorkerMessage.RunOver(reason));
   }
 
   @Override

@@ -50,14 +50,8 @@ interface ModelSource extends AutoCloseable {
    */
   @Nullable ServerState current(boolean now);
 
-  /**
-   * Ends the run for the workers, except for those that may still have to measure the model: {@link
-   * #dismiss} follows.
-   */
+  /** Ends training and dismisses the workers, unless they may still have to evaluate the model. */
   void end(String reason);
-
-  /** The workers are not needed any more. */
-  void dismiss(String reason);
 
   /** Whether {@link #last} is there, after {@link #end}. */
   boolean ended();

@@ -409,7 +409,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     if (!checkpoints.underWay()) {
       over = true;
-      model.dismiss(ending);
+      workers.dismiss(ending);
       setup.live().ended(ending);
       setup.result().complete(checkpoints.ending(ending));
     }

@@ -274,7 +274,7 @@ final class ServerModel implements ModelSource {
   @Override
   public void end(String reason) {
     if (!setup.factory().measuredByWorkers()) {
-      dismiss(reason);
+      workers.dismiss(reason);
     }
     ended = true;
     if (!server.atRest()) {
@@ -283,11 +283,6 @@ final class ServerModel implements ModelSource {
       View nobody = new View(PeerId.SERVER, 1, setup.epoch(), new TreeSet<>());
       server.on(new Event.PeersChanged(nobody, now()), effects);
     }
-  }
-
-  @Override
-  public void dismiss(String reason) {
-    workers.tellAll(new WorkerMessage.RunOver(reason));
   }
 
   @Override

@@ -92,6 +92,11 @@ final class WorkerRegistry {
     return live.values();
   }
 
+  /** Tells all workers that the run is over. */
+  void dismiss(String reason) {
+    tellAll(new WorkerMessage.RunOver(reason));
+  }
+
   void tellAll(WorkerMessage message) {
     live.values().forEach(w -> w.actor().tell(message));
   }

@@ -13,23 +13,19 @@ public final class ChannelSettings {
 
   /** A channel with its own media driver. */
   public static ChannelConfig own(RunConfig config, long run, String name) {
-    return base(config, run, name).build();
+    return driver(config, run, name).build();
   }
 
   /** A channel that uses the media driver in {@code directory}. */
   public static ChannelConfig sharing(RunConfig config, long run, String name, Path directory) {
-    return base(config, run, name)
+    return driver(config, run, name)
         .directory(directory)
         .driver(ChannelConfig.Driver.ELSEWHERE)
         .build();
   }
 
-  /** For a process that runs a media driver for others but has no channel itself. */
+  /** The common settings, which suffice to run a media driver for other processes. */
   public static ChannelConfig.Builder driver(RunConfig config, long run, String name) {
-    return base(config, run, name);
-  }
-
-  private static ChannelConfig.Builder base(RunConfig config, long run, String name) {
     RunConfig.Channel c = config.channel();
     return ChannelConfig.builder(name, run)
         .udp(c.host(), c.port())

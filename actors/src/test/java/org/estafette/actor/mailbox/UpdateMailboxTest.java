@@ -1,7 +1,6 @@
 package org.estafette.actor.mailbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
@@ -29,6 +28,8 @@ import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.mailbox.Admission;
+import org.estafette.algorithm.mailbox.DelayedNesterovQueue;
+import org.estafette.algorithm.mailbox.FifoQueue;
 import org.estafette.algorithm.mailbox.GossipQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
@@ -47,17 +48,9 @@ final class UpdateMailboxTest {
               """
               akka.loglevel = OFF
               akka.actor.provider = local
-              fifo { mailbox-type = "%1$s", policy = "org.estafette.algorithm.mailbox.FifoQueue", capacity = 3 }
-              wide { mailbox-type = "%1$s", policy = "org.estafette.algorithm.mailbox.FifoQueue", capacity = 100000 }
-              nesterov {
-                mailbox-type = "%1$s", policy = "org.estafette.algorithm.mailbox.DelayedNesterovQueue"
-                capacity = 100, period = 4
-              }
-              gossip { mailbox-type = "%1$s", policy = "org.estafette.algorithm.mailbox.GossipQueue" }
-              chosen { mailbox-type = "%1$s" }
-              own { mailbox-type = "%1$s", policy = "%2$s", newest-first = "yes" }
+              updates.mailbox-type = "%s"
               """
-                  .formatted(UpdateMailbox.class.getName(), NewestFirst.class.getName())));
+                  .formatted(UpdateMailbox.class.getName())));
 
   private final VectorPool pool = VectorPool.unbounded("pushes", Precision.FLOAT32, 4);
   private final Queue<Object> seen = new ConcurrentLinkedQueue<>();
@@ -68,9 +61,9 @@ final class UpdateMailboxTest {
     KIT.shutdownTestKit();
   }
 
-  private sealed interface Told {}
+  private sealed interface Command {}
 
-  private record Push(Update update) implements Told, UpdateEnvelope {
+  private record Push(Update update) implements Command, UpdateEnvelope {
     @Override
     public Object with(Update other) {
       return new Push(other);
@@ -82,23 +75,15 @@ final class UpdateMailboxTest {
     }
   }
 
-  private record Refused(long sequence, Refusal reason) implements Told {}
+  private record Refused(long sequence, Refusal reason) implements Command {}
 
-  private record Control(int number) implements Told {}
+  private record Control(int number) implements Command {}
 
-  private record Gate() implements Told {}
+  private record Gate() implements Command {}
 
   /** A user's own policy: the last in is the first out. */
-  public static final class NewestFirst implements UpdateQueue {
+  private static final class NewestFirst implements UpdateQueue {
     private final ArrayDeque<Update> waiting = new ArrayDeque<>();
-
-    /** Takes a key of its own section. */
-    public NewestFirst(QueueOptions options) {
-      if (!"yes".equals(options.values().get("newest-first"))) {
-        throw new IllegalArgumentException(
-            "newest-first=" + options.values().get("newest-first") + " (expected yes)");
-      }
-    }
 
     @Override
     public Admission offer(Update update) {
@@ -139,7 +124,7 @@ final class UpdateMailboxTest {
         pool.lease());
   }
 
-  private Behavior<Told> recorder() {
+  private Behavior<Command> recorder() {
     return Behaviors.receiveMessage(m -> {
       switch (m) {
         case Gate g -> gate.await();
@@ -160,15 +145,20 @@ final class UpdateMailboxTest {
         : "push " + update.header().sequence();
   }
 
+  private ActorRef<Command> spawn(UpdateQueue policy) {
+    MailboxRegistry.get(Adapter.toClassic(KIT.system())).choose(() -> policy);
+    return KIT.spawn(recorder(), MailboxSelector.fromConfig("updates"));
+  }
+
   /** An actor whose thread is held until {@link #open}. */
-  private ActorRef<Told> held(String mailbox) {
-    ActorRef<Told> actor = KIT.spawn(recorder(), MailboxSelector.fromConfig(mailbox));
+  private ActorRef<Command> held(UpdateQueue policy) {
+    ActorRef<Command> actor = spawn(policy);
     actor.tell(new Gate());
     await().until(() -> queue(actor).numberOfMessages() == 0);
     return actor;
   }
 
-  private static UpdateMessageQueue queue(ActorRef<Told> actor) {
+  private static UpdateMessageQueue queue(ActorRef<Command> actor) {
     UpdateMessageQueue queue =
         MailboxRegistry.get(Adapter.toClassic(KIT.system())).find(Adapter.toClassic(actor));
     assertThat(queue).isNotNull();
@@ -182,7 +172,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldHandOutControlMessagesFirst() {
-    ActorRef<Told> actor = held("fifo");
+    ActorRef<Command> actor = held(new FifoQueue(QueueOptions.of(3, 1)));
     actor.tell(new Push(push(0, 1)));
     actor.tell(new Control(1));
     actor.tell(new Push(push(0, 2)));
@@ -197,7 +187,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldTellTheActorOfWhatWasRefused() {
-    ActorRef<Told> actor = held("fifo");
+    ActorRef<Command> actor = held(new FifoQueue(QueueOptions.of(3, 1)));
     for (int i = 1; i <= 5; i++) {
       actor.tell(new Push(push(0, i)));
     }
@@ -209,7 +199,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldCountWhatANewerModelOfTheSameWorkerSuperseded() {
-    ActorRef<Told> actor = held("gossip");
+    ActorRef<Command> actor = held(new GossipQueue(QueueOptions.of(1024, 1)));
     for (int i = 1; i <= 4; i++) {
       actor.tell(new Push(model(0, i)));
     }
@@ -221,20 +211,8 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldTakeThePolicyThatTheRunHasChosen() {
-    MailboxRegistry.get(Adapter.toClassic(KIT.system()))
-        .choose(() -> new GossipQueue(QueueOptions.of(8, 1)));
-    ActorRef<Told> actor = held("chosen");
-    actor.tell(new Push(model(0, 1)));
-    actor.tell(new Push(model(0, 2)));
-    open(1);
-    assertThat(seen).containsExactly("push 2");
-    assertThat(pool.outstanding()).isZero();
-  }
-
-  @Test
   void shouldMergeByThePolicysPeriodAndKnowItsPlace() {
-    ActorRef<Told> actor = held("nesterov");
+    ActorRef<Command> actor = held(new DelayedNesterovQueue(QueueOptions.of(100, 4)));
     queue(actor).advancedTo(2);
     for (int i = 1; i <= 3; i++) {
       actor.tell(new Push(push(i, i)));
@@ -246,7 +224,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldUseTheUsersOwnPolicyAndOutliveItsFaults() {
-    ActorRef<Told> actor = held("own");
+    ActorRef<Command> actor = held(new NewestFirst());
     actor.tell(new Push(push(0, 1)));
     actor.tell(new Push(push(0, 13)));
     actor.tell(new Push(push(0, 2)));
@@ -257,7 +235,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldLoseNothingOfManySendersAtOnce() throws Exception {
-    ActorRef<Told> actor = KIT.spawn(recorder(), MailboxSelector.fromConfig("wide"));
+    ActorRef<Command> actor = spawn(new FifoQueue(QueueOptions.of(100_000, 1)));
     int senders = 8;
     int each = 500;
     List<Thread> threads = new ArrayList<>();
@@ -283,7 +261,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldGiveBackWhatAnEndedActorDidNotSee() {
-    ActorRef<Told> actor = held("wide");
+    ActorRef<Command> actor = held(new FifoQueue(QueueOptions.of(100_000, 1)));
     for (int i = 1; i <= 10; i++) {
       actor.tell(new Push(push(0, i)));
     }
@@ -295,9 +273,7 @@ final class UpdateMailboxTest {
 
   @Test
   void shouldAgreeOnWhetherThereIsSomething() {
-    UpdateMessageQueue queue =
-        new UpdateMessageQueue(
-            new NewestFirst(new QueueOptions(1, 1, java.util.Map.of("newest-first", "yes"))));
+    UpdateMessageQueue queue = new UpdateMessageQueue(new NewestFirst());
     akka.actor.ActorRef nobody = Adapter.toClassic(KIT.system()).deadLetters();
     assertThat(queue.hasMessages()).isFalse();
     assertThat(queue.dequeue()).isNull();
@@ -308,44 +284,5 @@ final class UpdateMailboxTest {
     }
     assertThat(queue.dequeue()).isNull();
     assertThat(queue.numberOfMessages()).isZero();
-  }
-
-  /** Has no constructor that takes options. */
-  public static final class WithoutConstructor extends UncheckedPolicy {}
-
-  private abstract static class UncheckedPolicy implements UpdateQueue {
-    @Override
-    public Admission offer(Update update) {
-      return new Admission.Accepted();
-    }
-
-    @Override
-    public @Nullable Update poll() {
-      return null;
-    }
-
-    @Override
-    public boolean ready() {
-      return false;
-    }
-
-    @Override
-    public int size() {
-      return 0;
-    }
-  }
-
-  @Test
-  void shouldSayWhatIsWrongWithAPolicysClass() {
-    QueueOptions options = QueueOptions.of(1, 1);
-    assertThatThrownBy(() -> UpdateMailbox.policy("com.example.None", options))
-        .hasMessageContaining("com.example.None: no such class");
-    assertThatThrownBy(() -> UpdateMailbox.policy("java.lang.String", options))
-        .hasMessageContaining("java.lang.String does not implement " + UpdateQueue.class.getName());
-    assertThatThrownBy(() -> UpdateMailbox.policy(WithoutConstructor.class.getName(), options))
-        .hasMessageContaining("no usable public constructor (QueueOptions)");
-    assertThatThrownBy(() -> UpdateMailbox.policy(NewestFirst.class.getName(), options))
-        .hasMessageContaining("cannot be made")
-        .hasMessageContaining("newest-first=null (expected yes)");
   }
 }
