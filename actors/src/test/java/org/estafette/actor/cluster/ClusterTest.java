@@ -130,6 +130,7 @@ final class ClusterTest {
       }
       assertWholeRun(ended, coordinator.now());
       assertThat(coordinator.port().leased()).as("leased vectors").isZero();
+      assertRestoresEveryVector(factory, verified(ended));
     }
   }
 
@@ -296,22 +297,17 @@ final class ClusterTest {
     }
   }
 
-  @Test
-  void shouldRestoreEveryVectorThatItSaved() throws Exception {
-    try (RunFactory factory = TinyRuns.factory(text);
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0))) {
-      ServerState saved =
-          checkpoints(factory).read(CheckpointStore.open(verified(end(coordinator))));
-      try (var server = factory.newServer(run, factory.initialParameters())) {
-        server.restore(saved);
-        saved
-            .vectors()
-            .forEach((name, v) ->
-                assertThat(same(v, server.state().vectors().get(name))).as(name).isTrue());
-        assertThat(server.counter()).isEqualTo(saved.counter());
-      }
-      assertThat(saved.finished()).isTrue();
+  private void assertRestoresEveryVector(RunFactory factory, Path checkpoint) throws Exception {
+    ServerState saved = checkpoints(factory).read(CheckpointStore.open(checkpoint));
+    try (var server = factory.newServer(run, factory.initialParameters())) {
+      server.restore(saved);
+      saved
+          .vectors()
+          .forEach((name, v) ->
+              assertThat(same(v, server.state().vectors().get(name))).as(name).isTrue());
+      assertThat(server.counter()).isEqualTo(saved.counter());
     }
+    assertThat(saved.finished()).isTrue();
   }
 
   private static boolean same(FlatVector a, @Nullable FlatVector b) {

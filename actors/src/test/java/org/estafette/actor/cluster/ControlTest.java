@@ -45,10 +45,13 @@ final class ControlTest {
   // Long enough for a timeout of a second to run out, if it did not stand still.
   private static final Duration LONG = Duration.ofMillis(1300);
 
+  /** Steps after which the workers block until the test releases them. */
+  private static final int HOLD_FROM = 80;
+
   @TempDir Path dir;
   private Path text = Path.of("");
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
-  private final Queue<String> kept = new ConcurrentLinkedQueue<>();
+  private final Queue<String> savedConfigs = new ConcurrentLinkedQueue<>();
   private String counter = UUID.randomUUID().toString();
   private long run = System.nanoTime();
 
@@ -58,22 +61,25 @@ final class ControlTest {
   }
 
   @AfterEach
-  void letStepsGo() {
+  void releaseSteps() {
     CountingModel.release(counter); // A step that waits would outlive its run.
   }
 
   private RunFactory factory(String... more) throws Exception {
-    String[] all = new String[more.length + 8];
-    System.arraycopy(more, 0, all, 8, more.length);
-    all[0] = "model.kind";
-    all[1] = CountingModel.class.getName();
-    all[2] = "model.options.counter";
-    all[3] = '"' + counter + '"';
-    all[4] = "model.options.holds";
-    all[5] = "estafette-";
-    all[6] = "model.options.hold-from";
-    all[7] = "200";
-    return TinyRuns.factory(text, all);
+    String[] common = {
+      "model.kind",
+      CountingModel.class.getName(),
+      "model.options.counter",
+      '"' + counter + '"',
+      "model.options.holds",
+      "estafette-",
+      "model.options.hold-from",
+      String.valueOf(HOLD_FROM),
+      "evaluation.sample",
+      "0",
+    };
+    return TinyRuns.factory(
+        text, Stream.concat(Stream.of(common), Stream.of(more)).toArray(String[]::new));
   }
 
   private Coordinator start(RunFactory factory, int workers) throws Exception {
@@ -86,7 +92,7 @@ final class ControlTest {
             null,
             workers,
             0,
-            new RunContext("tiny-1", "test", kept::add)));
+            new RunContext("tiny-1", "test", savedConfigs::add)));
   }
 
   private RunCheckpoints checkpoints(RunFactory factory) throws Exception {
@@ -114,13 +120,13 @@ final class ControlTest {
         .map(Metric.RunEvent.class::cast);
   }
 
-  private void trains(int pushes) {
+  private void awaitPushes(int pushes) {
     await().atMost(Duration.ofSeconds(30)).until(() -> accepted().size() >= pushes);
   }
 
   /** Asks while all are in a step, which ends no sooner: the run cannot be over before. */
   private Outcome pause(Coordinator coordinator) throws Exception {
-    await().atMost(Duration.ofSeconds(30)).until(() -> CountingModel.steps(counter) > 200);
+    await().atMost(Duration.ofSeconds(30)).until(() -> CountingModel.steps(counter) > HOLD_FROM);
     CompletionStage<Outcome> asked = coordinator.control().pause("ada");
     await()
         .atMost(Duration.ofSeconds(10))
@@ -130,7 +136,7 @@ final class ControlTest {
   }
 
   /** All that is under way has arrived when nothing has for a while. */
-  private void stands(Duration during) {
+  private void assertIdle(Duration during) {
     long steps = CountingModel.steps(counter);
     int[] pushes = {-1};
     await()
@@ -178,7 +184,7 @@ final class ControlTest {
             key,
             value,
             "tokens",
-            "12800",
+            "8960",
             "workers.count",
             "3",
             "grace.predictive",
@@ -188,7 +194,7 @@ final class ControlTest {
       Coordinator coordinator = start(factory, 3);
       RunResult ended;
       try (coordinator) {
-        trains(4);
+        awaitPushes(4);
         assertThat(coordinator.view().status().state()).isEqualTo(RunState.TRAINING);
         assertThat(pause(coordinator))
             .isEqualTo(new Outcome.Done("paused by ada: all workers stand still"));
@@ -196,7 +202,7 @@ final class ControlTest {
         RunStatus paused = coordinator.view().status();
         assertThat(paused.state()).isEqualTo(RunState.PAUSED);
         assertThat(paused.reason()).isEqualTo("paused by ada");
-        stands(LONG);
+        assertIdle(LONG);
         assertThat(coordinator.view().status().seconds())
             .as("a pause takes no time")
             .isEqualTo(paused.seconds());
@@ -207,7 +213,7 @@ final class ControlTest {
           assertThat(saved).isInstanceOf(Outcome.Done.class);
           assertThat(CheckpointStore.verify(Path.of(saved.detail())).ok()).isTrue();
         }
-        stands(Duration.ofMillis(300));
+        assertIdle(Duration.ofMillis(300));
         assertThat(outcome(coordinator.control().resume("ada"))).isInstanceOf(Outcome.Done.class);
         assertThat(coordinator.view().status().state()).isNotEqualTo(RunState.PAUSED);
         ended = end(coordinator);
@@ -218,8 +224,8 @@ final class ControlTest {
       RunMonitor.Snapshot s = coordinator.now();
       assertThat(s.pushes().refused()).as("nobody asked twice").isEmpty();
       if (strategy.equals("async") || strategy.equals("sync")) {
-        assertThat(s.localSteps()).isEqualTo(400);
-        assertThat(CountingModel.steps(counter)).as("no step was in vain").isEqualTo(400);
+        assertThat(s.localSteps()).isEqualTo(280);
+        assertThat(CountingModel.steps(counter)).as("no step was in vain").isEqualTo(280);
       } else if (value.equals("1s")) {
         assertThat(accepted())
             .as("nobody timed out waiting for a neighbour")
@@ -238,7 +244,7 @@ final class ControlTest {
   @Test
   void shouldEndWithTheSameBitsWhetherItWasPausedOrNot() throws Exception {
     String[] settings = {
-      "strategy", "sync", "outer.rule", "nesterov", "schedule.scope", "shard", "tokens", "12800"
+      "strategy", "sync", "outer.rule", "nesterov", "schedule.scope", "shard", "tokens", "8960"
     };
     FlatVector[] ends = new FlatVector[2];
     for (int i = 0; i < 2; i++) {
@@ -251,7 +257,7 @@ final class ControlTest {
           CountingModel.release(counter);
         } else {
           pause(coordinator);
-          stands(Duration.ofMillis(300));
+          assertIdle(Duration.ofMillis(300));
           outcome(coordinator.control().resume("ada"));
         }
         ServerState last =
@@ -286,7 +292,7 @@ final class ControlTest {
             .until(() ->
                 coordinator.view().workers().stream()
                     .anyMatch(w -> w.live() && w.key().equals("joined")));
-        stands(Duration.ofSeconds(1));
+        assertIdle(Duration.ofSeconds(1));
         outcome(coordinator.control().resume("ada"));
         await()
             .atMost(Duration.ofSeconds(30))
@@ -342,7 +348,7 @@ final class ControlTest {
     String[] settings = {"strategy", strategy, "tokens", "100000000"};
     try (RunFactory factory = factory(settings);
         Coordinator coordinator = start(factory, 2)) {
-      trains(4);
+      awaitPushes(4);
       Outcome unknown =
           outcome(
               coordinator
@@ -359,24 +365,24 @@ final class ControlTest {
           .isInstanceOf(Outcome.Invalid.class);
       assertThat(outcome(coordinator.control().change(Map.of("tokens", "1"), "ada")))
           .isInstanceOf(Outcome.Conflict.class);
-      assertThat(kept).as("nothing was changed").isEmpty();
+      assertThat(savedConfigs).as("nothing was changed").isEmpty();
       assertThat(events(Metric.RunKind.CHANGED)).isEmpty();
 
       Outcome done =
           outcome(
               coordinator
                   .control()
-                  .change(Map.of("estafette.tokens", "32000", "checkpoint.every", "1s"), "ada"));
+                  .change(Map.of("estafette.tokens", "6400", "checkpoint.every", "1s"), "ada"));
       assertThat(done).isInstanceOf(Outcome.Done.class);
-      assertThat(done.detail()).contains("tokens 100000000 -> 32000");
-      assertThat(kept).hasSize(1);
-      assertThat(ConfigReader.parse(kept.element(), Map.of(), key -> {}).tokens())
-          .isEqualTo(32_000);
-      assertThat(coordinator.view().config()).isEqualTo(kept.element());
-      assertThat(coordinator.view().status().budgetTokens()).isEqualTo(32_000);
+      assertThat(done.detail()).contains("tokens 100000000 -> 6400");
+      assertThat(savedConfigs).hasSize(1);
+      assertThat(ConfigReader.parse(savedConfigs.element(), Map.of(), key -> {}).tokens())
+          .isEqualTo(6400);
+      assertThat(coordinator.view().config()).isEqualTo(savedConfigs.element());
+      assertThat(coordinator.view().status().budgetTokens()).isEqualTo(6400);
       CountingModel.release(counter);
       assertThat(end(coordinator).finished()).isTrue();
-      assertThat(coordinator.now().tokens()).isGreaterThanOrEqualTo(32_000);
+      assertThat(coordinator.now().tokens()).isGreaterThanOrEqualTo(6400);
     }
   }
 
@@ -394,10 +400,10 @@ final class ControlTest {
             "local-steps.dynamic",
             "false")) {
       try (Coordinator coordinator = start(factory, 2)) {
-        trains(3); // 20 steps in rounds of 5, one of which is held.
+        awaitPushes(3); // 20 steps in rounds of 5, one of which is held.
         Outcome longer = outcome(coordinator.control().change(Map.of("tokens", "6400"), "ada"));
         assertThat(longer).isInstanceOf(Outcome.Done.class);
-        trains(10); // By the first worker alone.
+        awaitPushes(10); // By the first worker alone.
         CountingModel.release(counter);
         assertThat(end(coordinator).finished()).isTrue();
         assertThat(coordinator.now().tokens()).isEqualTo(6400);
@@ -430,10 +436,10 @@ final class ControlTest {
 
   @Test
   void shouldGoOnCountingWhereItsCheckpointWasTaken() throws Exception {
-    try (RunFactory factory = factory("tokens", "25600")) {
+    try (RunFactory factory = factory("tokens", "12800")) {
       StoredCheckpoint saved;
       try (Coordinator coordinator = start(factory, 2)) {
-        trains(8);
+        awaitPushes(8);
         CompletionStage<Outcome> stop = coordinator.control().stop("ada");
         CountingModel.release(counter);
         outcome(stop);
@@ -460,7 +466,7 @@ final class ControlTest {
                       "test",
                       List.copyOf(metrics)::forEach,
                       new RunStatus.CheckpointStatus(saved.path().toString(), 8, before),
-                      kept::add)))) {
+                      savedConfigs::add)))) {
         assertThat(coordinator.view().status().checkpoint()).isNotNull();
         assertThat(end(coordinator).finished()).isTrue();
         assertThat(coordinator.now().seconds()).isGreaterThan(before);

@@ -26,7 +26,7 @@ final class DowningWaitTest {
   private final List<ActorSystem<Void>> started = new ArrayList<>();
   private final CountDownLatch over = new CountDownLatch(1);
 
-  private ActorSystem<Void> node(Map<String, String> settings) {
+  private ActorSystem<Void> start(Map<String, String> settings) {
     ActorSystem<Void> system =
         NodeActorSystem.start(
             Behaviors.empty(),
@@ -35,6 +35,11 @@ final class DowningWaitTest {
             0,
             List.of("worker"));
     started.add(system);
+    return system;
+  }
+
+  private ActorSystem<Void> member(Map<String, String> settings) {
+    ActorSystem<Void> system = start(settings);
     Cluster cluster = Cluster.get(system);
     Cluster first = Cluster.get(started.getFirst());
     cluster.manager().tell(new Join(first.selfMember().address()));
@@ -52,8 +57,8 @@ final class DowningWaitTest {
 
   @Test
   void shouldBeOverAsSoonAsAMemberIsGone() throws Exception {
-    ActorSystem<Void> here = node(Map.of());
-    ActorSystem<Void> other = node(Map.of());
+    ActorSystem<Void> here = member(Map.of());
+    ActorSystem<Void> other = member(Map.of());
     new DowningWait(here).await(null, over::countDown);
     assertThat(over.getCount()).isOne();
     Cluster.get(here).manager().tell(new Down(Cluster.get(other).selfMember().address()));
@@ -63,7 +68,13 @@ final class DowningWaitTest {
 
   @Test
   void shouldBeOverWhenTheClusterWouldHaveFoundADeadMember() throws Exception {
-    ActorSystem<Void> here = node(Map.of("cluster.failure-detection", "quick"));
+    ActorSystem<Void> here =
+        member(
+            Map.of(
+                "akka.cluster.failure-detector.acceptable-heartbeat-pause",
+                "100ms",
+                "akka.cluster.split-brain-resolver.stable-after",
+                "100ms"));
     new DowningWait(here).await(null, over::countDown);
     assertThat(over.getCount()).isOne();
     assertThat(over.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -71,7 +82,7 @@ final class DowningWaitTest {
 
   @Test
   void shouldBeOverAtOnceWhereTheClusterHasDecidedAboutTheDeadMemberBefore() throws Exception {
-    DowningWait downing = new DowningWait(node(Map.of()));
+    DowningWait downing = new DowningWait(start(Map.of()));
     downing.removed(AddressFromURIString.parse("akka://estafette@127.0.0.1:7"));
     downing.await("127.0.0.1:8", over::countDown);
     assertThat(over.getCount()).as("another was removed").isOne();
@@ -81,7 +92,7 @@ final class DowningWaitTest {
 
   @Test
   void shouldBeOverWhereTheActorSystemHasEnded() throws Exception {
-    ActorSystem<Void> system = node(Map.of());
+    ActorSystem<Void> system = member(Map.of());
     DowningWait downing = new DowningWait(system);
     end();
     downing.await(null, over::countDown);

@@ -57,11 +57,8 @@ final class PeerClusterTest {
   }
 
   private RunFactory factory(String... more) throws Exception {
-    String[] all = new String[more.length + 2];
-    System.arraycopy(more, 0, all, 2, more.length);
-    all[0] = "workers.count";
-    all[1] = "4";
-    return TinyRuns.factory(text, all);
+    Stream<String> common = Stream.of("workers.count", "4", "evaluation.sample", "0");
+    return TinyRuns.factory(text, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
   }
 
   private Coordinator.Plan plan(
@@ -114,7 +111,10 @@ final class PeerClusterTest {
   })
   void shouldTrainToTheEndWithoutAServer(String strategy, String key, String value)
       throws Exception {
-    try (RunFactory factory = factory("strategy", strategy, key, value, "tokens", "25600")) {
+    // Asynchronous workers do not wait for each other, so a late starter needs time for a round.
+    long tokens = key.endsWith("asynchronous") || value.equals("ad-psgd") ? 25_600 : 9_600;
+    try (RunFactory factory =
+        factory("strategy", strategy, key, value, "tokens", String.valueOf(tokens))) {
       Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
       RunResult ended;
       try (coordinator) {
@@ -128,7 +128,7 @@ final class PeerClusterTest {
       double first = rounds().findFirst().orElseThrow().loss();
       assertThat(s.trainLoss()).isLessThan(first - 0.2);
       assertThat(s.validationLoss()).isNotNull().isLessThan(first - 0.2);
-      assertThat(s.tokens()).isGreaterThanOrEqualTo(25_600);
+      assertThat(s.tokens()).isGreaterThanOrEqualTo(tokens);
       assertThat(rounds().mapToLong(Metric.PushRecord::tokens).sum()).isEqualTo(s.tokens());
       for (int i = 0; i < 4; i++) {
         assertThat(rounds("worker-" + i)).as("rounds of worker-" + i).isPositive();

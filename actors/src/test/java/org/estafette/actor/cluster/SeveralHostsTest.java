@@ -75,7 +75,13 @@ final class SeveralHostsTest {
                 "cluster.port",
                 Integer.toString(port),
                 "workers.count",
-                "2"));
+                "2",
+                "evaluation.sample",
+                "0",
+                "akka.cluster.gossip-interval",
+                "200ms",
+                "akka.cluster.leader-actions-interval",
+                "200ms"));
     all.addAll(List.of(more));
     return TinyRuns.factory(text, all.toArray(String[]::new));
   }
@@ -104,7 +110,15 @@ final class SeveralHostsTest {
   private RejoiningNode node(String join, String host, String key) {
     // Who is there before the coordinator asks again soon.
     Map<String, String> own =
-        Map.of("akka.loglevel", "WARNING", "akka.cluster.seed-node-timeout", "1s");
+        Map.of(
+            "akka.loglevel",
+            "WARNING",
+            "akka.cluster.seed-node-timeout",
+            "1s",
+            "akka.cluster.gossip-interval",
+            "200ms",
+            "akka.cluster.leader-actions-interval",
+            "200ms");
     RejoiningNode node =
         new RejoiningNode(new WorkerNode.Plan(join, host, 0, key, 1, 0, own, notice -> {}));
     nodes.add(node);
