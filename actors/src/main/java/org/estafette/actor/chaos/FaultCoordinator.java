@@ -26,7 +26,7 @@ import org.estafette.fault.VersionTriggers;
 
 /**
  * Injects the faults of a run. At its time or model version each fault is sent to the nodes that it
- * concerns, which report how often it struck; both are recorded. Times are those of the run's
+ * concerns, which report how often it took effect; both are recorded. Times are those of the run's
  * clock, which stops in a pause.
  */
 final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> {
@@ -48,14 +48,13 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private long timed;
   private long seed;
 
-  /** A fault that lasts until then, by {@link System#nanoTime}. */
+  /** An active fault and its end in {@link System#nanoTime}. */
   private record Active(Fault fault, long untilNanos) {
     double left() {
       return (untilNanos - System.nanoTime()) / 1e9;
     }
   }
 
-  /** Messages to this actor. */
   sealed interface Message {}
 
   /** A worker is registered. */
@@ -67,7 +66,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   /** The model has this version. */
   record Version(long version) implements Message {}
 
-  /** A node has reported how often a fault struck there. */
+  /** A node has reported how often a fault took effect there. */
   record Reported(long id, long met) implements Message {}
 
   /** Adds faults to the plan. */
@@ -81,7 +80,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private record Over(long id) implements Message {}
 
   /**
-   * @param position how far a resumed run had come
+   * @param position that a resumed run had reached
    * @param first number of the next fault; higher than those before the run was resumed
    */
   static Behavior<Message> create(
@@ -116,7 +115,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
         new FaultTracker(
             (at, event) -> server.accept(new ServerMessage.FaultOccurred(event)), first);
     this.seed = run.plan().seed();
-    // Faults before the position that a run is resumed at have happened.
+    // Faults before the resume position have already been injected.
     double since = position.seconds() == 0 ? 0 : position.seconds() + 2 * TIMER_TOLERANCE;
     run.plan().faults().stream().filter(t -> t.at() >= since).forEach(this::schedule);
     triggers.reached(position.version());
@@ -263,7 +262,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
             .plus(reported(fault) ? REPORT_WAIT : Duration.ZERO));
   }
 
-  /** Whether a worker's node has to inject it; faults of messages are injected by the sender. */
+  /** Whether a worker's node has to inject it; message faults are injected by the sender. */
   private static boolean concerns(Fault fault, PeerId worker) {
     return switch (fault) {
       case Fault.Freeze f -> f.who().equals(worker);

@@ -29,15 +29,15 @@ import org.estafette.fault.FaultPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fault injection of a run, on the node that has the run's actor: passes on events of the run
- * and faults that people ask for to the {@link FaultCoordinator}. Exists only if {@code
- * estafette.faults.enabled} is on. Thread-safe.
+ * The fault injection of a run, on the node that has the run's actor: forwards run events and
+ * requested faults to the {@link FaultCoordinator}. Exists only if {@code estafette.faults.enabled}
+ * is on. Thread-safe.
  */
 public final class RunFaults implements FaultHooks {
   /** Exit status of a process that was killed by SIGKILL. */
   private static final int KILLED = 137;
 
-  private static final long LONGEST_PARK = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final int workers;
   private final FaultPlan plan;
@@ -47,7 +47,7 @@ public final class RunFaults implements FaultHooks {
   private volatile ProcessKiller processes = (key, downtime) -> false;
   private volatile boolean serverMayCrash;
   private volatile long versionAwaited = Long.MAX_VALUE;
-  private final List<ServerMessage> early = new ArrayList<>();
+  private final List<ServerMessage> buffered = new ArrayList<>();
   private @Nullable Consumer<ServerMessage> serving;
   private volatile boolean over;
 
@@ -73,12 +73,12 @@ public final class RunFaults implements FaultHooks {
     return plan;
   }
 
-  /** Sets what kills the processes of workers. */
+  /** Sets how worker processes are killed. */
   public void processes(ProcessKiller killer) {
     processes = killer;
   }
 
-  /** Other nodes stand by to take over the server, which has this process to itself. */
+  /** Allows crashing this process: it hosts only the server, and a standby can take over. */
   public void serverMayCrash() {
     serverMayCrash = true;
   }
@@ -99,14 +99,19 @@ public final class RunFaults implements FaultHooks {
   /**
    * Starts the {@link FaultCoordinator}.
    *
-   * @param behind how far a resumed run had come
+   * @param position that a resumed run had reached
    * @param first number of the next fault
    */
   public void begin(
-      ActorContext<?> context, RunClock clock, ResumePosition behind, TensorPort port, long first) {
+      ActorContext<?> context,
+      RunClock clock,
+      ResumePosition position,
+      TensorPort port,
+      long first) {
     coordinator.complete(
         context.spawn(
-            FaultCoordinator.create(this, clock, behind, port, first, this::tellServer), "faults"));
+            FaultCoordinator.create(this, clock, position, port, first, this::tellServer),
+            "faults"));
   }
 
   /** Ends all faults: the node shuts down. */
@@ -121,8 +126,8 @@ public final class RunFaults implements FaultHooks {
   @Override
   public synchronized void serving(Consumer<ServerMessage> me) {
     serving = me;
-    early.forEach(me);
-    early.clear();
+    buffered.forEach(me);
+    buffered.clear();
   }
 
   /**
@@ -131,7 +136,7 @@ public final class RunFaults implements FaultHooks {
   private synchronized void tellServer(ServerMessage message) {
     Consumer<ServerMessage> to = serving;
     if (to == null) {
-      early.add(message);
+      buffered.add(message);
     } else {
       to.accept(message);
     }
@@ -174,16 +179,16 @@ public final class RunFaults implements FaultHooks {
   public void freeze(double seconds) {
     long until = System.nanoTime() + (long) (seconds * 1e9);
     while (!over && System.nanoTime() - until < 0) {
-      LockSupport.parkNanos(LONGEST_PARK);
+      LockSupport.parkNanos(MAX_PARK_NANOS);
     }
   }
 
-  /** Injects one fault, or a bundled plan, that somebody asks for. */
+  /** Injects one fault, or a bundled plan, on request. */
   public CompletionStage<Outcome> inject(String text, double now) {
-    FaultPlan asked;
+    FaultPlan requested;
     try {
       String named = FaultPlanReader.named(text);
-      asked =
+      requested =
           named.isEmpty()
               ? FaultPlanReader.one(text, now, workers)
               : FaultPlanReader.read(
@@ -200,8 +205,8 @@ public final class RunFaults implements FaultHooks {
     } catch (ConfigException e) {
       return CompletableFuture.completedFuture(new Outcome.Invalid(String.valueOf(e.getMessage())));
     }
-    tell(new FaultCoordinator.Plan(asked));
+    tell(new FaultCoordinator.Plan(requested));
     return CompletableFuture.completedFuture(
-        new Outcome.Done(asked.all().map(FaultKind::text).collect(Collectors.joining("; "))));
+        new Outcome.Done(requested.all().map(FaultKind::text).collect(Collectors.joining("; "))));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Brings the faults of a plan about in a real run: at their time it tells each to the nodes
- * concerned, and records what came of it.
+ * Executes a fault plan in a real run: sends each fault to the affected nodes when it is due, and
+ * records its effect.
  *
  * <p>May enter: fault plans, control messages. May not enter: joining a cluster. Nothing that
  * trains depends on this package.

@@ -23,7 +23,7 @@ final class ActorRunControl implements RunControl {
    * @param tell sends to the actor, at once or when it is up
    * @param result of the run
    * @param faults the run's fault injection; null if it allows none
-   * @param clock the run's
+   * @param clock the run's clock
    */
   ActorRunControl(
       Consumer<ServerMessage> tell,
@@ -44,7 +44,7 @@ final class ActorRunControl implements RunControl {
     return reply;
   }
 
-  /** An actor that has ended answers no more. */
+  /** Completes the reply if the run ends before its actor has answered. */
   private void failAtEnd(CompletableFuture<Outcome> reply) {
     result.whenComplete((ending, failure) ->
         reply.complete(

@@ -10,7 +10,7 @@ import org.estafette.actor.discovery.LookupException;
 
 /** Finds the address of this machine that the cluster can reach. */
 final class AdvertisedAddress {
-  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+  private static final Duration LOOKUP_INTERVAL = Duration.ofSeconds(1);
 
   private AdvertisedAddress() {}
 
@@ -21,7 +21,7 @@ final class AdvertisedAddress {
    */
   static String find(AddressSource source, Duration timeout, Consumer<String> notices) {
     long began = System.nanoTime();
-    String said = "";
+    String lastReported = "";
     while (true) {
       String why = "";
       try {
@@ -36,14 +36,14 @@ final class AdvertisedAddress {
         why = String.valueOf(e.getMessage());
       }
       if (System.nanoTime() - began > timeout.toNanos()) {
-        throw JoinException.passing("nobody to join by " + source + ": " + why);
+        throw JoinException.passing("no node to join via " + source + ": " + why);
       }
-      if (!why.equals(said)) {
+      if (!why.equals(lastReported)) {
         notices.accept("waiting for an address to join: " + why);
-        said = why;
+        lastReported = why;
       }
       try {
-        Thread.sleep(LOOK_AGAIN);
+        Thread.sleep(LOOKUP_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw JoinException.passing("interrupted while looking for " + source);

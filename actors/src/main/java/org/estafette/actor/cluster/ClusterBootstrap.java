@@ -152,16 +152,17 @@ final class ClusterBootstrap {
         (run, failure) ->
             new OtherCoordinator(
                 (run == null
-                        ? "a coordinator is in the cluster already, though it did not say within "
+                        ? "the cluster already has a coordinator, which did not describe its run"
+                            + " within "
                             + ASK_TIMEOUT.toSeconds()
-                            + " s what it runs, at "
-                        : run.title() + " runs already at ")
+                            + " s, at "
+                        : run.title() + " is already running at ")
                     + other
                     + ", found by cluster.join = "
                     + source
                     + "; add this machine to it with `estafette node --join "
                     + other
-                    + "`, or begin another run with other seeds, or without"));
+                    + "`, or start another run with different seeds or none"));
     return Behaviors.same();
   }
 
@@ -178,7 +179,7 @@ final class ClusterBootstrap {
             ? ""
             : "; this node, "
                 + NodeActorSystem.address(context.getSystem())
-                + ", may begin one only where its own address is the first there");
+                + ", may form one only if its own address is the first seed");
   }
 
   private Behavior<Message> refuse(String why) {

@@ -154,7 +154,7 @@ final class ClusterSearch {
     boolean up = Cluster.get(context.getSystem()).selfMember().status() == MemberStatus.up();
     if (owner.rejoins() && orphaned(up)) {
       return JoinException.passing(
-          "the cluster that was found has no server, and nobody in it may have one");
+          "the cluster that was found has no server, and none of its nodes can start one");
     }
     CompletableFuture<String> pending =
         CompletableFuture.supplyAsync(() -> why(targets, problem, probe, up), io);
@@ -181,7 +181,8 @@ final class ClusterSearch {
   private static String why(
       List<HostPort> targets, String lookupProblem, AddressProbe probe, boolean up) {
     if (up) {
-      return "in the cluster, but it has no server; its coordinator has ended, or not begun yet";
+      return "in the cluster, but it has no server; its coordinator has ended or has not started"
+          + " yet";
     }
     if (targets.isEmpty()) {
       return lookupProblem;

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.util.Optional;
 
 /**
- * Akka's CBOR serializer, but for the names of messages, which are those of {@link WireNames}. It
- * has Akka's place in {@code estafette-akka.conf}, and with it the number that older nodes expect.
+ * Akka's CBOR serializer with manifests from {@link WireNames}. It replaces Akka's in {@code
+ * estafette-akka.conf} and so keeps the serializer id that older nodes expect.
  */
 final class ControlSerializer extends JacksonSerializer {
   ControlSerializer(ExtendedActorSystem system, String binding) {

@@ -34,10 +34,10 @@ import org.jspecify.annotations.Nullable;
  * releases are compatible, and that tensors get through.
  */
 public final class JoinCheck {
-  private static final Duration ANSWER = Duration.ofSeconds(8);
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(8);
   private static final int PROBE_MILLIS = 2000;
   // No worker has this slot: the coordinator logs and drops the frame.
-  private static final long NOBODY = Long.MAX_VALUE;
+  private static final long UNUSED_SLOT = Long.MAX_VALUE;
 
   private JoinCheck() {}
 
@@ -59,7 +59,7 @@ public final class JoinCheck {
       ActorSystem<Void> system, HostPort target, String host, RunConfig own) {
     List<CompletableFuture<RunDescription>> answers = new ArrayList<>();
     for (HostPort name : AddressAliases.of(List.of(target), true)) {
-      answers.add(RunInfoActor.ask(system, name, ANSWER).toCompletableFuture());
+      answers.add(RunInfoActor.ask(system, name, ASK_TIMEOUT).toCompletableFuture());
     }
     RunDescription run = firstOf(answers);
     if (run == null) {
@@ -76,7 +76,7 @@ public final class JoinCheck {
     all.add(
         refusal.isEmpty()
             ? new ProbeResult(
-                Kind.WELL, "its release " + run.release() + " goes with this one", "", "")
+                Kind.WELL, "its release " + run.release() + " is compatible with this one", "", "")
             : new ProbeResult(Kind.OTHER_RELEASE, refusal, "", ""));
     if (refusal.isEmpty()) {
       all.add(tensors(run, own));
@@ -90,7 +90,7 @@ public final class JoinCheck {
     CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
         .whenComplete((done, failure) -> first.cancel(false));
     try {
-      return first.get(ANSWER.toSeconds() * 2, TimeUnit.SECONDS);
+      return first.get(ASK_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException | java.util.concurrent.CancellationException e) {
       return null;
     } catch (InterruptedException e) {
@@ -113,7 +113,7 @@ public final class JoinCheck {
     try (TensorChannel channel = TensorChannel.open(config, new IgnoringListener())) {
       channel.send(
           to,
-          new FrameHeader(run.run(), NOBODY, 1, 1, NOBODY),
+          new FrameHeader(run.run(), UNUSED_SLOT, 1, 1, UNUSED_SLOT),
           new byte[0],
           null,
           0,
@@ -129,11 +129,12 @@ public final class JoinCheck {
     }
     return new ProbeResult(
         Kind.NO_TENSORS,
-        "no answer by UDP from " + to.udp() + ", where the coordinator takes tensors",
-        "both ways open",
-        "open that UDP port there (fix it with channel.port), and a channel.port of this node's"
-            + " own; is channel.host there an address that is reached from here? Behind NAT,"
-            + " channel.advertise names the one that is; channel.mtu must fit the network (1408)");
+        "no answer by UDP from " + to.udp() + ", where the coordinator receives tensors",
+        "UDP open in both directions",
+        "open that UDP port there (pin it with channel.port) and this node's own channel.port;"
+            + " check that its channel.host is reachable from here, or behind NAT set"
+            + " channel.advertise to the reachable address; channel.mtu must fit the network"
+            + " (1408)");
   }
 
   private static final class IgnoringListener implements ChannelListener {

@@ -168,7 +168,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
   }
 
   private Behavior<NodeMessage> onNoAnswer(String why) {
-    getContext().getLog().warn("the server did not say what is run, asking again: {}", why);
+    getContext().getLog().warn("the server did not describe the run, asking again: {}", why);
     ask();
     return this;
   }

@@ -25,7 +25,6 @@ final class ManagementLocator {
 
   private ManagementLocator() {}
 
-  /** Messages between nodes. */
   sealed interface Message {}
 
   /** Asks for the URL. */
@@ -40,12 +39,12 @@ final class ManagementLocator {
   record Located(String url, String host) implements Message, ControlMessage {}
 
   /** Actors that know the URL and can be reached. */
-  private record Signs(Receptionist.Listing listing) implements Message {}
+  private record Announcers(Receptionist.Listing listing) implements Message {}
 
   /** Announces this node's management. */
   static void announce(ActorSystem<?> system, String url) {
     String host = host(system);
-    Behavior<Message> sign =
+    Behavior<Message> announcer =
         Behaviors.setup(context -> {
           context.getSystem().receptionist().tell(Receptionist.register(KEY, context.getSelf()));
           return Behaviors.receive(Message.class)
@@ -57,39 +56,39 @@ final class ManagementLocator {
                   })
               .build();
         });
-    system.systemActorOf(sign, "estafette-run-sign", Props.empty());
+    system.systemActorOf(announcer, "estafette-management-announcer", Props.empty());
   }
 
   /** Follows the announcements; null while there is none. */
   static AtomicReference<ManagedNode.@Nullable Elsewhere> follow(ActorSystem<?> system) {
-    AtomicReference<ManagedNode.@Nullable Elsewhere> place = new AtomicReference<>();
+    AtomicReference<ManagedNode.@Nullable Elsewhere> location = new AtomicReference<>();
     String own = host(system);
     Behavior<Message> reader =
         Behaviors.setup(context -> {
           ActorRef<Receptionist.Listing> listing =
-              context.messageAdapter(Receptionist.Listing.class, Signs::new);
+              context.messageAdapter(Receptionist.Listing.class, Announcers::new);
           context.getSystem().receptionist().tell(Receptionist.subscribe(KEY, listing));
           return Behaviors.receive(Message.class)
               .onMessage(
-                  Signs.class,
+                  Announcers.class,
                   m -> {
-                    Set<ActorRef<Message>> signs = m.listing().getServiceInstances(KEY);
-                    if (signs.isEmpty()) {
-                      place.set(null);
+                    Set<ActorRef<Message>> announcers = m.listing().getServiceInstances(KEY);
+                    if (announcers.isEmpty()) {
+                      location.set(null);
                     }
-                    signs.forEach(sign -> sign.tell(new Locate(context.getSelf())));
+                    announcers.forEach(announcer -> announcer.tell(new Locate(context.getSelf())));
                     return Behaviors.same();
                   })
               .onMessage(
                   Located.class,
                   m -> {
-                    place.set(ManagedNode.Elsewhere.from(own, m.url(), m.host()));
+                    location.set(ManagedNode.Elsewhere.from(own, m.url(), m.host()));
                     return Behaviors.same();
                   })
               .build();
         });
-    system.systemActorOf(reader, "estafette-run-sign-reader", Props.empty());
-    return place;
+    system.systemActorOf(reader, "estafette-management-locator", Props.empty());
+    return location;
   }
 
   private static String host(ActorSystem<?> system) {

@@ -21,7 +21,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
   private final Supplier<WorkerNode.@Nullable Parts> parts;
 
   /**
-   * @param parts what the node has opened; null before
+   * @param parts the node's resources; null until they are open
    */
   NodeHealthChecks(ActorSystem<?> system, Supplier<WorkerNode.@Nullable Parts> parts) {
     this.system = system;
@@ -32,7 +32,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
   public List<Check> checks() {
     WorkerNode.Parts open = parts.get();
     if (open == null) {
-      String waits = "not open yet: opened once the cluster has told what is run";
+      String waits = "not open yet: waiting for the run's description";
       return List.of(
           joined(),
           new Check("device", false, waits),
@@ -65,7 +65,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
         "joined", up, up ? detail : detail + " (expected Up); the log says what it waits for");
   }
 
-  private static String worded(Endpoint own) {
+  private static String describe(Endpoint own) {
     return own.udp() == null
         ? "open, for this machine only (shared memory in " + own.directory() + ")"
         : "open at " + own.udp() + " (UDP), shared memory in " + own.directory();
@@ -74,7 +74,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
   private static Check channel(WorkerNode.Parts open) {
     String lost = open.port().lost();
     return lost == null
-        ? new Check("channel", true, worded(open.port().endpoint()))
+        ? new Check("channel", true, describe(open.port().endpoint()))
         : new Check("channel", false, "ended: " + lost + "; start this node again");
   }
 

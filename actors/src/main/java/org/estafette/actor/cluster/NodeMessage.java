@@ -52,7 +52,7 @@ sealed interface NodeMessage {
   /** One of them could not be opened. */
   record CannotOpen(Throwable cause) implements NodeMessage {}
 
-  /** The timeout is over. */
+  /** The join timeout has expired. */
   record TimedOut() implements NodeMessage {}
 
   /** Submit rounds that are running, and end. */

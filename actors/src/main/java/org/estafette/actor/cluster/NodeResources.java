@@ -16,13 +16,13 @@ import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.data.ReadProgress;
 
-/** Opens what a node needs for its workers, by the coordinator's configuration. */
+/** Opens what a node needs for its workers, using the coordinator's configuration. */
 final class NodeResources {
   private NodeResources() {}
 
   /**
-   * @param own what is this node's alone
-   * @param lost told when the tensor channel has ended by itself
+   * @param own this node's local configuration
+   * @param lost called if the tensor channel fails
    */
   static WorkerNode.Parts open(
       RunDescription run,
@@ -39,13 +39,13 @@ final class NodeResources {
                     .accept(
                         "  note      the coordinator's release "
                             + run.release()
-                            + " has a key that this one does not know, and goes without: "
+                            + " has a key that this one does not know and ignores: "
                             + key));
     Processes processes = plan.processes().apply(run.run());
     if (processes == null && config.model().computedElsewhere()) {
       throw new ConfigException(
-          "the workers of this run are processes of its users (expected the command that starts"
-              + " one: estafette node --join "
+          "the workers of this run are external training processes (expected the command that"
+              + " starts one: estafette node --join "
               + plan.join()
               + " -- python3 train.py)");
     }

@@ -15,40 +15,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node that joins one run after the other: when a run is over or its coordinator is gone, it
- * waits and joins again. It ends on request, or after an error that would repeat itself in this
- * process.
+ * waits and joins again. It ends on request, or after an error that would recur in this process.
  */
 public final class RejoiningNode implements AutoCloseable {
-  private static final Duration SHORTEST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
-  private static final String FOR_EVER = "100d";
+  private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+  private static final String NO_TIMEOUT = "100d";
 
   private final WorkerNode.Plan plan;
-  private final CountDownLatch told = new CountDownLatch(1);
+  private final CountDownLatch leaveRequested = new CountDownLatch(1);
   private final Object lock = new Object();
   // Guarded by the lock, like the node below: only a thread that is still searching is interrupted.
-  private @Nullable Thread looking;
+  private @Nullable Thread searching;
   private @Nullable WorkerNode node;
 
   public RejoiningNode(WorkerNode.Plan plan) {
     Map<String, String> settings = new HashMap<>(plan.overrides());
-    settings.put("cluster.patience", FOR_EVER);
+    settings.put("cluster.patience", NO_TIMEOUT);
     this.plan = plan.with(settings);
   }
 
   /**
    * Takes part until {@link #leave} is called.
    *
-   * @throws RuntimeException for an error that would repeat itself: a wrong setting, incompatible
-   *     releases or keys, or a port that is in use
+   * @throws RuntimeException for an error that would recur: a wrong setting, incompatible releases
+   *     or keys, or a port that is in use
    * @throws InterruptedException if the calling thread was interrupted, but not by {@link #leave}
    */
   public void run() throws InterruptedException {
     int failures = 0;
-    while (told.getCount() > 0) {
+    while (leaveRequested.getCount() > 0) {
       long began = System.nanoTime();
-      RuntimeException why = once();
-      if (told.getCount() == 0) {
+      RuntimeException why = joinOnce();
+      if (leaveRequested.getCount() == 0) {
         return;
       }
       if (why != null && lasting(why)) {
@@ -58,26 +57,26 @@ public final class RejoiningNode implements AutoCloseable {
           .accept(
               (why == null ? "  the run is over" : "  lost      " + why.getMessage())
                   + "; waiting for the next");
-      boolean lived = System.nanoTime() - began > TimeUnit.MINUTES.toNanos(1);
-      failures = why == null || lived ? 0 : failures + 1;
+      boolean ranLong = System.nanoTime() - began > TimeUnit.MINUTES.toNanos(1);
+      failures = why == null || ranLong ? 0 : failures + 1;
       long pause =
-          Math.min(LONGEST_PAUSE.toMillis(), SHORTEST_PAUSE.toMillis() << Math.min(failures, 5));
-      told.await(pause, TimeUnit.MILLISECONDS);
+          Math.min(MAX_BACKOFF.toMillis(), MIN_BACKOFF.toMillis() << Math.min(failures, 5));
+      leaveRequested.await(pause, TimeUnit.MILLISECONDS);
     }
   }
 
-  private @Nullable RuntimeException once() throws InterruptedException {
+  private @Nullable RuntimeException joinOnce() throws InterruptedException {
     synchronized (lock) {
-      if (told.getCount() == 0) {
+      if (leaveRequested.getCount() == 0) {
         return null;
       }
-      looking = Thread.currentThread();
+      searching = Thread.currentThread();
     }
     try (WorkerNode started = WorkerNode.start(plan, true)) {
       synchronized (lock) {
-        looking = null;
+        searching = null;
         node = started;
-        if (told.getCount() == 0) {
+        if (leaveRequested.getCount() == 0) {
           boolean late = Thread.interrupted(); // Otherwise closing the node could not wait.
           return null;
         }
@@ -89,13 +88,13 @@ public final class RejoiningNode implements AutoCloseable {
           ? why
           : new IllegalStateException(e.getCause());
     } catch (RuntimeException e) {
-      if (Thread.interrupted() && told.getCount() > 0) {
+      if (Thread.interrupted() && leaveRequested.getCount() > 0) {
         throw new InterruptedException();
       }
       return e;
     } finally {
       synchronized (lock) {
-        looking = null;
+        searching = null;
         node = null;
       }
     }
@@ -118,9 +117,9 @@ public final class RejoiningNode implements AutoCloseable {
   /** Submits rounds that are running, and ends. */
   public void leave() {
     synchronized (lock) {
-      told.countDown();
-      if (looking != null) {
-        looking.interrupt();
+      leaveRequested.countDown();
+      if (searching != null) {
+        searching.interrupt();
       }
       if (node != null) {
         node.leave();

@@ -15,8 +15,8 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 
 /**
- * Answers requests for the run's description, also of nodes outside the cluster, which know only
- * the coordinator's address.
+ * Answers requests for the run's description, including from nodes outside the cluster, which know
+ * only the coordinator's address.
  */
 final class RunInfoActor {
   /** Name of the actor below the guardian. Nodes of earlier releases look it up by this name. */

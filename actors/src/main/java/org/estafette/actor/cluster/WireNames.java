@@ -10,10 +10,9 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 
 /**
- * The names by which nodes of other releases know our messages. Akka would take the name of the
- * class, and a class that is renamed or moved would lock out every older node. So each name stands
- * here, and one that was released never changes. The names that look like classes are the first
- * release's; a new message gets a plain word.
+ * Stable serialization manifests of the control messages. Akka would use class names, so renaming
+ * or moving a class would lock out older nodes. A released name never changes. Those that look like
+ * class names date from the first release; give new messages a short name.
  */
 final class WireNames {
   private static final Map<String, Class<? extends ControlMessage>> MESSAGES =
@@ -80,7 +79,7 @@ final class WireNames {
   private WireNames() {}
 
   /**
-   * The name under which a message travels.
+   * The manifest of a message class.
    *
    * @throws IllegalArgumentException if it has none
    */
@@ -94,7 +93,7 @@ final class WireNames {
   }
 
   /**
-   * The message that travels under a name.
+   * The message class for a manifest.
    *
    * @throws IllegalArgumentException if this release has none
    */
@@ -105,7 +104,7 @@ final class WireNames {
           "message "
               + name
               + " (expected one that this release knows): a node of a newer release has sent it,"
-              + " and goes on without an answer");
+              + " and continues without an answer");
     }
     return message;
   }

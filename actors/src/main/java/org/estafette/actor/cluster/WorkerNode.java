@@ -27,14 +27,14 @@ import org.estafette.actor.worker.TrainingThreads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that joins a cluster with workers: it needs an address and nothing else, for the run's
+ * A node that joins a cluster with workers: it needs only an address, because the run's
  * configuration comes from the server.
  */
 public final class WorkerNode implements AutoCloseable {
   /**
-   * What a node has opened for its workers.
+   * The resources that a node's workers share.
    *
-   * @param workers how many it is to have
+   * @param workers number of workers
    */
   record Parts(
       long run, RunFactory factory, TensorPort port, TrainingThreads threads, int workers) {}
@@ -50,15 +50,16 @@ public final class WorkerNode implements AutoCloseable {
   /**
    * How a node joins.
    *
-   * @param join where any node of the cluster is: see {@link AddressSources}
+   * @param join address of any cluster node; see {@link AddressSources}
    * @param host address of this node; "auto" for the one from which the cluster is reached
    * @param port its port, 0 for a free one
-   * @param key names its workers for ever: a replacement under the same key takes their slots
-   * @param workers how many
-   * @param firstIndex which of the configured speeds is the first worker's
-   * @param overrides settings of this node alone, for example {@code data.path}
-   * @param notices told what a person should know
-   * @param processes those that train for a run, by its number; null if this JVM trains
+   * @param key identifies its workers across restarts: a replacement under the same key takes their
+   *     slots
+   * @param workers number of workers
+   * @param firstIndex index of its first worker in the configuration
+   * @param overrides node-local settings, for example {@code data.path}
+   * @param notices receives messages for the user
+   * @param processes the training processes for a run number; null if this JVM trains
    */
   public record Plan(
       String join,
@@ -83,7 +84,7 @@ public final class WorkerNode implements AutoCloseable {
       this(join, host, port, key, workers, firstIndex, overrides, notices, run -> null);
     }
 
-    /** The same with other settings of this node alone. */
+    /** A copy with different overrides. */
     Plan with(Map<String, String> others) {
       return at(host, others);
     }
@@ -121,7 +122,7 @@ public final class WorkerNode implements AutoCloseable {
             plan.host(),
             plan.port(),
             List.of("worker", NodeActorSystem.roleOf(plan.key())));
-    // Akka ends the actor system where this node is considered lost, without telling its actors.
+    // Akka terminates a downed node's actor system without telling its actors.
     DownedNode.watch(system, result);
     try {
       this.management = NodeManagement.ofWorkers(system, own, () -> opening);
@@ -136,11 +137,11 @@ public final class WorkerNode implements AutoCloseable {
   }
 
   /**
-   * Starts a node. Where its own address is to be found out, this blocks until the cluster's is
-   * known, no longer than {@code cluster.patience}.
+   * Starts a node. With host "auto" this blocks until the cluster's address is known, for at most
+   * {@code cluster.patience}.
    *
-   * @throws ConfigException if what it is to join is no address, or a setting is wrong
-   * @throws JoinException if there was no way to any of the addresses
+   * @throws ConfigException if the join address or a setting is invalid
+   * @throws JoinException if there was no route to any of the addresses
    * @throws PortInUseException if the port is taken
    */
   public static WorkerNode start(Plan plan) {
@@ -173,7 +174,7 @@ public final class WorkerNode implements AutoCloseable {
     }
   }
 
-  /** Completed when the run is over; exceptionally where the node could not take part. */
+  /** Completed when the run is over; exceptionally if the node could not take part. */
   public CompletableFuture<Void> result() {
     return result;
   }
@@ -186,7 +187,7 @@ public final class WorkerNode implements AutoCloseable {
     node.thenAccept(actor -> actor.tell(new NodeMessage.Leave()));
   }
 
-  /** Leaves the cluster in good order. */
+  /** Leaves the cluster gracefully. */
   @Override
   public void close() {
     management.close();
@@ -197,7 +198,7 @@ public final class WorkerNode implements AutoCloseable {
   private void closeOpened() {
     CompletableFuture<Parts> o = opening;
     if (o != null) {
-      // Also what is still being opened: nobody else would close it.
+      // Wait for resources that are still being opened, or they would leak.
       o.handle((p, failure) -> p)
           .thenAccept(p -> {
             if (p != null) {
@@ -225,7 +226,7 @@ public final class WorkerNode implements AutoCloseable {
     return threads;
   }
 
-  /** Closed with this node, whenever it is there. */
+  /** Registers resources to be closed with this node. */
   void opening(CompletableFuture<Parts> parts) {
     opening = parts;
   }

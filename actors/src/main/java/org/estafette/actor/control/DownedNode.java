@@ -14,14 +14,14 @@ import org.estafette.actor.discovery.JoinException;
  * actor system without telling its actors why.
  */
 public final class DownedNode {
-  /** A downed node learns of that at most this long after its actors were stopped. */
-  private static final Duration KNOWN = Duration.ofSeconds(2);
+  /** A downed node finds out at most this long after its actors were stopped. */
+  private static final Duration NOTICE_DELAY = Duration.ofSeconds(2);
 
   private DownedNode() {}
 
   /**
    * Fails {@code result} when the actor system terminates by itself. It fails before the actors are
-   * stopped: on a broken connection the transport may need long to shut down.
+   * stopped: on a broken connection the transport may take a long time to shut down.
    */
   public static void watch(ActorSystem<?> system, CompletableFuture<?> result) {
     CoordinatedShutdown.get(system)
@@ -29,30 +29,30 @@ public final class DownedNode {
             CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
             "estafette-downed",
             () -> {
-              result.completeExceptionally(because());
+              result.completeExceptionally(downed());
               return CompletableFuture.completedFuture(Done.getInstance());
             });
-    system.getWhenTerminated().whenComplete((done, why) -> result.completeExceptionally(because()));
+    system.getWhenTerminated().whenComplete((done, why) -> result.completeExceptionally(downed()));
   }
 
-  static JoinException because() {
+  static JoinException downed() {
     return JoinException.passing(
-        "this node is no longer in the cluster: the others could not reach it, or it them; see the"
-            + " log for since when");
+        "this node is no longer in the cluster: it lost contact with the other nodes; the log shows"
+            + " when");
   }
 
   /** The cause of {@code e}: that the node was downed, if it was, otherwise {@code e} itself. */
   public static RuntimeException orElse(RuntimeException e, ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     return cluster.isTerminated() || cluster.selfMember().status().equals(MemberStatus.down())
-        ? because()
+        ? downed()
         : e;
   }
 
   /** As {@link #orElse}, for a node that was a member before: a removed one was downed. */
   public static RuntimeException orElseAtMember(RuntimeException e, ActorSystem<?> system) {
     return Cluster.get(system).selfMember().status().equals(MemberStatus.removed())
-        ? because()
+        ? downed()
         : orElse(e, system);
   }
 
@@ -69,11 +69,11 @@ public final class DownedNode {
       system
           .scheduler()
           .scheduleOnce(
-              KNOWN,
+              NOTICE_DELAY,
               () -> result.completeExceptionally(orElse(e, system)),
               system.executionContext());
-    } catch (IllegalStateException over) {
-      result.completeExceptionally(because()); // The scheduler has ended with the actor system.
+    } catch (IllegalStateException stopped) {
+      result.completeExceptionally(downed()); // The scheduler has ended with the actor system.
     }
   }
 }

@@ -14,8 +14,9 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 
 /**
- * The configuration of a running run, of which some keys can be changed. Changes affect only the
- * run's actor: workers keep the configuration that they started with. Used by the actor's thread.
+ * The configuration of a run in progress, some keys of which can be changed. Changes affect only
+ * the run's actor: workers keep the configuration that they started with. Used by the actor's
+ * thread.
  */
 public final class LiveConfig {
   private final RunContext home;
@@ -50,13 +51,13 @@ public final class LiveConfig {
   }
 
   /**
-   * Changes all keys, or none where one of them cannot be changed.
+   * Changes all keys, or none if one of them cannot be changed.
    *
    * @param done tokens trained so far
    * @param apply called after the new configuration was written to the run's folder
    */
   public Outcome change(ServerMessage.Change m, long done, Consumer<Intervals> apply) {
-    RunConfig former = config;
+    RunConfig previous = config;
     RunConfig changed;
     Map<String, String> keys = new TreeMap<>();
     try {
@@ -64,7 +65,7 @@ public final class LiveConfig {
       if (keys.isEmpty()) {
         throw new ConfigException("no key to change (expected " + ChangeableKeys.list() + ")");
       }
-      changed = ConfigReader.with(former, keys);
+      changed = ConfigReader.with(previous, keys);
     } catch (ConfigException e) {
       return new Outcome.Invalid(String.valueOf(e.getMessage()));
     }
@@ -80,17 +81,18 @@ public final class LiveConfig {
     try {
       home.config().keep(text);
     } catch (IOException e) {
-      return new Outcome.Failed("the configuration could not be kept, nothing is changed: " + e);
+      return new Outcome.Failed(
+          "the configuration could not be saved, so nothing was changed: " + e);
     }
     config = changed;
     apply.accept(
         new Intervals(
-            !changed.checkpoint().every().equals(former.checkpoint().every()),
-            validationTokens(changed) != validationTokens(former)));
+            !changed.checkpoint().every().equals(previous.checkpoint().every()),
+            validationTokens(changed) != validationTokens(previous)));
     log.live().config(text);
     String what =
         keys.keySet().stream()
-            .map(key -> key + " " + value(former, key) + " -> " + value(changed, key))
+            .map(key -> key + " " + value(previous, key) + " -> " + value(changed, key))
             .collect(Collectors.joining(", "));
     log.event(Metric.RunKind.CHANGED, what + ", by " + m.by());
     return new Outcome.Done(what);

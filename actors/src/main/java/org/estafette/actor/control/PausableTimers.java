@@ -63,10 +63,10 @@ public final class PausableTimers<M> {
       return 0;
     }
     paused = false;
-    double stood = clock.start();
+    double pausedSeconds = clock.start();
     double now = clock.getAsDouble();
     pending.forEach((key, p) -> run(key, p.message(), p.due() - now));
-    return stood;
+    return pausedSeconds;
   }
 
   public boolean paused() {

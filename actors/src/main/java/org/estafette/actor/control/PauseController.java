@@ -25,22 +25,24 @@ public final class PauseController {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final TimerScheduler<ServerMessage> timers;
-  private final PausableTimers<ServerMessage> own;
+  private final PausableTimers<ServerMessage> pausable;
   private final RunEventLog log;
-  private final TreeSet<PeerId> moving = new TreeSet<>();
+  private final TreeSet<PeerId> stillRunning = new TreeSet<>();
   private long pause;
   private String by = "";
   private @Nullable CompletableFuture<Outcome> reply;
 
   public PauseController(
-      TimerScheduler<ServerMessage> timers, PausableTimers<ServerMessage> own, RunEventLog log) {
+      TimerScheduler<ServerMessage> timers,
+      PausableTimers<ServerMessage> pausable,
+      RunEventLog log) {
     this.timers = timers;
-    this.own = own;
+    this.pausable = pausable;
     this.log = log;
   }
 
   public boolean paused() {
-    return own.paused();
+    return pausable.paused();
   }
 
   public void pause(ServerMessage.Pause m, Collection<RegisteredWorker> workers) {
@@ -48,14 +50,14 @@ public final class PauseController {
       m.reply().complete(new Outcome.Done("was paused already by " + by));
       return;
     }
-    own.pause();
+    pausable.pause();
     pause++;
     by = m.by();
     log.event(Metric.RunKind.PAUSED, "paused by " + by);
     reply = m.reply();
-    moving.clear();
+    stillRunning.clear();
     for (RegisteredWorker e : workers) {
-      moving.add(e.id());
+      stillRunning.add(e.id());
       e.actor().tell(new WorkerMessage.Pause(pause));
     }
     timers.startSingleTimer(new ServerMessage.PauseOverdue(pause), TIMEOUT);
@@ -68,8 +70,8 @@ public final class PauseController {
       return;
     }
     answer(new Outcome.Done("paused by " + by + ", and resumed meanwhile by " + m.by()));
-    double stood = own.resume();
-    String text = String.format(Locale.ROOT, "resumed by %s after %.1f s", m.by(), stood);
+    double pausedSeconds = pausable.resume();
+    String text = String.format(Locale.ROOT, "resumed by %s after %.1f s", m.by(), pausedSeconds);
     log.event(Metric.RunKind.RESUMED, text);
     workers.forEach(e -> e.actor().tell(new WorkerMessage.Resume(pause)));
     m.reply().complete(new Outcome.Done(text));
@@ -78,10 +80,10 @@ public final class PauseController {
   /** The run ends: restarts clock and timers, but not the workers. */
   public void over() {
     answer(new Outcome.Done("paused by " + by + "; the run ends"));
-    own.resume();
+    pausable.resume();
   }
 
-  /** Tells a worker that has just joined or sent something to pause, where the run is paused. */
+  /** Tells a worker that has just joined or sent something to pause if the run is paused. */
   public void tell(@Nullable RegisteredWorker worker) {
     if (paused() && worker != null) {
       worker.actor().tell(new WorkerMessage.Pause(pause));
@@ -94,7 +96,7 @@ public final class PauseController {
       return;
     }
     if (paused() && m.pause() == pause) {
-      moving.remove(worker.id());
+      stillRunning.remove(worker.id());
       answerIfAllPaused();
     } else if (!paused()) {
       worker.actor().tell(new WorkerMessage.Resume(pause)); // It has not received the first one.
@@ -102,19 +104,19 @@ public final class PauseController {
   }
 
   public void gone(PeerId worker) {
-    moving.remove(worker);
+    stillRunning.remove(worker);
     answerIfAllPaused();
   }
 
   public void overdue(ServerMessage.PauseOverdue m) {
     if (m.pause() == pause) {
-      String late = moving.stream().map(PeerId::toString).collect(Collectors.joining(", "));
+      String late = stillRunning.stream().map(PeerId::toString).collect(Collectors.joining(", "));
       answer(new Outcome.Done("paused by " + by + "; still in a step: " + late));
     }
   }
 
   private void answerIfAllPaused() {
-    if (paused() && moving.isEmpty()) {
+    if (paused() && stillRunning.isEmpty()) {
       answer(new Outcome.Done("paused by " + by + ": all workers stand still"));
     }
   }

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param name of its folder
  * @param release version of Estafette
- * @param past passes on the metrics that a resumed run had recorded up to its checkpoint
+ * @param past replays the metrics that a resumed run had recorded up to its checkpoint
  * @param resumed the checkpoint that it was resumed from; null for a new run
  * @param config writes the effective configuration, so that the run can be resumed with it
- * @param folder the run's; null if it has none
+ * @param folder the run folder; null if it has none
  */
 public record RunContext(
     String name,
@@ -24,12 +24,12 @@ public record RunContext(
     RunStatus.@Nullable CheckpointStatus resumed,
     Keeper config,
     @Nullable Path folder) {
-  /** Of a new run. */
+  /** For a new run. */
   public RunContext(String name, String release, Keeper config) {
     this(name, release, to -> {}, null, config);
   }
 
-  /** Of a run without a folder. */
+  /** For a run without a folder. */
   public RunContext(
       String name,
       String release,
@@ -40,8 +40,8 @@ public record RunContext(
   }
 
   /** The same run, in that folder. */
-  public RunContext at(Path place) {
-    return new RunContext(name, release, past, resumed, config, place);
+  public RunContext at(Path runFolder) {
+    return new RunContext(name, release, past, resumed, config, runFolder);
   }
 
   /** Where histories go; null if the run has no folder. */
@@ -49,7 +49,7 @@ public record RunContext(
     return folder == null ? null : folder.resolve("history");
   }
 
-  /** Of a run that writes no configuration. */
+  /** For a run that does not save its configuration. */
   public static RunContext none(String name) {
     return new RunContext(name, "", hocon -> {});
   }

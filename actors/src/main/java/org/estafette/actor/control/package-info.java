@@ -1,6 +1,6 @@
 /**
- * What controls a run: pausing and resuming it, timers that stand still meanwhile, and changes of
- * its configuration.
+ * Run control: pausing and resuming, timers that stop during a pause, and live configuration
+ * changes.
  *
  * <p>May enter: Akka, control messages, the monitor. May not enter: where the model comes from,
  * local steps, joining a cluster.

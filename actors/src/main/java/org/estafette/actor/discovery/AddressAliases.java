@@ -18,15 +18,16 @@ public final class AddressAliases {
   /**
    * The given addresses first, then the other names for their hosts. Blocks.
    *
-   * @param backwards whether to look up host names for IP addresses, too, which may take seconds
+   * @param reverseLookup whether to look up host names for IP addresses, too, which may take
+   *     seconds
    */
-  public static List<HostPort> of(List<HostPort> found, boolean backwards) {
+  public static List<HostPort> of(List<HostPort> found, boolean reverseLookup) {
     Set<HostPort> all = new LinkedHashSet<>(found);
     for (HostPort one : found) {
       try {
         for (InetAddress address : InetAddress.getAllByName(one.host())) {
           all.add(new HostPort(address.getHostAddress(), one.port()));
-          if (backwards && !address.isLoopbackAddress()) {
+          if (reverseLookup && !address.isLoopbackAddress()) {
             all.add(new HostPort(address.getCanonicalHostName(), one.port()));
           }
         }
@@ -47,9 +48,9 @@ public final class AddressAliases {
           "one address that both sides use",
           "join at "
               + own.get()
-              + "; where that cannot be reached from here (NAT, a container's port), start it with"
-              + " --host and --port of the address from here, and cluster.bind-host, bind-port of"
-              + " its own");
+              + "; if that is unreachable from here (NAT, a container's port), start that node with"
+              + " --host and --port as seen from here, and cluster.bind-host, bind-port for its"
+              + " local address");
     }
     return new ProbeResult(
         ProbeResult.Kind.NO_ANSWER,

@@ -13,7 +13,7 @@ import org.estafette.actor.discovery.ProbeResult.Kind;
  * Checks an address from outside the cluster: whether the name resolves, something listens there,
  * and it is a node.
  *
- * @param host address of this node that others are told
+ * @param host address of this node as advertised to others
  * @param tls whether this node uses TLS
  * @param timeout for a connection, and a quarter of it for each answer [ms]
  */
@@ -48,8 +48,8 @@ public record AddressProbe(String host, boolean tls, int timeout) {
             : target + " (" + address.getHostAddress() + ")";
     InetSocketAddress socket = new InetSocketAddress(address, target.port());
     try {
-      ArteryDetector.Protocol heard = ArteryDetector.hear(socket, timeout);
-      return heard(heard, at, address);
+      ArteryDetector.Protocol protocol = ArteryDetector.detect(socket, timeout);
+      return classify(protocol, at, address);
     } catch (SocketTimeoutException e) {
       return new ProbeResult(
           Kind.SILENT,
@@ -57,7 +57,7 @@ public record AddressProbe(String host, boolean tls, int timeout) {
           "a TCP connection",
           "a firewall in between drops packets, or the machine is off: open TCP port "
               + target.port()
-              + " there, or look at the address");
+              + " there, or check the address");
     } catch (NoRouteToHostException e) {
       return noRoute(at, e);
     } catch (ConnectException e) {
@@ -82,15 +82,15 @@ public record AddressProbe(String host, boolean tls, int timeout) {
   private static ProbeResult noRoute(String at, IOException e) {
     return new ProbeResult(
         Kind.NO_ROUTE,
-        "no way from this machine to " + at + " (" + e.getMessage() + ")",
+        "no route from this machine to " + at + " (" + e.getMessage() + ")",
         "a network that both are in",
         "look at `ip route get` of that address");
   }
 
-  private ProbeResult heard(ArteryDetector.Protocol heard, String at, InetAddress address) {
-    return switch (heard) {
+  private ProbeResult classify(ArteryDetector.Protocol protocol, String at, InetAddress address) {
+    return switch (protocol) {
       case PLAIN, TLS -> {
-        boolean theirs = heard == ArteryDetector.Protocol.TLS;
+        boolean theirs = protocol == ArteryDetector.Protocol.TLS;
         if (theirs && !tls) {
           yield new ProbeResult(
               Kind.TLS_THERE,
@@ -105,19 +105,19 @@ public record AddressProbe(String host, boolean tls, int timeout) {
               "both with the same keys",
               "start the coordinator with security.keys too, or this node without");
         }
-        yield hereLoopback(at, address);
+        yield checkOwnAddress(at, address);
       }
       case OTHER ->
           new ProbeResult(
               Kind.NOT_A_NODE,
-              at + " answers, but it is no node of Estafette",
+              at + " answers, but it is not an Estafette node",
               "the port for control messages",
-              "take the address that `estafette train` prints after \"join\"; its HTTP port, 8558,"
-                  + " and its tensors' port are others");
+              "take the address that `estafette train` prints after \"join\"; its HTTP port (8558)"
+                  + " and its tensor port are different ones");
     };
   }
 
-  private ProbeResult hereLoopback(String at, InetAddress address) {
+  private ProbeResult checkOwnAddress(String at, InetAddress address) {
     boolean hereLoopback =
         host.equals("localhost") || host.startsWith("127.") || host.equals("::1");
     if (hereLoopback && !LocalAddress.isOwn(address)) {

@@ -48,14 +48,14 @@ public final class AddressSources {
     for (String one : text.split(",", -1)) {
       all.add(
           HostPort.parse(one.strip())
-              .orElseThrow(
-                  () -> new ConfigException("--join " + text + ": " + no(one) + EXPECTED)));
+              .orElseThrow(() ->
+                  new ConfigException("--join " + text + ": " + notAnAddress(one) + EXPECTED)));
     }
     return List.copyOf(all);
   }
 
-  static String no(String one) {
-    return "\"" + one.strip() + "\" is no address";
+  static String notAnAddress(String one) {
+    return "\"" + one.strip() + "\" is not an address";
   }
 
   /** A fixed list of addresses. */

@@ -71,7 +71,7 @@ final class AkkaDiscovery implements AutoCloseable {
     }
   }
 
-  /** The file that a setting of Akka's names; empty if it cannot be read. */
+  /** The contents of the file named by an Akka setting; empty if it cannot be read. */
   String textOf(String setting) {
     try {
       return Files.readString(Path.of(system.settings().config().getString(setting)));

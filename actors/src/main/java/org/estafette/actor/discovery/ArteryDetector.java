@@ -39,32 +39,32 @@ final class ArteryDetector {
    * @param timeout for a connection, and a quarter of it for each answer [ms]
    * @throws IOException if no connection can be established
    */
-  static Protocol hear(InetSocketAddress address, int timeout) throws IOException {
+  static Protocol detect(InetSocketAddress address, int timeout) throws IOException {
     Answer toMagic = answer(address, ARTERY, timeout);
     if (toMagic == Answer.SILENCE) {
-      return answer(address, OTHER, timeout) == Answer.HANGS_UP ? Protocol.PLAIN : Protocol.OTHER;
+      return answer(address, OTHER, timeout) == Answer.CLOSED ? Protocol.PLAIN : Protocol.OTHER;
     }
     return speaksTls(address, timeout) ? Protocol.TLS : Protocol.OTHER;
   }
 
   private enum Answer {
     SILENCE,
-    HANGS_UP,
-    WORDS
+    CLOSED,
+    DATA
   }
 
-  private static Answer answer(InetSocketAddress address, byte[] words, int timeout)
+  private static Answer answer(InetSocketAddress address, byte[] request, int timeout)
       throws IOException {
     try (Socket socket = new Socket()) {
       socket.connect(address, timeout);
       socket.setSoTimeout(Math.max(1, timeout / 4));
       try {
-        socket.getOutputStream().write(words);
-        return socket.getInputStream().read() < 0 ? Answer.HANGS_UP : Answer.WORDS;
+        socket.getOutputStream().write(request);
+        return socket.getInputStream().read() < 0 ? Answer.CLOSED : Answer.DATA;
       } catch (SocketTimeoutException e) {
         return Answer.SILENCE;
       } catch (IOException e) {
-        return Answer.HANGS_UP; // The connection was reset.
+        return Answer.CLOSED; // The connection was reset.
       }
     }
   }
@@ -75,7 +75,7 @@ final class ArteryDetector {
       plain.setSoTimeout(timeout);
       try (SSLSocket socket =
           (SSLSocket)
-              whoever()
+              trustAllContext()
                   .getSocketFactory()
                   .createSocket(plain, address.getHostString(), address.getPort(), false)) {
         socket.startHandshake();
@@ -90,7 +90,7 @@ final class ArteryDetector {
   }
 
   /** Trusts every certificate, which is safe because nothing secret is sent. */
-  private static SSLContext whoever() {
+  private static SSLContext trustAllContext() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {new TrustsAll()}, null);

@@ -25,7 +25,7 @@ final class DnsLookup implements AddressSource {
   private final String name;
   private final int port;
   private final Config node;
-  private @Nullable AkkaDiscovery discoverer;
+  private @Nullable AkkaDiscovery discovery;
 
   private DnsLookup(String text, String name, int port, Config node) {
     this.text = text;
@@ -58,7 +58,7 @@ final class DnsLookup implements AddressSource {
         throw new LookupException(
             "DNS has no SRV record "
                 + name
-                + " (expected one a node; `dig SRV "
+                + " (expected one per node; `dig SRV "
                 + name
                 + "` asks the same)");
       }
@@ -88,13 +88,13 @@ final class DnsLookup implements AddressSource {
 
   /** Empty if DNS has none or does not answer; the caller then looks up addresses. */
   private List<HostPort> services(String of, String service, String protocol) {
-    if (discoverer == null) {
-      discoverer = new AkkaDiscovery("akka-dns", Map.of(), node);
+    if (discovery == null) {
+      discovery = new AkkaDiscovery("akka-dns", Map.of(), node);
     }
     TreeSet<HostPort> all = new TreeSet<>();
     try {
       for (ServiceDiscovery.ResolvedTarget target :
-          discoverer.look(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
+          discovery.look(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
         target
             .getPort()
             .ifPresent(p -> all.add(new HostPort(target.host().replaceFirst("\\.$", ""), (int) p)));
@@ -107,8 +107,8 @@ final class DnsLookup implements AddressSource {
 
   @Override
   public void close() {
-    if (discoverer != null) {
-      discoverer.close();
+    if (discovery != null) {
+      discovery.close();
     }
   }
 

@@ -32,8 +32,8 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
 
   /**
    * Writes an IPv6 address, with or without brackets, as RFC 5952 recommends; any other host stays
-   * as it is. A node accepts only messages to the very text that it calls itself, and the same IPv6
-   * address has many spellings.
+   * as it is. A node accepts only messages addressed to exactly the string that it advertises, and
+   * the same IPv6 address has many spellings.
    */
   public static String canonical(String host) {
     String bare =
@@ -42,7 +42,7 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
       return bare;
     }
     try {
-      // With a colon it can be no name: nothing is looked up.
+      // A host name cannot contain a colon, so this does no DNS lookup.
       InetAddress address = InetAddress.getByName(bare);
       return address instanceof Inet6Address
           ? shortened(address.getAddress())
@@ -52,7 +52,7 @@ public record HostPort(String host, int port) implements Comparable<HostPort> {
     }
   }
 
-  /** Leaves out the first of the longest rows of zeros, if it has more than one group. */
+  /** Omits the first longest run of zeros, if it has more than one group. */
   private static String shortened(byte[] address) {
     int[] groups = new int[address.length / 2];
     int from = -1;

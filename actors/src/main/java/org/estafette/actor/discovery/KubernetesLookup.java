@@ -20,7 +20,7 @@ final class KubernetesLookup implements AddressSource {
 
   private final String selector;
   private final Config node;
-  private @Nullable AkkaDiscovery discoverer;
+  private @Nullable AkkaDiscovery discovery;
   private String token = "";
   private boolean closed;
 
@@ -47,17 +47,17 @@ final class KubernetesLookup implements AddressSource {
     if (closed) {
       throw new LookupException("this node is ending");
     }
-    AkkaDiscovery known = discoverer;
+    AkkaDiscovery known = discovery;
     if (known != null && known.textOf(TOKEN).equals(token)) {
       return known;
     }
     if (known != null) {
       known.close();
     }
-    AkkaDiscovery anew = begin();
-    discoverer = anew;
-    token = anew.textOf(TOKEN);
-    return anew;
+    AkkaDiscovery fresh = begin();
+    discovery = fresh;
+    token = fresh.textOf(TOKEN);
+    return fresh;
   }
 
   @Override
@@ -71,8 +71,8 @@ final class KubernetesLookup implements AddressSource {
               + selector
               + ": "
               + e.getMessage()
-              + "; may this pod's service account list pods (conf/k8s/rbac.yaml), and does it run"
-              + " in Kubernetes?");
+              + "; is this pod's service account allowed to list pods (conf/k8s/rbac.yaml), and"
+              + " does it run in Kubernetes?");
     }
     TreeSet<HostPort> all = new TreeSet<>();
     for (ServiceDiscovery.ResolvedTarget target : found) {
@@ -92,8 +92,8 @@ final class KubernetesLookup implements AddressSource {
   @Override
   public synchronized void close() {
     closed = true;
-    if (discoverer != null) {
-      discoverer.close();
+    if (discovery != null) {
+      discovery.close();
     }
   }
 

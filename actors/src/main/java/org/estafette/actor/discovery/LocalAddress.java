@@ -37,7 +37,7 @@ public final class LocalAddress {
               + " be chosen; name it with --host ADDRESS");
     } catch (IOException | java.io.UncheckedIOException e) {
       throw JoinException.passing(
-          "no way from this machine to "
+          "no route from this machine to "
               + other
               + " ("
               + e.getMessage()

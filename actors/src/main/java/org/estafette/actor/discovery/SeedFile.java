@@ -16,7 +16,7 @@ record SeedFile(Path path) implements AddressSource {
     try {
       lines = UnicodeText.of(Files.readAllBytes(path)).lines().toList();
     } catch (NoSuchFileException e) {
-      throw new LookupException(path + " does not exist yet (expected a HOST:PORT a line)");
+      throw new LookupException(path + " does not exist yet (expected one HOST:PORT per line)");
     } catch (IOException e) {
       throw new LookupException(path + " cannot be read: " + e);
     }
@@ -33,12 +33,12 @@ record SeedFile(Path path) implements AddressSource {
                             + ":"
                             + number
                             + ": "
-                            + AddressSources.no(line)
-                            + " (expected a HOST:PORT a line)")));
+                            + AddressSources.notAnAddress(line)
+                            + " (expected one HOST:PORT per line)")));
       }
     }
     if (all.isEmpty()) {
-      throw new LookupException(path + " has no address in it (expected a HOST:PORT a line)");
+      throw new LookupException(path + " has no address in it (expected one HOST:PORT per line)");
     }
     return List.copyOf(all);
   }

@@ -23,23 +23,23 @@ import org.estafette.memory.Lease;
 public final class FaultInjectingSender implements FrameSender {
   private final TensorChannel channel;
   private final NodeFaults activeFaults;
-  private final FrameFaultListener fates;
-  private final ScheduledThreadPoolExecutor later;
-  private final Set<Held> held = ConcurrentHashMap.newKeySet();
+  private final FrameFaultListener listener;
+  private final ScheduledThreadPoolExecutor scheduler;
+  private final Set<DelayedFrame> delayed = ConcurrentHashMap.newKeySet();
   private final AtomicLong damaged = new AtomicLong();
   private volatile boolean closed;
 
   /** A delayed frame; it is sent or released exactly once. */
-  private final class Held implements Runnable {
+  private final class DelayedFrame implements Runnable {
     private final Endpoint to;
     private final FrameHeader frame;
     private final byte[] meta;
     private final Lease payload;
     private final long bytes;
     private final SendCallback done;
-    private final AtomicBoolean gone = new AtomicBoolean();
+    private final AtomicBoolean handled = new AtomicBoolean();
 
-    Held(
+    DelayedFrame(
         Endpoint to, FrameHeader frame, byte[] meta, Lease payload, long bytes, SendCallback done) {
       this.to = to;
       this.frame = frame;
@@ -51,8 +51,8 @@ public final class FaultInjectingSender implements FrameSender {
 
     @Override
     public void run() {
-      if (gone.compareAndSet(false, true)) {
-        held.remove(this);
+      if (handled.compareAndSet(false, true)) {
+        delayed.remove(this);
         try {
           channel.send(to, frame, meta, payload, bytes, done);
         } catch (IllegalArgumentException e) {
@@ -62,8 +62,8 @@ public final class FaultInjectingSender implements FrameSender {
       }
     }
 
-    void giveBack() {
-      if (gone.compareAndSet(false, true)) {
+    void release() {
+      if (handled.compareAndSet(false, true)) {
         payload.close();
         done.done(SendOutcome.CHANNEL_CLOSED, "held back by a fault when the node ended");
       }
@@ -72,15 +72,15 @@ public final class FaultInjectingSender implements FrameSender {
 
   /** A sender in front of that channel. */
   public FaultInjectingSender(
-      String name, TensorChannel channel, NodeFaults activeFaults, FrameFaultListener fates) {
+      String name, TensorChannel channel, NodeFaults activeFaults, FrameFaultListener listener) {
     this.channel = channel;
     this.activeFaults = activeFaults;
-    this.fates = fates;
-    this.later =
+    this.listener = listener;
+    this.scheduler =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("estafette-faults-" + name).daemon().factory());
-    later.setKeepAliveTime(1, TimeUnit.SECONDS);
-    later.allowCoreThreadTimeOut(true);
+    scheduler.setKeepAliveTime(1, TimeUnit.SECONDS);
+    scheduler.allowCoreThreadTimeOut(true);
   }
 
   @Override
@@ -88,7 +88,7 @@ public final class FaultInjectingSender implements FrameSender {
       Endpoint to, FrameHeader frame, byte[] meta, Lease payload, long bytes, SendCallback done) {
     ActiveFaults.Fate fate = activeFaults.fate(peer(frame.sender()), peer(frame.destination()));
     if (!fate.arrives()) {
-      fates.lost(frame, fate.lost());
+      listener.lost(frame, fate.lost());
       if (fate.lost().equals(ActiveFaults.CHECKSUM)) {
         // Chooses another bit each time, in header and payload alike.
         long bit = damaged.getAndIncrement() * 0x9E3779B97F4A7C15L >>> 1;
@@ -102,31 +102,33 @@ public final class FaultInjectingSender implements FrameSender {
     }
     if (fate.twice()) {
       Lease same = payload.retain();
-      fates.doubled(frame);
-      SendCallback twin =
+      listener.doubled(frame);
+      SendCallback duplicateDone =
           (outcome, detail) -> {
             if (outcome != SendOutcome.SENT) {
-              fates.lost(frame, outcome.sentence());
+              listener.lost(frame, outcome.sentence());
             }
           };
-      hold(new Held(to, frame, meta, same, bytes, twin), fate.later() + fate.again());
+      delay(
+          new DelayedFrame(to, frame, meta, same, bytes, duplicateDone),
+          fate.later() + fate.again());
     }
     if (fate.later() > 0) {
-      hold(new Held(to, frame, meta, payload, bytes, done), fate.later());
+      delay(new DelayedFrame(to, frame, meta, payload, bytes, done), fate.later());
     } else {
       channel.send(to, frame, meta, payload, bytes, done);
     }
   }
 
-  private void hold(Held frame, double seconds) {
-    held.add(frame);
+  private void delay(DelayedFrame frame, double seconds) {
+    delayed.add(frame);
     try {
-      later.schedule(frame, (long) (seconds * 1e9), TimeUnit.NANOSECONDS);
+      scheduler.schedule(frame, (long) (seconds * 1e9), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
-      frame.giveBack(); // The node is shutting down.
+      frame.release(); // The node is shutting down.
     }
     if (closed) {
-      frame.giveBack();
+      frame.release();
     }
   }
 
@@ -137,8 +139,8 @@ public final class FaultInjectingSender implements FrameSender {
   @Override
   public void close() {
     closed = true;
-    later.shutdownNow();
-    held.forEach(Held::giveBack);
-    held.clear();
+    scheduler.shutdownNow();
+    delayed.forEach(DelayedFrame::release);
+    delayed.clear();
   }
 }

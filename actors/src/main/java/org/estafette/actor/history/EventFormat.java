@@ -15,10 +15,10 @@ final class EventFormat {
 
   private EventFormat() {}
 
-  static ObjectNode write(HistoryEvent fact) {
+  static ObjectNode write(HistoryEvent event) {
     ObjectNode o = JSON.createObjectNode();
-    o.put("at", fact.at());
-    switch (fact) {
+    o.put("at", event.at());
+    switch (event) {
       case HistoryEvent.Sent f ->
           named(o, "sent", f.name()).put("base", f.base()).put("digest", hex(f.digest()));
       case HistoryEvent.Doubled f -> named(o, "doubled", f.name());
@@ -38,8 +38,8 @@ final class EventFormat {
     return o;
   }
 
-  private static ObjectNode named(ObjectNode o, String fact, PushId name) {
-    return o.put("fact", fact)
+  private static ObjectNode named(ObjectNode o, String event, PushId name) {
+    return o.put("fact", event)
         .put("run", name.run())
         .put("slot", name.slot())
         .put("life", name.incarnation())
@@ -57,8 +57,8 @@ final class EventFormat {
    */
   static HistoryEvent read(JsonNode o) throws IOException {
     double at = number(o, "at").asDouble();
-    String fact = o.path("fact").asText();
-    return switch (fact) {
+    String event = o.path("fact").asText();
+    return switch (event) {
       case "sent" -> new HistoryEvent.Sent(at, name(o), number(o, "base").asLong(), digest(o));
       case "doubled" -> new HistoryEvent.Doubled(at, name(o));
       case "lost" -> new HistoryEvent.Lost(at, name(o), o.path("why").asText());
@@ -75,7 +75,7 @@ final class EventFormat {
       case "serving" ->
           new HistoryEvent.Serving(at, number(o, "epoch").asLong(), number(o, "version").asLong());
       case "server_gone" -> new HistoryEvent.ServerGone(at);
-      default -> throw new IOException("fact=" + fact + " (expected one of schema 1)");
+      default -> throw new IOException("fact=" + event + " (expected one of schema 1)");
     };
   }
 

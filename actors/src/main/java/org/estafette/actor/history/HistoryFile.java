@@ -81,7 +81,8 @@ final class HistoryFile implements AutoCloseable {
     } catch (IOException e) {
       failure = e;
       queue.clear(); // Releases callers that wait for space.
-      LOG.error("the history is no longer written to {}, training goes on: {}", path, e.toString());
+      LOG.error(
+          "the history is no longer written to {}, training continues: {}", path, e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -55,8 +55,8 @@ public final class HistoryRecorder implements AutoCloseable {
     this.vectors = vectors;
   }
 
-  private void tell(HistoryEvent fact) {
-    file.add(EventFormat.write(fact));
+  private void append(HistoryEvent event) {
+    file.add(EventFormat.write(event));
   }
 
   /** A worker passes a message for the server to the channel. */
@@ -86,29 +86,29 @@ public final class HistoryRecorder implements AutoCloseable {
 
   /** A push was not sent; its vector has been released. */
   public void notSent(double at, Header push, String why) {
-    tell(new HistoryEvent.Lost(at, PushId.of(push), NOT_SENT + why));
+    append(new HistoryEvent.Lost(at, PushId.of(push), NOT_SENT + why));
   }
 
   /** A fault duplicates a push that was sent here. */
   public void doubled(double at, Header push) {
-    tell(new HistoryEvent.Doubled(at, PushId.of(push)));
+    append(new HistoryEvent.Doubled(at, PushId.of(push)));
   }
 
   /** Whether the event is a loss on the sender's side. */
-  static boolean notSent(HistoryEvent fact) {
-    return fact instanceof HistoryEvent.Lost lost && lost.why().startsWith(NOT_SENT);
+  static boolean notSent(HistoryEvent event) {
+    return event instanceof HistoryEvent.Lost lost && lost.why().startsWith(NOT_SENT);
   }
 
   /** A message has arrived in the server's mailbox. */
   public void received(double at, Message message) {
     if (message instanceof PseudoGradient push) {
       PushId name = PushId.of(push.header());
-      HistoryEvent fact =
+      HistoryEvent event =
           new HistoryEvent.Received(at, name, VectorDigest.of(push.delta().vector()));
       synchronized (this) {
         undecided.merge(name, 1, Integer::sum);
         last = at;
-        tell(fact);
+        append(event);
       }
     }
   }
@@ -128,11 +128,12 @@ public final class HistoryRecorder implements AutoCloseable {
       case Decision.Applied a -> {
         Header h = a.header();
         decided(PushId.of(h));
-        tell(new HistoryEvent.Applied(at, PushId.of(h), h.epoch(), a.version(), a.weight(), turn));
+        append(
+            new HistoryEvent.Applied(at, PushId.of(h), h.epoch(), a.version(), a.weight(), turn));
       }
       case Decision.Refused r -> {
         decided(PushId.of(r.header()));
-        tell(new HistoryEvent.Refused(at, PushId.of(r.header()), r.reason()));
+        append(new HistoryEvent.Refused(at, PushId.of(r.header()), r.reason()));
       }
       default -> {}
     }
@@ -144,7 +145,7 @@ public final class HistoryRecorder implements AutoCloseable {
 
   /** A server with that epoch starts to accept pushes, from the state of that version. */
   public synchronized void serving(double at, long epoch, long version) {
-    tell(new HistoryEvent.Serving(at, epoch, version));
+    append(new HistoryEvent.Serving(at, epoch, version));
   }
 
   /**
@@ -154,13 +155,13 @@ public final class HistoryRecorder implements AutoCloseable {
   public synchronized void serverGone(double at) {
     last = at;
     loseUndecided("gone with the server");
-    tell(new HistoryEvent.ServerGone(at));
+    append(new HistoryEvent.ServerGone(at));
   }
 
   private void loseUndecided(String why) {
     undecided.forEach((name, copies) -> {
       for (int i = 0; i < copies; i++) {
-        tell(new HistoryEvent.Lost(last, name, why));
+        append(new HistoryEvent.Lost(last, name, why));
       }
     });
     undecided.clear();

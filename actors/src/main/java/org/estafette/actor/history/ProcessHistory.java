@@ -18,7 +18,7 @@ import org.estafette.history.HistoryEvent;
  * @param process its name
  * @param run number of the run
  * @param oneByOne whether each push increases the version by one
- * @param facts in the order in which they were written
+ * @param events in the order in which they were written
  * @param closed whether the process closed the file; if not, it was killed or is still running, and
  *     its last events may be missing
  * @param torn whether an incomplete last line was omitted
@@ -28,7 +28,7 @@ record ProcessHistory(
     String process,
     long run,
     boolean oneByOne,
-    List<HistoryEvent> facts,
+    List<HistoryEvent> events,
     boolean closed,
     boolean torn) {
 
@@ -49,7 +49,7 @@ record ProcessHistory(
     if (lines.isEmpty()) {
       return new ProcessHistory(file, "", 0, true, List.of(), false, !whole);
     }
-    List<HistoryEvent> facts = new ArrayList<>();
+    List<HistoryEvent> events = new ArrayList<>();
     String sum = "";
     boolean closed = false;
     ObjectNode first = EventFormat.JSON.createObjectNode();
@@ -73,7 +73,7 @@ record ProcessHistory(
       } else if (line.path("fact").asText().equals("end")) {
         closed = true;
       } else {
-        facts.add(fact(file, i + 1, line));
+        events.add(event(file, i + 1, line));
       }
     }
     return new ProcessHistory(
@@ -81,7 +81,7 @@ record ProcessHistory(
         first.path("process").asText(),
         first.path("run").asLong(),
         first.path("one_by_one").asBoolean(),
-        List.copyOf(facts),
+        List.copyOf(events),
         closed,
         !whole);
   }
@@ -92,12 +92,12 @@ record ProcessHistory(
         return o;
       }
     } catch (JsonProcessingException e) {
-      throw new DamagedHistoryException(file, number, "no JSON: " + e.getOriginalMessage());
+      throw new DamagedHistoryException(file, number, "not JSON: " + e.getOriginalMessage());
     }
-    throw new DamagedHistoryException(file, number, "no JSON object");
+    throw new DamagedHistoryException(file, number, "not a JSON object");
   }
 
-  private static HistoryEvent fact(Path file, int number, JsonNode line) throws IOException {
+  private static HistoryEvent event(Path file, int number, JsonNode line) throws IOException {
     try {
       return EventFormat.read(line);
     } catch (IOException e) {

@@ -24,13 +24,13 @@ import org.estafette.history.Violation;
  * <p><b>After a crash.</b> If a sender's file was not closed, its last lines may be missing: a
  * received push that is newer than all in the file counts as sent. If a server's file was not
  * closed, pushes that had arrived but were not decided on count as lost with the server. A push
- * that never arrived is under way if no newer one of its sender has arrived or if a server ended
+ * that never arrived is in flight if no newer one of its sender has arrived or if a server ended
  * meanwhile; otherwise it is missing. Senders without any file, for example on machines whose
  * folders were not given, are assumed to have sent what arrived.
  */
 public final class RunHistory {
   private final List<ProcessHistory> processes;
-  private final List<HistoryEvent> facts = new ArrayList<>();
+  private final List<HistoryEvent> events = new ArrayList<>();
   private final Map<PushId, Copies> seen = new LinkedHashMap<>();
   private int inferred;
   private int sessions;
@@ -101,7 +101,7 @@ public final class RunHistory {
         }
       }
     }
-    if (all.stream().allMatch(p -> p.facts().isEmpty())) {
+    if (all.stream().allMatch(p -> p.events().isEmpty())) {
       throw new IOException(
           "no history in " + folders + " (expected a run with history.record = true)");
     }
@@ -114,17 +114,17 @@ public final class RunHistory {
     Map<Sender, Boolean> closed = new HashMap<>();
     List<HistoryEvent> lostBySenders = new ArrayList<>();
     for (ProcessHistory p : processes) {
-      for (HistoryEvent f : p.facts()) {
+      for (HistoryEvent f : p.events()) {
         if (f instanceof HistoryEvent.Sent s) {
           Sender sender = Sender.of(s.name());
           newest.merge(sender, s.name().sequence(), Math::max);
           closed.merge(sender, p.closed(), Boolean::logicalAnd);
           copiesOf(s.name()).sent++;
           copiesOf(s.name()).digest = s.digest();
-          facts.add(s);
+          events.add(s);
         } else if (f instanceof HistoryEvent.Doubled d) {
           copiesOf(d.name()).sent++;
-          facts.add(d);
+          events.add(d);
         } else if (HistoryRecorder.notSent(f)) {
           lostBySenders.add(f);
         }
@@ -134,37 +134,37 @@ public final class RunHistory {
     sessions = all.size();
     for (Session s : all) {
       interrupted |= !s.ended();
-      s.facts().forEach(f -> count(f));
+      s.events().forEach(f -> count(f));
     }
     infer(newest, closed);
     for (Session s : all) {
-      facts.addAll(s.facts());
+      events.addAll(s.events());
       if (!s.ended()) {
         s.undecided()
             .forEach(n -> {
               HistoryEvent.Lost gone =
                   new HistoryEvent.Lost(s.last(), n, "gone with the server's process");
               count(gone);
-              facts.add(gone);
+              events.add(gone);
             });
-        facts.add(new HistoryEvent.ServerGone(s.last()));
+        events.add(new HistoryEvent.ServerGone(s.last()));
       }
     }
     lostBySenders.forEach(f -> {
       count(f);
-      facts.add(f);
+      events.add(f);
     });
     List<PushId> underWay = underWay();
     boolean oneByOne = processes.stream().allMatch(ProcessHistory::oneByOne);
-    return verdict(underWay, HistoryChecker.check(facts, oneByOne, underWay));
+    return verdict(underWay, HistoryChecker.check(events, oneByOne, underWay));
   }
 
   private Copies copiesOf(PushId name) {
     return seen.computeIfAbsent(name, n -> new Copies());
   }
 
-  private void count(HistoryEvent fact) {
-    switch (fact) {
+  private void count(HistoryEvent event) {
+    switch (event) {
       case HistoryEvent.Received f -> {
         Copies copies = copiesOf(f.name());
         copies.received++;
@@ -186,27 +186,27 @@ public final class RunHistory {
   private void infer(Map<Sender, Long> newest, Map<Sender, Boolean> closed) {
     seen.forEach((name, copies) -> {
       Sender sender = Sender.of(name);
-      boolean lags = !closed.getOrDefault(sender, false);
+      boolean truncated = !closed.getOrDefault(sender, false);
       boolean unknown = !newest.containsKey(sender);
-      boolean newer = lags && name.sequence() >= newest.getOrDefault(sender, -1L);
+      boolean newer = truncated && name.sequence() >= newest.getOrDefault(sender, -1L);
       while (copies.sent < copies.received && (unknown || newer)) {
         copies.sent++;
         inferred++;
-        facts.add(new HistoryEvent.Sent(0, name, 0, copies.digest));
+        events.add(new HistoryEvent.Sent(0, name, 0, copies.digest));
       }
     });
   }
 
   private List<PushId> underWay() {
-    Map<Sender, Long> came = new HashMap<>();
+    Map<Sender, Long> newestReceived = new HashMap<>();
     seen.forEach((name, copies) -> {
       if (copies.received > 0) {
-        came.merge(Sender.of(name), name.sequence(), Math::max);
+        newestReceived.merge(Sender.of(name), name.sequence(), Math::max);
       }
     });
     List<PushId> underWay = new ArrayList<>();
     seen.forEach((name, copies) -> {
-      boolean last = name.sequence() >= came.getOrDefault(Sender.of(name), -1L);
+      boolean last = name.sequence() >= newestReceived.getOrDefault(Sender.of(name), -1L);
       // For pushes that arrived, the server's file has an outcome for every copy.
       for (int open = copies.sent - copies.ended; open > 0; open--) {
         if ((last || sessions > 1 || interrupted) && copies.sent > copies.received) {
@@ -221,7 +221,7 @@ public final class RunHistory {
     int applied = 0;
     int refused = 0;
     int lost = 0;
-    for (HistoryEvent f : facts) {
+    for (HistoryEvent f : events) {
       applied += f instanceof HistoryEvent.Applied ? 1 : 0;
       refused += f instanceof HistoryEvent.Refused r && seen.containsKey(r.name()) ? 1 : 0;
       lost += f instanceof HistoryEvent.Lost ? 1 : 0;
@@ -244,16 +244,16 @@ public final class RunHistory {
    * The part of a file that one server wrote.
    *
    * @param epoch of the server
-   * @param facts in order
+   * @param events in order
    * @param ended whether the end of the server was recorded
    */
-  private record Session(long epoch, List<HistoryEvent> facts, boolean ended) {
+  private record Session(long epoch, List<HistoryEvent> events, boolean ended) {
     static List<Session> of(List<ProcessHistory> processes) {
       List<Session> all = new ArrayList<>();
       for (ProcessHistory p : processes) {
         List<HistoryEvent> now = new ArrayList<>();
         long epoch = 0;
-        for (HistoryEvent f : p.facts()) {
+        for (HistoryEvent f : p.events()) {
           if (f instanceof HistoryEvent.Serving s) {
             add(all, epoch, now);
             now = new ArrayList<>();
@@ -262,7 +262,7 @@ public final class RunHistory {
           boolean ofSender = f instanceof HistoryEvent.Sent || f instanceof HistoryEvent.Doubled;
           boolean ofServer = !ofSender && !HistoryRecorder.notSent(f);
           if (ofServer && (!now.isEmpty() || f instanceof HistoryEvent.Serving)) {
-            now.add(f instanceof HistoryEvent.Applied a ? turned(a, all.size()) : f);
+            now.add(f instanceof HistoryEvent.Applied a ? withUniqueTurn(a, all.size()) : f);
           }
         }
         add(all, epoch, now);
@@ -272,26 +272,26 @@ public final class RunHistory {
     }
 
     /** Each server counts its turns from 0, so the session makes them unique. */
-    private static HistoryEvent turned(HistoryEvent.Applied a, int session) {
+    private static HistoryEvent withUniqueTurn(HistoryEvent.Applied a, int session) {
       return new HistoryEvent.Applied(
           a.at(), a.name(), a.epoch(), a.version(), a.weight(), a.turn() + ((long) session << 40));
     }
 
-    private static void add(List<Session> all, long epoch, List<HistoryEvent> facts) {
-      if (!facts.isEmpty()) {
-        boolean ended = facts.stream().anyMatch(f -> f instanceof HistoryEvent.ServerGone);
-        all.add(new Session(epoch, List.copyOf(facts), ended));
+    private static void add(List<Session> all, long epoch, List<HistoryEvent> events) {
+      if (!events.isEmpty()) {
+        boolean ended = events.stream().anyMatch(f -> f instanceof HistoryEvent.ServerGone);
+        all.add(new Session(epoch, List.copyOf(events), ended));
       }
     }
 
     double last() {
-      return facts.getLast().at();
+      return events.getLast().at();
     }
 
     /** Received pushes without a decision, one entry per copy. */
     List<PushId> undecided() {
       Map<PushId, Integer> open = new LinkedHashMap<>();
-      for (HistoryEvent f : facts) {
+      for (HistoryEvent f : events) {
         switch (f) {
           case HistoryEvent.Received r -> open.merge(r.name(), 1, Integer::sum);
           case HistoryEvent.Applied a ->

@@ -21,7 +21,7 @@ public final class UpdateMessageQueue implements MessageQueue {
 
   private final ArrayDeque<Envelope> control = new ArrayDeque<>();
   private final UpdateQueue updates;
-  private @Nullable UpdateEnvelope form;
+  private @Nullable UpdateEnvelope template;
   private long superseded;
 
   UpdateMessageQueue(UpdateQueue updates) {
@@ -34,7 +34,7 @@ public final class UpdateMessageQueue implements MessageQueue {
       control.add(envelope);
       return;
     }
-    form = message;
+    template = message;
     Update update = message.update();
     var header = update.header();
     switch (offer(update)) {
@@ -69,7 +69,7 @@ public final class UpdateMessageQueue implements MessageQueue {
       return next;
     }
     Update update = updates.poll();
-    UpdateEnvelope envelope = form;
+    UpdateEnvelope envelope = template;
     if (update == null || envelope == null) {
       return null;
     }

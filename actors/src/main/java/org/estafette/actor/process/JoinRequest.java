@@ -12,12 +12,12 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * What a process says first.
+ * The first message from a training process.
  *
  * @param tensors names and shapes of what it trains, in its own order
- * @param interactive whether somebody may think between two steps, so that none is too slow
- * @param stacks number of the signal at which it prints where its threads are; 0 for none
- * @param config JSON for the {@code config.json} beside the saved model; empty for none
+ * @param interactive whether a user drives the steps, so that they never time out
+ * @param stacks number of the signal that makes it dump its stack traces; 0 for none
+ * @param config JSON for the {@code config.json} next to the saved model; empty for none
  */
 record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String config) {
   private static final int VERSION = 1;
@@ -29,7 +29,7 @@ record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String
   /**
    * Reads the message.
    *
-   * @throws IllegalArgumentException if it is not what the protocol says
+   * @throws IllegalArgumentException if it violates the protocol
    */
   static JoinRequest read(JsonNode message) {
     int version = message.path("join").asInt();
@@ -39,7 +39,7 @@ record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String
               + message.path("join")
               + " of the protocol (expected "
               + VERSION
-              + "; is its copy of the client of this release?)");
+              + "; is its client from this release?)");
     }
     List<Tensor> tensors = new ArrayList<>();
     Set<String> names = new HashSet<>();
@@ -95,7 +95,7 @@ record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String
       wanted.put(saved.apply(spec.name()), spec);
     }
     List<String> differences = new ArrayList<>();
-    Set<String> met = new HashSet<>();
+    Set<String> matched = new HashSet<>();
     long[] offsets = new long[tensors.size()];
     for (int i = 0; i < offsets.length; i++) {
       Tensor own = tensors.get(i);
@@ -103,7 +103,7 @@ record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String
       if (spec == null) {
         differences.add(own.name() + " " + own.shape() + " is not in the run's model");
       } else {
-        met.add(spec.name());
+        matched.add(spec.name());
         offsets[i] = spec.offset();
         if (!spec.shape().equals(own.shape())) {
           differences.add(
@@ -112,7 +112,7 @@ record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String
       }
     }
     for (TensorSpec spec : layout.tensors()) {
-      if (!met.contains(spec.name())) {
+      if (!matched.contains(spec.name())) {
         differences.add(
             saved.apply(spec.name()) + " " + spec.shape() + " of the run's model is missing");
       }
@@ -120,7 +120,7 @@ record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String
     if (!differences.isEmpty()) {
       int more = differences.size() - DIFFERENCES_SHOWN;
       throw new IllegalArgumentException(
-          "trains another model than the run: "
+          "trains a different model from the run's: "
               + String.join("; ", differences.subList(0, differences.size() - Math.max(0, more)))
               + (more > 0 ? "; and " + more + " more" : ""));
     }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A process that takes part in a run: passes on commands and answers. Used by one thread at a time.
  */
 final class JoinedProcess implements AutoCloseable {
-  /** After the run's end a process may finish its own work, such as saving, for so long. */
+  /** After the run's end a process may finish its own work, such as saving, for this long. */
   private static final long END_SECONDS = 15;
 
   private final TrainingProcess process;
@@ -23,13 +23,13 @@ final class JoinedProcess implements AutoCloseable {
   private final JoinRequest request;
   private @Nullable SharedVectors vectors;
   private List<VectorParts.Part> parts = List.of();
-  private String asked = "";
+  private String lastCommand = "";
   private boolean worked;
 
   /**
    * Reads the process's first message.
    *
-   * @throws ProcessFailure if it is not what the protocol says
+   * @throws ProcessFailure if it violates the protocol
    */
   JoinedProcess(TrainingProcess process, ProcessLink link) {
     this.process = process;
@@ -41,16 +41,15 @@ final class JoinedProcess implements AutoCloseable {
     }
   }
 
-  /** What it said when it joined. */
   JoinRequest request() {
     return request;
   }
 
   /**
-   * Shares vectors with it, unless that is done.
+   * Maps the shared vectors into the process, if they are not mapped yet.
    *
    * @param saved maps tensor names of the layout to those in checkpoints
-   * @param state what it had reported last; JSON
+   * @param state the last state that it reported
    * @throws ProcessFailure if it trains other tensors than those of the layout
    */
   SharedVectors map(Layout layout, UnaryOperator<String> saved, JsonNode state) {
@@ -68,33 +67,32 @@ final class JoinedProcess implements AutoCloseable {
     vectors = shared;
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("file", shared.file().toString());
-    map.put("vectors", shared.places());
+    map.put("vectors", shared.byteOffsets());
     map.put("offsets", offsets);
     map.put("state", state);
     ask("map", map);
-    shared.hide();
+    shared.unlink();
     return shared;
   }
 
-  /** The vectors' parts. */
   List<VectorParts.Part> parts() {
     return parts;
   }
 
-  /** It has completed a round. */
+  /** Records that the process has completed a round. */
   void worked() {
     worked = true;
   }
 
   /** Sends a command and waits for the answer. */
   JsonNode ask(String command, Map<String, ?> fields) {
-    order(command, fields);
+    send(command, fields);
     return answer(Double.POSITIVE_INFINITY);
   }
 
   /** Sends a command; {@link #answer} must follow before the next one. */
-  void order(String command, Map<String, ?> fields) {
-    asked = command;
+  void send(String command, Map<String, ?> fields) {
+    lastCommand = command;
     Map<String, Object> message = new LinkedHashMap<>();
     message.put("do", command);
     message.putAll(fields);
@@ -122,12 +120,12 @@ final class JoinedProcess implements AutoCloseable {
       throw failed(Objects.requireNonNullElse(e.getMessage(), "closed its connection"));
     }
     if (answer.has("error")) {
-      throw failed("could not " + asked + ": " + answer.path("error").asText());
+      throw failed("could not " + lastCommand + ": " + answer.path("error").asText());
     }
     return answer;
   }
 
-  /** A failure of this process; it is killed. */
+  /** Kills the process and returns the failure to throw. */
   ProcessFailure failed(String what) {
     ProcessFailure failure = process.failure(what, worked);
     boolean interrupted = process.interrupted();
@@ -135,7 +133,7 @@ final class JoinedProcess implements AutoCloseable {
     return interrupted ? ProcessFailure.left(process + " was asked to end") : failure;
   }
 
-  /** Tells it to end. */
+  /** Asks the process to exit. */
   void tellEnd() {
     try {
       link.send(Map.of("do", "end", "reason", "the worker ends"));
@@ -144,7 +142,7 @@ final class JoinedProcess implements AutoCloseable {
     }
   }
 
-  /** Tells it to end, and waits. */
+  /** Asks the process to exit, and waits. */
   @Override
   public void close() {
     tellEnd();

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
  * The part of a process's output that says why it ended.
  *
  * @param reason in one line: the exception, or where it hung; empty if it printed nothing
- * @param hung whether it has printed where its threads are
+ * @param hung whether it has dumped its stack traces
  * @param lines the last ones, or the stack of the main thread
  */
 record OutputTail(String reason, boolean hung, List<String> lines) {
@@ -19,14 +19,14 @@ record OutputTail(String reason, boolean hung, List<String> lines) {
   private static final int LINES = 12;
 
   /**
-   * Reads it.
+   * Reads the end of the output file.
    *
-   * @param before length of the file when the process was started
+   * @param startOffset length of the file when the process was started
    */
-  static OutputTail of(Path output, long before) {
+  static OutputTail of(Path output, long startOffset) {
     String text;
     try (RandomAccessFile file = new RandomAccessFile(output.toFile(), "r")) {
-      long from = Math.max(before, file.length() - BYTES);
+      long from = Math.max(startOffset, file.length() - BYTES);
       byte[] end = new byte[(int) (file.length() - from)];
       file.seek(from);
       file.readFully(end);

@@ -32,7 +32,7 @@ public final class ProcessFailure extends RuntimeException {
     return new ProcessFailure(message, true, true);
   }
 
-  /** Whether the process left on purpose, so that none takes its place. */
+  /** Whether the process left on purpose, and so is not restarted. */
   public boolean orderly() {
     return orderly;
   }

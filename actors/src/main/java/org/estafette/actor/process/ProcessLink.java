@@ -20,12 +20,12 @@ import java.util.concurrent.locks.LockSupport;
 
 /** The connection to a process: one line of JSON per message. Used by one thread. */
 final class ProcessLink implements AutoCloseable {
-  private static final int LONGEST = 16 << 20;
+  private static final int MAX_LINE_BYTES = 16 << 20;
   private static final ObjectMapper JSON =
       new ObjectMapper(
           JsonFactory.builder()
               .streamReadConstraints(
-                  StreamReadConstraints.builder().maxStringLength(LONGEST).build())
+                  StreamReadConstraints.builder().maxStringLength(MAX_LINE_BYTES).build())
               .build());
 
   private final SocketChannel channel;
@@ -54,7 +54,7 @@ final class ProcessLink implements AutoCloseable {
    *
    * @param seconds at most; infinite to wait as long as it takes
    * @throws SocketTimeoutException if none comes
-   * @throws IOException if the connection ends, or the line is no JSON object
+   * @throws IOException if the connection ends, or the line is not a JSON object
    */
   JsonNode receive(double seconds) throws IOException {
     double until = System.nanoTime() + seconds * 1e9;
@@ -66,7 +66,7 @@ final class ProcessLink implements AutoCloseable {
           return parse(line.toByteArray());
         }
         line.write(b);
-        if (line.size() > LONGEST) {
+        if (line.size() > MAX_LINE_BYTES) {
           throw new IOException("a line of more than 16 MiB (expected one JSON object per line)");
         }
       }

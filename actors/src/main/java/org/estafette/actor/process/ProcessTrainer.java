@@ -22,16 +22,16 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a process take a worker's local steps, one at a time, so that pauses, faults and slow speeds
- * apply to it as to any other worker. Work on vectors that can wait is done while the process is in
- * a step.
+ * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and slow
+ * speeds apply to it as to any other worker. Work on vectors that can wait is done while the
+ * process is in a step.
  */
 final class ProcessTrainer implements LocalTrainer {
   /** A step may take this multiple of the longest earlier step, plus five timeouts. */
-  private static final double TIMES_LONGEST = 20;
+  private static final double LONGEST_STEP_FACTOR = 20;
 
   /** Timeouts allowed for the first step, which may compile the model. */
-  private static final double FIRST_STEP = 30;
+  private static final double FIRST_STEP_TIMEOUTS = 30;
 
   private static final Map<String, Integer> READ = Map.of("vector", SharedVectors.IN);
   private static final Map<String, Integer> WRITE = Map.of("vector", SharedVectors.OUT);
@@ -57,7 +57,7 @@ final class ProcessTrainer implements LocalTrainer {
 
   /**
    * @param process has mapped its vectors
-   * @param state receives what the process wants kept
+   * @param state receives the state that the process wants saved
    */
   ProcessTrainer(
       JoinedProcess process, SharedVectors vectors, TrainerPlan plan, Consumer<JsonNode> state) {
@@ -99,7 +99,7 @@ final class ProcessTrainer implements LocalTrainer {
         if (reading) {
           process.answer(Double.POSITIVE_INFINITY);
         }
-        process.order("read", read(part.command()));
+        process.send("read", read(part.command()));
         reading = true;
       }
       process.answer(Double.POSITIVE_INFINITY);
@@ -175,23 +175,23 @@ final class ProcessTrainer implements LocalTrainer {
     step.put("shards", plan.shards());
     step.put("at", at);
     long began = System.nanoTime();
-    process.order("step", step);
+    process.send("step", step);
     if (deferred != null) {
       deferred.await();
     }
-    JsonNode answer = process.answer(within());
+    JsonNode answer = process.answer(stepTimeout());
     longestStep = Math.max(longestStep, (System.nanoTime() - began) / 1e9);
     return answer;
   }
 
   /** Seconds after which a step counts as hung. */
-  private double within() {
+  private double stepTimeout() {
     if (process.request().interactive()) {
       return Double.POSITIVE_INFINITY;
     }
     return longestStep == 0
-        ? FIRST_STEP * plan.timeout()
-        : 5 * plan.timeout() + TIMES_LONGEST * longestStep;
+        ? FIRST_STEP_TIMEOUTS * plan.timeout()
+        : 5 * plan.timeout() + LONGEST_STEP_FACTOR * longestStep;
   }
 
   @Override
@@ -206,7 +206,7 @@ final class ProcessTrainer implements LocalTrainer {
     for (VectorParts.Part part : process.parts()) {
       Map<String, Integer> write = new LinkedHashMap<>(part.command());
       write.put("vector", SharedVectors.OUT);
-      process.order("write", write);
+      process.send("write", write);
       if (before != null) {
         subtract(before, v);
       }
@@ -243,7 +243,7 @@ final class ProcessTrainer implements LocalTrainer {
     process.ask("write", WRITE);
     int ofShard = shard;
     long ofStep = shardStep;
-    return later(() -> {
+    return defer(() -> {
       into.difference(base, out);
       prepare(into, ofShard, ofStep);
     });
@@ -257,7 +257,7 @@ final class ProcessTrainer implements LocalTrainer {
   @Override
   public PendingCopy bring(FlatVector x) {
     finishDeferred();
-    return later(() -> {
+    return defer(() -> {
       Float32Vector own = rebased;
       if (own == null) {
         own = Float32Vector.allocate(in.length());
@@ -276,7 +276,7 @@ final class ProcessTrainer implements LocalTrainer {
   }
 
   /**
-   * Measures parameters on the process's validation data.
+   * Evaluates parameters on the process's validation data.
    *
    * @return null if it has none
    */
@@ -288,7 +288,7 @@ final class ProcessTrainer implements LocalTrainer {
     Float32Vector evaluated = vectors.evaluated();
     if (evaluated == null) {
       throw new IllegalStateException(
-          "/dev/shm has no room for the parameters to validate (expected that of three models for"
+          "/dev/shm has no room for the parameters to validate (expected room for three models for"
               + " each process; enlarge it, or set evaluation.every = 1)");
     }
     evaluated.copyFrom(parameters);
@@ -325,7 +325,7 @@ final class ProcessTrainer implements LocalTrainer {
     process.close();
   }
 
-  private PendingCopy later(Runnable work) {
+  private PendingCopy defer(Runnable work) {
     Deferred d = new Deferred(work);
     deferred = d;
     return d;
@@ -360,7 +360,7 @@ final class ProcessTrainer implements LocalTrainer {
       return work == null;
     }
 
-    /** Gives the work up: at a run's end the shared memory may be gone already. */
+    /** Cancels the work: at a run's end the shared memory may be gone already. */
     @Override
     public void close() {
       work = null;

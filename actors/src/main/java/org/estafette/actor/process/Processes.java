@@ -38,11 +38,10 @@ public final class Processes implements AutoCloseable {
   /**
    * @param command starts a process
    * @param home folder of Estafette, whose Python client the processes can import
-   * @param folder for their output and what they want kept
+   * @param folder for their output and saved state
    * @param prefix of the files there
    * @param workers of this node, which share its cores
-   * @param devices {@code estafette.device}; of GPUs that it names, the processes see one each, in
-   *     turn
+   * @param devices {@code estafette.device}; its GPUs are assigned round-robin, one per process
    */
   public Processes(
       List<String> command, Path home, Path folder, String prefix, int workers, String devices) {
@@ -146,7 +145,7 @@ public final class Processes implements AutoCloseable {
       }
       SharedVectors vectors = process.map(plan.layout(), plan.saved(), state(index));
       LOG.info("{} trains for worker {} of this node", process, index);
-      return new ProcessTrainer(process, vectors, plan, state -> keep(index, state));
+      return new ProcessTrainer(process, vectors, plan, state -> saveState(index, state));
     } catch (ProcessFailure e) {
       if (process != null) {
         process.close();
@@ -155,7 +154,7 @@ public final class Processes implements AutoCloseable {
     }
   }
 
-  // What processes want kept.
+  // Saved state.
 
   private JsonNode state(int index) {
     try {
@@ -167,14 +166,14 @@ public final class Processes implements AutoCloseable {
     }
   }
 
-  private void keep(int index, JsonNode state) {
+  private void saveState(int index, JsonNode state) {
     Path file = file(index, ".json");
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try {
       Files.write(part, JSON.writeValueAsBytes(state));
       Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      LOG.warn("the state of worker {}'s process cannot be kept: {}", index, e.getMessage());
+      LOG.warn("the state of worker {}'s process cannot be saved: {}", index, e.getMessage());
     }
   }
 
@@ -185,10 +184,10 @@ public final class Processes implements AutoCloseable {
       closed = true;
       left = List.copyOf(starting.values());
     }
-    left.forEach(StartingProcess::giveUp);
+    left.forEach(StartingProcess::abort);
   }
 
-  /** Ends those that no trainer has; trainers end their own. */
+  /** Ends the processes that no trainer owns; trainers end their own. */
   @Override
   public void close() {
     startNoMore();

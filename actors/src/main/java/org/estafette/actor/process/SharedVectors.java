@@ -56,18 +56,18 @@ final class SharedVectors implements AutoCloseable {
   static SharedVectors create(long length) {
     long stride = (length * Float.BYTES + PAGE - 1) / PAGE * PAGE;
     // A tmpfs that fills up later would kill both processes with SIGBUS.
-    ShmCheck room = ShmCheck.of(ShmCheck.sharedMemory(), 2 * stride);
-    if (!room.enough()) {
+    ShmCheck space = ShmCheck.of(ShmCheck.sharedMemory(), 2 * stride);
+    if (!space.enough()) {
       throw ProcessFailure.lost(
           String.format(
               Locale.ROOT,
               "%s: %.0f MiB free (expected >= %.0f MiB for the parameters that a process and its"
                   + " worker exchange); enlarge it: mount -o remount,size=4g %s, or docker run"
                   + " --shm-size=4g",
-              room.place(),
-              room.freeBytes() / 1048576.0,
-              room.neededBytes() / 1048576.0,
-              room.place()),
+              space.place(),
+              space.freeBytes() / 1048576.0,
+              space.neededBytes() / 1048576.0,
+              space.place()),
           false);
     }
     Arena arena = Arena.ofShared();
@@ -103,7 +103,7 @@ final class SharedVectors implements AutoCloseable {
   }
 
   /** The byte of the file at which each vector begins. */
-  long[] places() {
+  long[] byteOffsets() {
     return new long[] {0, stride, 2 * stride};
   }
 
@@ -114,7 +114,7 @@ final class SharedVectors implements AutoCloseable {
   }
 
   /** Deletes the file's name; the memory stays until both processes have unmapped it. */
-  void hide() {
+  void unlink() {
     delete(file);
   }
 
@@ -130,7 +130,7 @@ final class SharedVectors implements AutoCloseable {
 
   @Override
   public void close() {
-    hide();
+    unlink();
     arena.close();
   }
 }

@@ -24,7 +24,7 @@ final class StartingProcess {
   }
 
   /**
-   * Starts a process that is to connect to a socket of its own.
+   * Starts a process and opens a private socket for it to connect to.
    *
    * @throws ProcessFailure if there is no such program
    */
@@ -36,7 +36,7 @@ final class StartingProcess {
       socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
       socket.bind(UnixDomainSocketAddress.of(folder.resolve("worker")));
     } catch (IOException e) {
-      throw new UncheckedIOException("no socket for a process can be opened", e);
+      throw new UncheckedIOException("cannot open a socket for the process", e);
     }
     Map<String, String> all = new LinkedHashMap<>(environment);
     all.put("ESTAFETTE_SOCKET", folder.resolve("worker").toString());
@@ -70,8 +70,8 @@ final class StartingProcess {
     return new JoinedProcess(process, link);
   }
 
-  /** Ends it; somebody who waits for it to join is told. */
-  void giveUp() {
+  /** Kills the process; a pending {@link #join} fails. */
+  void abort() {
     process.kill();
     closeSocket();
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param shards training shards of the run
  * @param preparation processes pseudo-gradients; null for none
  * @param timeout seconds that a worker waits for an answer; a process gets a multiple
- * @param trained told the steps of each round and their tokens
+ * @param trained receives each round's steps and tokens
  */
 public record TrainerPlan(
     Layout layout,

@@ -10,18 +10,18 @@ import java.util.concurrent.TimeUnit;
 final class TrainingProcess {
   private final String name;
   private final Path output;
-  private final long before;
+  private final long outputOffset;
   private final Process process;
 
-  private TrainingProcess(String name, Path output, long before, Process process) {
+  private TrainingProcess(String name, Path output, long outputOffset, Process process) {
     this.name = name;
     this.output = output;
-    this.before = before;
+    this.outputOffset = outputOffset;
     this.process = process;
   }
 
   /**
-   * Starts it.
+   * Starts the process.
    *
    * @param environment added to this process's own
    * @param output file to which its output is appended
@@ -34,11 +34,11 @@ final class TrainingProcess {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
     builder.environment().putAll(environment);
     String name = String.join(" ", command);
-    long before = output.toFile().length();
+    long outputOffset = output.toFile().length();
     try {
       Process process = builder.start();
       process.getOutputStream().close(); // It reads nothing from a terminal.
-      return new TrainingProcess(name, output, before, process);
+      return new TrainingProcess(name, output, outputOffset, process);
     } catch (IOException e) {
       throw ProcessFailure.lost(
           name + " cannot be started: " + e.getMessage() + " (expected a command after --)", false);
@@ -50,7 +50,7 @@ final class TrainingProcess {
     process.onExit().thenRun(action);
   }
 
-  /** Whether it ended as programs do that are asked to by Ctrl+C. */
+  /** Whether it exited with the status for Ctrl+C. */
   boolean interrupted() {
     return !process.isAlive() && process.exitValue() == 130;
   }
@@ -67,8 +67,8 @@ final class TrainingProcess {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    String how = process.isAlive() ? what : ending(process.exitValue());
-    OutputTail tail = OutputTail.of(output, before);
+    String how = process.isAlive() ? what : describeExit(process.exitValue());
+    OutputTail tail = OutputTail.of(output, outputOffset);
     // What a killed process printed last has nothing to do with its end.
     boolean explained = process.isAlive() ? tail.hung() : process.exitValue() == 1;
     return ProcessFailure.lost(
@@ -82,9 +82,9 @@ final class TrainingProcess {
         worked);
   }
 
-  private static String ending(int status) {
+  private static String describeExit(int status) {
     return switch (status) {
-      case 137 -> "was killed (signal 9: by someone, or by the system for want of memory)";
+      case 137 -> "was killed (signal 9: by someone, or by the system for lack of memory)";
       case 0 -> "ended before the run did";
       default ->
           status > 128 ? "was ended by signal " + (status - 128) : "ended with status " + status;
@@ -92,7 +92,7 @@ final class TrainingProcess {
   }
 
   /**
-   * Has it print where its threads are, and waits a moment.
+   * Signals the process to dump its stack traces, and waits a moment.
    *
    * @param signal that it has asked for; 0 for none
    */
@@ -104,15 +104,15 @@ final class TrainingProcess {
       new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid()).start().waitFor();
       Thread.sleep(500);
     } catch (IOException e) {
-      // The message says that it hangs, if not where.
+      // The hang is still reported, without a stack trace.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Waits for its end; if it takes longer than {@code seconds}, ends it and what it started. */
+  /** Waits for its end; if it takes longer than {@code seconds}, ends it and its descendants. */
   void end(long seconds) {
-    List<ProcessHandle> family = process.descendants().toList();
+    List<ProcessHandle> descendants = process.descendants().toList();
     try {
       if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
         process.destroy();
@@ -125,14 +125,14 @@ final class TrainingProcess {
       process.destroyForcibly();
     }
     // Processes that load data outlive a killed parent for some seconds.
-    family.forEach(ProcessHandle::destroyForcibly);
+    descendants.forEach(ProcessHandle::destroyForcibly);
   }
 
-  /** Kills it and what it started. */
+  /** Kills it and its descendants. */
   void kill() {
-    List<ProcessHandle> family = process.descendants().toList();
+    List<ProcessHandle> descendants = process.descendants().toList();
     process.destroyForcibly();
-    family.forEach(ProcessHandle::destroyForcibly);
+    descendants.forEach(ProcessHandle::destroyForcibly);
   }
 
   @Override

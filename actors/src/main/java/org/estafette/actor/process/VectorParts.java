@@ -11,14 +11,14 @@ import org.estafette.memory.Float32Vector;
  * the next.
  */
 final class VectorParts {
-  private static final long SMALLEST = 2 << 20;
-  private static final int MOST = 16;
+  private static final long MIN_PART_LENGTH = 2 << 20;
+  private static final int MAX_PARTS = 16;
 
   /** Elements {@code begin} … {@code end − 1}. */
   private record Extent(long begin, long end) {}
 
   /**
-   * Some neighbouring tensors.
+   * A range of consecutive tensors.
    *
    * @param command fields that name them in a command
    */
@@ -38,7 +38,7 @@ final class VectorParts {
   private VectorParts() {}
 
   /**
-   * Divides it into parts of similar size.
+   * Divides a vector into parts of similar size.
    *
    * @param offsets of the tensors, in the order of the process
    * @param length of the vector
@@ -46,7 +46,7 @@ final class VectorParts {
   static List<Part> of(long[] offsets, long length) {
     long[] sorted = offsets.clone();
     Arrays.sort(sorted);
-    long wanted = Math.max(SMALLEST, length / MOST);
+    long wanted = Math.max(MIN_PART_LENGTH, length / MAX_PARTS);
     List<Part> parts = new ArrayList<>();
     List<Extent> extents = new ArrayList<>();
     int first = 0;

@@ -1,6 +1,6 @@
 /**
- * Processes of the user's own that train, in PyTorch or anything else: starting them, their
- * protocol, and the trainer that hands them a worker's rounds.
+ * Users' training processes, in PyTorch or anything else: starting them, their protocol, and the
+ * trainer that hands them a worker's rounds.
  *
  * <p>May enter: sockets, shared memory, child processes. May not enter: actors, runs.
  */

@@ -49,8 +49,7 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
         + name()
         + " ("
         + ours
-        + "); install on this node a release that goes with the coordinator's, or the other way"
-        + " round";
+        + "); install compatible releases on this node and the coordinator";
   }
 
   private String name() {

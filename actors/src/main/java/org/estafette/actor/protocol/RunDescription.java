@@ -9,7 +9,7 @@ import org.estafette.channel.Endpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a joining node needs to know about the run. Every release asks for it and must be able
+ * Everything a joining node needs to know about the run. Every release asks for it and must be able
  * to read it, whatever its protocol version: fields may be added, but never changed or removed.
  * Fields that the sender does not know are null or 0.
  *

@@ -129,7 +129,7 @@ public sealed interface ServerMessage {
       implements ServerMessage, ControlMessage {}
 
   /**
-   * What a worker's newest round and its node's process show besides losses, for display only.
+   * Statistics of a worker's latest round and of its process, for display only.
    *
    * @param learningRate of its last step; NaN if unknown
    * @param gradientNorm of the last step; NaN if unknown
@@ -161,7 +161,7 @@ public sealed interface ServerMessage {
       implements ServerMessage, ControlMessage {}
 
   /**
-   * A worker's process has measured the model that it was sent.
+   * A worker's process has evaluated the model that it was sent.
    *
    * @param id of the request
    * @param measured false if the process has no validation data
@@ -177,7 +177,7 @@ public sealed interface ServerMessage {
       double accuracy,
       String failure)
       implements ServerMessage, ControlMessage {
-    /** A failure to measure. */
+    /** A failed evaluation. */
     public static Evaluated failed(int slot, int incarnation, long id, String why) {
       return new Evaluated(slot, incarnation, id, false, Double.NaN, Double.NaN, why);
     }
@@ -229,7 +229,7 @@ public sealed interface ServerMessage {
    *
    * @param version of the model
    * @param score null if it failed
-   * @param sample text that the model wrote; null if there is none
+   * @param sample generated text; null if there is none
    * @param failure why it failed; empty if it did not
    */
   record Validated(long version, @Nullable Score score, @Nullable String sample, String failure)
@@ -280,7 +280,7 @@ public sealed interface ServerMessage {
   record Change(Map<String, String> keys, String by, CompletableFuture<RunControl.Outcome> reply)
       implements Command {}
 
-  /** The time in which all workers should have paused is over. */
+  /** The timeout for all workers to pause has expired. */
   record PauseOverdue(long pause) implements ServerMessage {}
 
   /** A node's membership or reachability in the cluster has changed. */
@@ -298,7 +298,7 @@ public sealed interface ServerMessage {
     REACHABLE,
     /** It has left, or was downed. */
     REMOVED,
-    /** An intermediate state of these. */
+    /** Any other transition. */
     OTHER
   }
 }

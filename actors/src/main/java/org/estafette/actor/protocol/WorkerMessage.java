@@ -84,7 +84,7 @@ public sealed interface WorkerMessage {
    * @param live all of them, including the receiver
    */
   record LiveWorkers(long epoch, List<Address> live) implements WorkerMessage, ControlMessage {
-    /** So many addresses, compressed, fit into a frame of the transport with some to spare. */
+    /** This many compressed addresses fit into one transport frame, with room to spare. */
     public static final int MOST = 4_000;
   }
 
@@ -128,7 +128,7 @@ public sealed interface WorkerMessage {
   /** The worker's parameters could not be passed to the channel. */
   record ParametersNotSent(ParametersWanted wanted, String reason) implements WorkerMessage {}
 
-  /** The worker had been given up as lost but is still running: it must register again. */
+  /** The worker was removed as lost but is still running: it must register again. */
   record RegisterAgain() implements WorkerMessage, ControlMessage {}
 
   /** An update has arrived for a worker whose mailbox has a policy. */
@@ -207,9 +207,9 @@ public sealed interface WorkerMessage {
   record Ready() implements WorkerMessage {}
 
   /**
-   * The ordered steps are done.
+   * The assigned steps are done.
    *
-   * @param registration the worker's registration in which they were ordered
+   * @param registration the worker's registration in which they were assigned
    * @param goesOn whether the next round has begun
    */
   record RoundDone(
@@ -221,12 +221,12 @@ public sealed interface WorkerMessage {
       boolean goesOn)
       implements WorkerMessage {}
 
-  /** A provisional round was given up; {@code result} covers the steps that were taken. */
+  /** A provisional round was abandoned; {@code result} covers the steps that were taken. */
   record RoundDropped(int registration, long round, TrainedRound result, String why)
       implements WorkerMessage {}
 
   /**
-   * The trainer has measured a model.
+   * The trainer has evaluated a model.
    *
    * @param id of the request
    * @param score null if it has no validation data, or failed

@@ -23,8 +23,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes checkpoints while the training goes on, one at a time: at the configured interval and on
- * request. Used by the actor's thread.
+ * Writes checkpoints in the background, one at a time: at the configured interval and on request.
+ * Used by the actor's thread.
  */
 final class CheckpointScheduler {
   private final ActorContext<ServerMessage> context;
@@ -35,7 +35,7 @@ final class CheckpointScheduler {
   private final List<CompletableFuture<Outcome>> requests = new ArrayList<>();
   private final List<CompletableFuture<Outcome>> beingWritten = new ArrayList<>();
   private boolean due;
-  private boolean underWay;
+  private boolean inProgress;
   private long savedVersion;
   private @Nullable Path newest;
   private String failure = "";
@@ -61,7 +61,7 @@ final class CheckpointScheduler {
   }
 
   void intervalOver() {
-    due |= !underWay && setup.monitor().now().version() != savedVersion;
+    due |= !inProgress && setup.monitor().now().version() != savedVersion;
   }
 
   /** Completes {@code reply} when the next checkpoint is written. */
@@ -71,17 +71,17 @@ final class CheckpointScheduler {
   }
 
   boolean due() {
-    return due && !underWay;
+    return due && !inProgress;
   }
 
-  boolean underWay() {
-    return underWay;
+  boolean inProgress() {
+    return inProgress;
   }
 
   /** Copies the state now, and writes the copy on another thread. */
   void write(ServerState live) {
     due = false;
-    underWay = true;
+    inProgress = true;
     CrashInjection.reached(CrashInjection.SAVING);
     beingWritten.addAll(requests);
     requests.clear();
@@ -118,12 +118,12 @@ final class CheckpointScheduler {
         && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    String said = cause.getMessage();
-    return cause instanceof IOException && said != null ? said : cause.toString();
+    String message = cause.getMessage();
+    return cause instanceof IOException && message != null ? message : cause.toString();
   }
 
   void done(ServerMessage.CheckpointDone m) {
-    underWay = false;
+    inProgress = false;
     CrashInjection.reached(CrashInjection.SAVED);
     newest = m.path();
     failure = m.failure();
@@ -134,15 +134,15 @@ final class CheckpointScheduler {
       outcome = new Outcome.Done(newest.toString());
     } else {
       setup.log().notSaved(failure);
-      context.getLog().error("checkpoint not written, training goes on: {}", failure);
+      context.getLog().error("checkpoint not written, training continues: {}", failure);
       outcome = new Outcome.Failed("the checkpoint could not be written: " + failure);
     }
     beingWritten.forEach(reply -> reply.complete(outcome));
     beingWritten.clear();
   }
 
-  /** The end of the run for that reason, with what became of the newest checkpoint. */
-  RunResult ending(String reason) {
+  /** The run's result, including the outcome of the latest checkpoint. */
+  RunResult result(String reason) {
     return new RunResult(reason, newest, failure);
   }
 }

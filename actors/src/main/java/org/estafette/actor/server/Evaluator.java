@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Computes validation scores, one after the other, on a device model of its own. */
+/** Computes validation scores, one at a time, on its own copy of the model. */
 final class Evaluator implements ModelEvaluator {
   private static final Logger LOG = LoggerFactory.getLogger(Evaluator.class);
 
-  /** Of the time, for texts: on a processor they take it from the workers. */
-  private static final double WRITING = 0.02;
+  /** Maximum share of time for generating text, which competes with the workers on a CPU. */
+  private static final double SAMPLING_SHARE = 0.02;
 
-  private final TimeShare writing = new TimeShare(WRITING, System::nanoTime);
+  private final TimeShare sampling = new TimeShare(SAMPLING_SHARE, System::nanoTime);
   private final RunFactory factory;
   private final Executor executor;
   private @Nullable DeviceTrainer trainer;
@@ -44,7 +44,6 @@ final class Evaluator implements ModelEvaluator {
         executor);
   }
 
-  /** Scores them on the calling thread. */
   private synchronized Validation validate(
       FlatVector parameters, RunConfig.Evaluation plan, boolean last) {
     if (closed) {
@@ -57,19 +56,19 @@ final class Evaluator implements ModelEvaluator {
     }
     t.load(parameters);
     Score score = t.score(plan.batches());
-    return new Validation(score, last || writing.left() ? sample(t, plan.sample()) : null);
+    return new Validation(score, last || sampling.left() ? sample(t, plan.sample()) : null);
   }
 
-  /** The validation counts even if the model cannot write. */
+  /** The validation counts even if sampling fails. */
   private @Nullable String sample(DeviceTrainer t, int tokens) {
-    writing.start();
+    sampling.start();
     try {
       return TextSampler.write(t, factory.dataset().tokenizer(), tokens, factory.config().seed());
     } catch (RuntimeException e) {
-      LOG.warn("no sample of the model's text", e);
+      LOG.warn("could not generate a text sample", e);
       return null;
     } finally {
-      writing.stop();
+      sampling.stop();
     }
   }
 

@@ -5,9 +5,9 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.PeerId;
 
-/** What the run's actor tells the part that injects faults, where a run has one. */
+/** Callbacks from the run's actor to fault injection. */
 public interface FaultHooks {
-  /** Of a run without faults. */
+  /** For a run without faults. */
   FaultHooks NONE = new FaultHooks() {};
 
   /** The actor is up; {@code me} takes messages about faults. */
@@ -25,7 +25,7 @@ public interface FaultHooks {
   /** A worker's node has reported what a fault did there. */
   default void reported(ServerMessage.FaultReport report) {}
 
-  /** Blocks the calling actor for so long, or until the node ends. */
+  /** Blocks the calling actor for this long, or until the node ends. */
   default void freeze(double seconds) {}
 
   /** Kills the server's process. */

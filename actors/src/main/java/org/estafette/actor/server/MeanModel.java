@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MeanModel implements ModelSource {
   /** How long to wait for the last parameters of a run that was stopped. */
-  private static final Duration LAST_ANSWERS = Duration.ofSeconds(20);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
   private static final String GATHER = "gather";
 
@@ -50,15 +50,15 @@ final class MeanModel implements ModelSource {
   private final PeerGroup peers;
   private final PeerPaces paces;
   private final Map<Integer, Long> rounds = new HashMap<>();
-  private long asked;
+  private long lastRequestId;
   private long budget;
   private boolean finished;
   private String ending = "";
 
-  /** The answers that are awaited; null if nobody was asked. */
+  /** The pending request for parameters; null if there is none. */
   private @Nullable ParameterCollection collection;
 
-  /** At the end, the round of which all parameters are to be; rounds after it do not count. */
+  /** The round from which the final parameters are taken; later rounds do not count. */
   private long lastRound = -1;
 
   /** Whether workers have completed rounds since they answered. */
@@ -91,11 +91,11 @@ final class MeanModel implements ModelSource {
       parameters
           .vector()
           .copyFrom(Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS)));
-      take(parameters);
+      setMean(parameters);
     } else if (!setup.factory().seeded()) {
       Lease parameters = setup.port().lease();
       parameters.vector().copyFrom(setup.factory().initialParameters());
-      take(parameters); // For the workers: they cannot make them.
+      setMean(parameters); // Workers cannot derive them from the seed.
     }
   }
 
@@ -164,7 +164,7 @@ final class MeanModel implements ModelSource {
         new RoundReport(m.steps(), m.tokens(), m.seconds(), m.meanLoss(), m.shard());
     decided(
         new Decision.Mixed(worker, report, m.round(), m.fresh(), m.held(), m.mass(), m.spread()));
-    finished = usedUp();
+    finished = budgetExhausted();
     paces.finished(worker, report, workers.all().size(), now()).forEach(this::tell);
   }
 
@@ -234,14 +234,14 @@ final class MeanModel implements ModelSource {
   }
 
   /**
-   * Asks all workers for their parameters. Where they train in rounds, all are to be of one round:
-   * the next that nobody has completed, or at the end the newest that somebody has. Asynchronous
-   * workers, and those of a run that is paused or was stopped, send what they have.
+   * Asks all workers for their parameters. Synchronous workers all answer after the same round: the
+   * first that none has completed or, at the end, the latest that any has. Asynchronous workers,
+   * and those of a run that is paused or was stopped, send what they have.
    */
   private void gather(boolean last) {
     boolean stopped = last && !ending.equals(RunActor.FINISHED);
     boolean now = stopped || pausable.paused() || setup.factory().asynchronousPeers();
-    ParameterCollection c = new ParameterCollection(++asked, !now, workers.all());
+    ParameterCollection c = new ParameterCollection(++lastRequestId, !now, workers.all());
     collection = c;
     long newest = rounds.values().stream().mapToLong(Long::longValue).max().orElse(0);
     long common = last ? newest : newest + 1;
@@ -251,7 +251,7 @@ final class MeanModel implements ModelSource {
       long round = now ? 0 : Math.min(common, reached + 2);
       w.actor().tell(new WorkerMessage.ParametersWanted(c.id(), round));
     }
-    Duration timeout = stopped ? LAST_ANSWERS : config.workers().timeout();
+    Duration timeout = stopped ? STOP_TIMEOUT : config.workers().timeout();
     pausable.start(GATHER, new ServerMessage.TimerDue(GATHER), timeout.toNanos() / 1e9);
     closeCollection();
   }
@@ -264,7 +264,7 @@ final class MeanModel implements ModelSource {
     }
   }
 
-  /** Takes the mean where all answers are in. */
+  /** Computes the mean once all answers have arrived. */
   private void closeCollection() {
     ParameterCollection complete = collection;
     if (complete == null || !complete.missing().isEmpty()) {
@@ -287,12 +287,12 @@ final class MeanModel implements ModelSource {
     answered = result != null;
     if (result != null) {
       monitor.consensus(now(), result.consensus());
-      take(result.mean());
+      setMean(result.mean());
     }
   }
 
-  /** Makes this the model; the lease passes. */
-  private void take(Lease parameters) {
+  /** Replaces the model and takes over the lease. */
+  private void setMean(Lease parameters) {
     if (mean != null) {
       mean.close();
     }
@@ -317,7 +317,7 @@ final class MeanModel implements ModelSource {
             now.localSteps(),
             now.tokens(),
             0,
-            usedUp(),
+            budgetExhausted(),
             progress,
             records,
             List.of(),
@@ -332,7 +332,7 @@ final class MeanModel implements ModelSource {
 
   // Budget and end.
 
-  private boolean usedUp() {
+  private boolean budgetExhausted() {
     return monitor.now().localSteps() >= budget;
   }
 

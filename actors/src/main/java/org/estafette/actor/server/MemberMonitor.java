@@ -12,16 +12,16 @@ import org.estafette.actor.control.RunEventLog;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 
-/** Records changes of the cluster's membership, and tells why the workers of a node are gone. */
+/** Records changes of the cluster's membership, and determines why a node's workers are gone. */
 final class MemberMonitor {
   private final Address self;
   private final RunEventLog log;
 
   /**
-   * Akka recommends to wait 7 s for the members' agreement among 5 nodes and 10 s among 10. With
-   * quick detection they have 2 s, but gossip five times as often.
+   * Akka recommends a stable-after of 7 s for 5 nodes and 10 s for 10. Quick detection allows 2 s,
+   * but gossips five times as often.
    */
-  private static final int MOST_FOR_QUICK = 10;
+  private static final int MAX_NODES_FOR_QUICK = 10;
 
   private final boolean quick;
   private final Set<Address> others = new HashSet<>();
@@ -40,14 +40,14 @@ final class MemberMonitor {
     }
 
     /** As the worker itself reports it. */
-    static Cause told(ServerMessage.Deregister m) {
+    static Cause reported(ServerMessage.Deregister m) {
       String failure = m.failure();
       return failure == null ? LEFT : new Cause("its actor failed: " + failure, false);
     }
   }
 
   /**
-   * @param quick whether the cluster gives up silent nodes quickly
+   * @param quick whether the cluster downs unreachable nodes quickly
    */
   MemberMonitor(ActorContext<ServerMessage> context, RunEventLog log, boolean quick) {
     this.quick = quick;
@@ -93,7 +93,7 @@ final class MemberMonitor {
     String node = text(m.node());
     switch (m.event()) {
       case UP -> {
-        // Another process than the one that had this address before.
+        // A new process may be reusing the address.
         leaving.remove(m.node());
         unreachable.remove(m.node());
         others.add(m.node());
@@ -125,18 +125,18 @@ final class MemberMonitor {
     }
   }
 
-  /** A warning if silent nodes are given up before that many nodes can agree on who is there. */
+  /** A warning if this many nodes cannot agree on membership before one is downed. */
   static String tooManyForQuick(int nodes) {
-    return nodes <= MOST_FOR_QUICK
+    return nodes <= MAX_NODES_FOR_QUICK
         ? ""
         : "cluster.failure-detection=quick with "
             + nodes
             + " nodes (expected at most "
-            + MOST_FOR_QUICK
+            + MAX_NODES_FOR_QUICK
             + "): a short interruption may end them all; restart with \"patient\"";
   }
 
-  /** Why a worker is gone that has not reported it; what is known of its node. */
+  /** Infers from its node's state why a worker disappeared without deregistering. */
   Cause cause(RegisteredWorker worker) {
     Address node = worker.actor().path().address();
     if (leaving.contains(node)) {

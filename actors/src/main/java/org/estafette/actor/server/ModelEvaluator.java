@@ -5,13 +5,13 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** Measures a run's model on validation data. */
+/** Evaluates a run's model on validation data. */
 interface ModelEvaluator extends AutoCloseable {
   /**
    * Scores these parameters; takes over the lease. Completes with null if nobody has validation
    * data.
    *
-   * @param plan how much; processes of the user's own decide that themselves
+   * @param plan how much to evaluate; users' training processes ignore it
    * @param last whether these are the run's final parameters
    */
   CompletionStage<@Nullable Validation> validate(

@@ -24,7 +24,7 @@ interface ModelSource extends AutoCloseable {
   /** A worker has left, or was lost. It is no longer in the registry. */
   void left(RegisteredWorker worker);
 
-  /** Handles what the {@link RunActor} does not handle itself. Owns the updates in it. */
+  /** Handles a message that the {@link RunActor} does not handle itself. Owns the updates in it. */
   void on(ServerMessage message);
 
   /** Whether the token budget is used up. */
@@ -39,21 +39,21 @@ interface ModelSource extends AutoCloseable {
   /** Releases a worker from quarantine. */
   RunControl.Outcome release(ServerMessage.ReleaseWorker request);
 
-  /** Whether nothing would be missing in a checkpoint, such as pushes of an open round. */
+  /** Whether a checkpoint would be complete now; not while an open round holds pushes. */
   boolean atRest();
 
   /**
-   * The model and what is saved with it, up to date; vectors are live. Null where workers have to
-   * be asked for it: then they are asked, and it is there after one of the next messages.
+   * The current state; its vectors are not copies. If it must first be gathered from the workers,
+   * requests it and returns null until they have answered.
    *
-   * @param now whether to ask workers for what they have now where the run is paused within a round
+   * @param now whether to take the workers' current parameters if the run is paused mid-round
    */
   @Nullable ServerState current(boolean now);
 
   /** Ends training and dismisses the workers, unless they may still have to evaluate the model. */
   void end(String reason);
 
-  /** Whether {@link #last} is there, after {@link #end}. */
+  /** Whether {@link #last} is available, after {@link #end}. */
   boolean ended();
 
   /** The final model; null if there is none. */

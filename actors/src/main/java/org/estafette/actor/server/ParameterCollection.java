@@ -17,7 +17,7 @@ final class ParameterCollection implements AutoCloseable {
   private final ParameterMean mean = new ParameterMean();
 
   /**
-   * @param id identifies the question in its answers
+   * @param id identifies the request in its answers
    * @param awaitsRound whether workers answer only after a certain round
    */
   ParameterCollection(long id, boolean awaitsRound, Collection<RegisteredWorker> asked) {

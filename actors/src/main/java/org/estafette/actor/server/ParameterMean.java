@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mean x̄ of the workers' parameters and their consensus distance Ξ, computed in one pass with
  * two vectors. Sums run over differences to the first worker's parameters, which keeps precision
- * where the workers nearly agree.
+ * when the workers nearly agree.
  */
 final class ParameterMean implements AutoCloseable {
   private @Nullable Lease reference;
@@ -59,7 +59,7 @@ final class ParameterMean implements AutoCloseable {
       sum.close();
       sum = null;
     }
-    // Rounding may make it slightly negative where all agree.
+    // Rounding may make it slightly negative when all agree.
     return new Result(mean, Math.sqrt(Math.max(0, variance)), count);
   }
 

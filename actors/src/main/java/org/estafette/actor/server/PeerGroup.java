@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * where a new worker gets its first parameters. Used by the actor's thread.
  */
 final class PeerGroup {
-  /** Workers of a node that is unreachable for so long are removed; they may register again. */
+  /** Workers of a node that is unreachable for this long are removed; they may register again. */
   private static final Duration UNREACHABLE = Duration.ofSeconds(10);
 
   private static final String START = "start";
@@ -68,12 +68,12 @@ final class PeerGroup {
     }
   }
 
-  /** Higher after each change of who is live. */
+  /** Incremented whenever the set of live workers changes. */
   long epoch() {
     return epoch;
   }
 
-  /** Whether workers exchange models: all were there, or the others were not waited for. */
+  /** Whether workers exchange models: all have registered, or the wait has timed out. */
   boolean started() {
     return started;
   }
@@ -89,8 +89,7 @@ final class PeerGroup {
       context
           .getLog()
           .warn(
-              "workers={} (expected {}): the run begins without the others, who join when they"
-                  + " come",
+              "workers={} (expected {}): starting without the others, which can join later",
               workers.all().size(),
               config.workers().count());
       start();

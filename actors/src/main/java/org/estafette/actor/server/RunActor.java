@@ -30,15 +30,14 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor that every run has once, with or without a server: registers workers, has the model
- * validated and saved, answers commands, and ends the run. The model itself comes from a {@link
- * ModelSource}.
+ * The central actor of a run, with or without a server: registers workers, has the model validated
+ * and saved, answers commands, and ends the run. The model itself comes from a {@link ModelSource}.
  *
  * <p>Runs as a cluster singleton. Its epoch is claimed in the checkpoint folder, so that writes of
  * an earlier instance are refused.
  */
 public final class RunActor extends AbstractBehavior<ServerMessage> {
-  /** Why a run ends whose token budget is used up. */
+  /** The reason given when a run has used up its token budget. */
   public static final String FINISHED = "finished";
 
   /** Prefix of the reason given for a run that was stopped by a command. */
@@ -52,15 +51,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final WorkerRegistry workers;
   private final MemberMonitor nodes;
   private final ModelSource model;
-  private final @Nullable WorkerEvaluator byWorkers;
+  private final @Nullable WorkerEvaluator workerEvaluator;
   private final ValidationScheduler validations;
   private final CheckpointScheduler checkpoints;
   private final UpdateSink sink;
 
-  /** Why the run ends; empty while it goes on. */
+  /** Why the run ends; empty until then. */
   private String ending = "";
 
-  /** The budget of local steps, where it follows from what processes report; 0 before. */
+  /** The budget of local steps as derived from training processes' reports; 0 until then. */
   private long measuredBudget;
 
   private boolean validatedLast;
@@ -110,14 +109,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .getSystem()
             .dispatchers()
             .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
-    this.byWorkers =
+    this.workerEvaluator =
         setup.factory().measuredByWorkers() ? new WorkerEvaluator(context, setup, workers) : null;
     this.validations =
         new ValidationScheduler(
             context,
             setup,
             config,
-            byWorkers == null ? new Evaluator(setup.factory(), io) : byWorkers);
+            workerEvaluator == null ? new Evaluator(setup.factory(), io) : workerEvaluator);
     this.checkpoints = new CheckpointScheduler(context, timers, setup, config, io);
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
     setup.port().register(PeerId.SERVER, sink);
@@ -171,12 +170,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       }
       case ServerMessage.Gone m -> gone(m.worker(), m.incarnation(), null);
       case ServerMessage.Deregister m ->
-          gone(PeerId.worker(m.slot()), m.incarnation(), MemberMonitor.Cause.told(m));
+          gone(PeerId.worker(m.slot()), m.incarnation(), MemberMonitor.Cause.reported(m));
       case ServerMessage.Died m ->
           gone(workers.find(m.key()), MemberMonitor.Cause.died(m.status()));
       case ServerMessage.Evaluated m -> {
-        if (byWorkers != null) {
-          byWorkers.on(m);
+        if (workerEvaluator != null) {
+          workerEvaluator.on(m);
         }
       }
       case ServerMessage.Telemetry m -> telemetry(m);
@@ -194,7 +193,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     return over ? Behaviors.stopped() : this;
   }
 
-  /** After each message: does what has become due by it. */
+  /** After each message: starts any work that has become due. */
   private void runDueWork() {
     if (ending.isEmpty()) {
       setup.faults().version(monitor.now().version());
@@ -212,8 +211,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   }
 
   /**
-   * Where only the processes that train know the tokens of a step, converts the token budget to
-   * steps by what they have reported so far.
+   * If only the training processes know the tokens per step, converts the token budget to steps
+   * using their reports so far.
    */
   private boolean tokensUsedUp() {
     RunMonitor.Snapshot now = monitor.now();
@@ -297,8 +296,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       getContext().getLog().info("{} (incarnation {}) is gone: {}", id, incarnation, cause.text());
     }
     model.left(worker);
-    if (byWorkers != null) {
-      byWorkers.left(worker);
+    if (workerEvaluator != null) {
+      workerEvaluator.left(worker);
     }
   }
 
@@ -316,7 +315,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private RunDescription description() {
     return RunDescription.of(
         setup.run(),
-        // As at the start: workers that join later plan the same learning rates as the others.
+        // The initial configuration, so that late joiners use the same learning-rate schedule.
         setup.factory().config(),
         setup.port().endpoint(),
         setup.port().keys(),
@@ -375,7 +374,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
   }
 
-  // The end.
+  // Shutdown.
 
   private void end(String reason) {
     if (!ending.isEmpty()) {
@@ -388,30 +387,30 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     model.end(reason);
   }
 
-  /** Validates the final model where the budget is used up, saves it, and completes the result. */
+  /** Validates the final model if the budget is used up, saves it, and completes the result. */
   private void conclude() {
     if (over || !model.ended()) {
       return;
     }
     ServerState last = model.last();
     if (ending.equals(FINISHED)) {
-      if (!validations.underWay() && !validatedLast && last != null) {
+      if (!validations.inProgress() && !validatedLast && last != null) {
         validatedLast = true;
         validations.start(last, true);
       }
-      if (validations.underWay()) {
+      if (validations.inProgress()) {
         return; // The last checkpoint counts the time of the last validation.
       }
     }
-    if (!checkpoints.underWay() && !savedLast && last != null) {
+    if (!checkpoints.inProgress() && !savedLast && last != null) {
       savedLast = true;
       checkpoints.write(last);
     }
-    if (!checkpoints.underWay()) {
+    if (!checkpoints.inProgress()) {
       over = true;
       workers.dismiss(ending);
       setup.live().ended(ending);
-      setup.result().complete(checkpoints.ending(ending));
+      setup.result().complete(checkpoints.result(ending));
     }
   }
 

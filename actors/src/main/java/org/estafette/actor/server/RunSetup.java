@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoints of the run
  * @param resume state to resume from; null for a new run
  * @param live status of the run, for display
- * @param clock the run's
+ * @param clock the run's clock
  * @param faults the fault injection of the run
  * @param home name and folder of the run
  * @param epoch claimed for this actor; writes and messages of earlier ones are refused

@@ -44,7 +44,7 @@ final class ServerModel implements ModelSource {
   private final Server server;
   private final Effects effects = new ServerEffects();
   private final @Nullable UpdateMessageQueue mailbox;
-  private boolean strangerJoined;
+  private boolean unregisteredJoined;
   private boolean ended;
 
   ServerModel(
@@ -69,7 +69,7 @@ final class ServerModel implements ModelSource {
                     ? setup.factory().initialParameters()
                     : Float32Vector.allocate(setup.factory().layout().length()));
     if (resume != null) {
-      // A run that had used up its budget goes on where the budget was raised since.
+      // A finished run continues if its budget has been raised.
       boolean finished = resume.finished() && resume.localSteps() >= setup.factory().budget();
       try {
         int shards = setup.factory().dataset().shards();
@@ -172,7 +172,7 @@ final class ServerModel implements ModelSource {
             m.epoch(),
             m.version(),
             m.diverged());
-    // Null from releases that do not tell.
+    // Null from releases that do not report codecs.
     List<String> codecs = m.codecs() == null ? List.of() : m.codecs();
     return new Pull(h, m.secondsPerStep(), m.diverged() != 0, codecs);
   }
@@ -199,8 +199,8 @@ final class ServerModel implements ModelSource {
     if (mailbox != null) {
       mailbox.advancedTo(server.counter());
     }
-    if (strangerJoined) {
-      strangerJoined = false;
+    if (unregisteredJoined) {
+      unregisteredJoined = false;
       peersChanged();
     }
   }
@@ -305,7 +305,7 @@ final class ServerModel implements ModelSource {
     return setup.clock().getAsDouble();
   }
 
-  /** Turns what the participant does into frames, timers and records. */
+  /** Turns the participant's effects into frames, timers and records. */
   private final class ServerEffects implements Effects {
     @Override
     public void send(PeerId to, Message message) {
@@ -382,7 +382,7 @@ final class ServerModel implements ModelSource {
         case Decision.Joined j -> {
           context.getLog().info("{}", decision);
           // A message that outlived its sender. Nobody would ever report this worker as gone.
-          strangerJoined |= workers.find(j.worker()) == null;
+          unregisteredJoined |= workers.find(j.worker()) == null;
         }
         case Decision.Left l -> context.getLog().info("{}", decision);
         case Decision.Refused r ->

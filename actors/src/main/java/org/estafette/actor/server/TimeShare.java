@@ -2,7 +2,7 @@ package org.estafette.actor.server;
 
 import java.util.function.LongSupplier;
 
-/** Keeps work that people like to see, but no run needs, to a small share of the time. */
+/** Limits optional work to a small share of the time. */
 final class TimeShare {
   private final double share;
   private final LongSupplier nanos;
@@ -24,12 +24,10 @@ final class TimeShare {
     return spent <= share * (nanos.getAsLong() - began);
   }
 
-  /** The work begins. */
   void start() {
     started = nanos.getAsLong();
   }
 
-  /** The work is done. */
   void stop() {
     spent += nanos.getAsLong() - started;
   }

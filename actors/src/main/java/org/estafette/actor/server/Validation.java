@@ -6,6 +6,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a validation.
  *
- * @param sample text that the model wrote; null if it writes none
+ * @param sample generated text; null if there is none
  */
 record Validation(Score score, @Nullable String sample) {}

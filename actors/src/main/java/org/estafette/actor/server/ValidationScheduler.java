@@ -8,8 +8,8 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 
 /**
- * Validates the model while the training goes on, one validation at a time, each time that the
- * configured share of the token budget is used up. Used by the actor's thread.
+ * Validates the model in the background, one validation at a time, each time that the configured
+ * share of the token budget is used up. Used by the actor's thread.
  */
 final class ValidationScheduler implements AutoCloseable {
   private final ActorContext<ServerMessage> context;
@@ -17,7 +17,7 @@ final class ValidationScheduler implements AutoCloseable {
   private final LiveConfig config;
   private final ModelEvaluator evaluator;
   private boolean due;
-  private boolean underWay;
+  private boolean inProgress;
   private long next;
 
   ValidationScheduler(
@@ -38,15 +38,15 @@ final class ValidationScheduler implements AutoCloseable {
   }
 
   boolean due() {
-    if (!underWay && setup.monitor().now().tokens() >= next) {
+    if (!inProgress && setup.monitor().now().tokens() >= next) {
       startInterval();
       due = true;
     }
-    return due && !underWay;
+    return due && !inProgress;
   }
 
-  boolean underWay() {
-    return underWay;
+  boolean inProgress() {
+    return inProgress;
   }
 
   /**
@@ -56,7 +56,7 @@ final class ValidationScheduler implements AutoCloseable {
    */
   void start(ServerState state, boolean last) {
     due = false;
-    underWay = true;
+    inProgress = true;
     Lease copy = setup.port().lease();
     copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
     context.pipeToSelf(
@@ -70,14 +70,14 @@ final class ValidationScheduler implements AutoCloseable {
   }
 
   void done(ServerMessage.Validated m) {
-    underWay = false;
+    inProgress = false;
     if (m.score() == null && m.failure().isEmpty()) {
       context.getLog().debug("no worker has validation data");
     } else if (m.score() != null) {
       setup.monitor().validated(setup.clock().getAsDouble(), m.score(), m.sample());
       context.getLog().debug("validation {} at version {}", m.score(), m.version());
     } else {
-      context.getLog().error("validation failed, training goes on: {}", m.failure());
+      context.getLog().error("validation failed, training continues: {}", m.failure());
     }
   }
 

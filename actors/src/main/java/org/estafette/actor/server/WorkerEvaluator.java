@@ -23,21 +23,21 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a model measured by the processes that train it, where nobody else can compute it: sends the
- * parameters to one worker after another until one has validation data. Workers take turns, because
- * it costs them time. Used by the actor's thread.
+ * Evaluates a model that only the training processes can compute: sends the parameters to one
+ * worker after another until one has validation data. Workers take turns, because it costs them
+ * time. Used by the actor's thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
-  /** Timeouts allowed for a worker's answer. */
+  /** Time allowed for an answer, in multiples of the worker timeout. */
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
   private final RunSetup setup;
   private final WorkerRegistry workers;
-  private final Set<RegisteredWorker> unable = new HashSet<>();
+  private final Set<RegisteredWorker> withoutData = new HashSet<>();
 
   /** The last request to each worker. */
-  private final Map<PeerId, Long> turns = new HashMap<>();
+  private final Map<PeerId, Long> lastRequests = new HashMap<>();
 
   private @Nullable Request request;
   private long sent;
@@ -64,11 +64,11 @@ final class WorkerEvaluator implements ModelEvaluator {
   }
 
   private void ask(Lease parameters, CompletableFuture<@Nullable Validation> result) {
-    unable.retainAll(workers.all());
+    withoutData.retainAll(workers.all());
     RegisteredWorker worker =
         workers.all().stream()
-            .filter(w -> !unable.contains(w))
-            .min(Comparator.comparingLong(w -> turns.getOrDefault(w.id(), 0L)))
+            .filter(w -> !withoutData.contains(w))
+            .min(Comparator.comparingLong(w -> lastRequests.getOrDefault(w.id(), 0L)))
             .orElse(null);
     if (worker == null) {
       parameters.close();
@@ -76,7 +76,7 @@ final class WorkerEvaluator implements ModelEvaluator {
       return;
     }
     long id = ++sent;
-    turns.put(worker.id(), id);
+    lastRequests.put(worker.id(), id);
     Duration timeout = setup.factory().config().workers().timeout().multipliedBy(TIMEOUTS);
     ServerMessage.Evaluated none =
         ServerMessage.Evaluated.failed(
@@ -114,12 +114,12 @@ final class WorkerEvaluator implements ModelEvaluator {
       r.parameters().close();
       r.result().complete(new Validation(new Score(m.loss(), m.accuracy()), null));
     } else {
-      unable.add(r.asked());
+      withoutData.add(r.asked());
       ask(r.parameters(), r.result());
     }
   }
 
-  /** A worker has left: if it was asked, another one is. */
+  /** Asks another worker if this one left with the request pending. */
   void left(RegisteredWorker worker) {
     Request r = request;
     if (r != null && r.asked().equals(worker)) {

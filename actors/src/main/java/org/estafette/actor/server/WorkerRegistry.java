@@ -26,7 +26,7 @@ final class WorkerRegistry {
   private final Map<String, Integer> slots = new HashMap<>();
   private final Map<Integer, Integer> incarnations = new HashMap<>();
   private final TreeMap<Integer, RegisteredWorker> live = new TreeMap<>();
-  private final int before;
+  private final int incarnationOffset;
 
   /**
    * A registry that never repeats an incarnation: neither one that was saved, nor one that a server
@@ -36,24 +36,25 @@ final class WorkerRegistry {
    * @param epoch of this server, 1 for the first
    */
   WorkerRegistry(List<WorkerRecord> saved, long epoch) {
-    before = (int) Math.min(Integer.MAX_VALUE / 2, (epoch - 1) * PER_EPOCH);
-    saved.forEach(w -> incarnations.put(w.slot(), Math.max(before, w.incarnation())));
+    incarnationOffset = (int) Math.min(Integer.MAX_VALUE / 2, (epoch - 1) * PER_EPOCH);
+    saved.forEach(w -> incarnations.put(w.slot(), Math.max(incarnationOffset, w.incarnation())));
   }
 
   /**
-   * Gives a worker its predecessor's slot. A new one that the run has started itself gets that of
-   * its number if nobody has had it, so that process-1 is worker-1; others the lowest free one.
+   * Gives a worker its predecessor's slot. A new worker that the run itself started gets the slot
+   * matching its number if that is unused, so that process-1 is worker-1. Any other gets the lowest
+   * free slot.
    */
   RegisteredWorker register(String key, ActorRef<WorkerMessage> actor, Endpoint endpoint) {
-    int slot = slots.computeIfAbsent(key, this::free);
-    int incarnation = incarnations.merge(slot, before + 1, (last, first) -> last + 1);
+    int slot = slots.computeIfAbsent(key, this::freeSlot);
+    int incarnation = incarnations.merge(slot, incarnationOffset + 1, (last, first) -> last + 1);
     RegisteredWorker worker =
         new RegisteredWorker(PeerId.worker(slot), key, incarnation, actor, endpoint);
     live.put(slot, worker);
     return worker;
   }
 
-  private int free(String key) {
+  private int freeSlot(String key) {
     Matcher started = STARTED.matcher(key);
     if (started.matches() && !slots.containsValue(Integer.valueOf(started.group(1)))) {
       return Integer.parseInt(started.group(1));
@@ -87,7 +88,7 @@ final class WorkerRegistry {
     return live.values().stream().filter(w -> w.key().equals(key)).findFirst().orElse(null);
   }
 
-  /** All, in the order of their slots. */
+  /** All workers, ordered by slot. */
   Collection<RegisteredWorker> all() {
     return live.values();
   }

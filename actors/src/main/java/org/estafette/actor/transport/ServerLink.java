@@ -3,15 +3,15 @@ package org.estafette.actor.transport;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** What a node learns of its link from the server's answers. Thread-safe. */
+/** Estimates the throughput of the link to the server from its answers. Thread-safe. */
 final class ServerLink {
   /** Shorter frames say little about throughput. */
-  private static final long MEASURABLE = 1 << 18;
+  private static final long MIN_MEASURED_BYTES = 1 << 18;
 
-  /** A frame of which nothing has come for this long is not arriving any more. */
-  private static final long SILENCE = TimeUnit.SECONDS.toNanos(5);
+  /** A frame without progress for this long is considered stalled. */
+  private static final long STALL_TIMEOUT = TimeUnit.SECONDS.toNanos(5);
 
-  private static final double SLOWER = 4;
+  private static final double MAX_SLOWDOWN = 4;
 
   private final LongSupplier nanos;
   private volatile double bytesPerSecond = Double.POSITIVE_INFINITY;
@@ -19,7 +19,7 @@ final class ServerLink {
 
   ServerLink(LongSupplier nanos) {
     this.nanos = nanos;
-    this.lastFragment = nanos.getAsLong() - SILENCE;
+    this.lastFragment = nanos.getAsLong() - STALL_TIMEOUT;
   }
 
   /** A slow answer has made progress. */
@@ -29,7 +29,7 @@ final class ServerLink {
 
   /** An answer has arrived. */
   void measured(long bytes, long tookNanos) {
-    if (bytes >= MEASURABLE) {
+    if (bytes >= MIN_MEASURED_BYTES) {
       bytesPerSecond = bytes * 1e9 / tookNanos;
     }
   }
@@ -40,18 +40,18 @@ final class ServerLink {
   }
 
   /**
-   * How long an exchange may take. While an answer is arriving, that may be a whole model for
-   * another worker, on a link that has become slower; the very first may take any time.
+   * How long an exchange may take. An answer in transit may be an uncompressed model for another
+   * worker, on a link that has slowed down. There is no limit for the first one.
    *
-   * @param usual bytes that are expected to cross the link
-   * @param whole the same without compression
+   * @param expectedBytes bytes that are expected to cross the link
+   * @param plainBytes the same without compression
    */
-  double secondsFor(long usual, long whole) {
-    if (nanos.getAsLong() - lastFragment >= SILENCE) {
-      return usual / bytesPerSecond;
+  double secondsFor(long expectedBytes, long plainBytes) {
+    if (nanos.getAsLong() - lastFragment >= STALL_TIMEOUT) {
+      return expectedBytes / bytesPerSecond;
     }
     return Double.isInfinite(bytesPerSecond)
         ? Double.POSITIVE_INFINITY
-        : SLOWER * whole / bytesPerSecond;
+        : MAX_SLOWDOWN * plainBytes / bytesPerSecond;
   }
 }

@@ -47,7 +47,7 @@ public final class TensorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TensorPort.class);
 
   /** Above all slots. */
-  private static final int EVALUATORS = 1 << 30;
+  private static final int EVALUATOR_OFFSET = 1 << 30;
 
   private final long run;
   private final PayloadReader payloads;
@@ -59,7 +59,7 @@ public final class TensorPort implements AutoCloseable {
   private final AtomicLong answerBytes = new AtomicLong();
   private final Map<String, AtomicLong> warned = new ConcurrentHashMap<>();
   private final TensorChannel channel;
-  private final FrameSender outlet;
+  private final FrameSender sender;
   private final @Nullable NodeFaults activeFaults;
   private final PortHistory history = new PortHistory();
   private volatile @Nullable String lost;
@@ -72,7 +72,7 @@ public final class TensorPort implements AutoCloseable {
    * Opens the channel.
    *
    * @param payloads decodes incoming tensors
-   * @param expected updates that may wait here at a time
+   * @param expected maximum number of received updates held at once
    * @param lost called if the channel fails
    * @throws org.estafette.channel.ChannelException if it cannot be opened; the message says why
    */
@@ -107,7 +107,7 @@ public final class TensorPort implements AutoCloseable {
     if (activeFaults != null) {
       channel.sharedMemoryFull(activeFaults::sharedMemoryFull);
     }
-    this.outlet =
+    this.sender =
         activeFaults == null
             ? channel::send
             : new FaultInjectingSender(config.name(), channel, activeFaults, history);
@@ -151,9 +151,9 @@ public final class TensorPort implements AutoCloseable {
     return outgoing.lease();
   }
 
-  /** The address, at a worker's node, of models that its process is to measure. */
+  /** The destination for models that a worker's process should evaluate. */
   public static PeerId evaluatorOf(PeerId worker) {
-    return new PeerId(EVALUATORS + worker.slot());
+    return new PeerId(EVALUATOR_OFFSET + worker.slot());
   }
 
   /** Delivers updates for {@code peer} to {@code sink}, on the channel's thread. */
@@ -189,7 +189,7 @@ public final class TensorPort implements AutoCloseable {
       lastSent = bytes;
     }
     try {
-      outlet.send(
+      sender.send(
           to,
           frame,
           head,
@@ -227,8 +227,8 @@ public final class TensorPort implements AutoCloseable {
   }
 
   /**
-   * Seconds that the link may need for a push like the last one, and its answer, of each worker at
-   * this port.
+   * Seconds that the link may need for one push and answer per worker at this port, assuming the
+   * size of the last push.
    */
   public double exchangeSeconds() {
     long frames = 2L * sinks.size();
@@ -262,7 +262,7 @@ public final class TensorPort implements AutoCloseable {
 
   @Override
   public void close() {
-    outlet.close();
+    sender.close();
     channel.close();
     history.close();
   }
@@ -317,7 +317,7 @@ public final class TensorPort implements AutoCloseable {
         if (header.destination() == PeerId.SERVER.slot()) {
           pushBytes.addAndGet(payloadBytes);
         }
-        update = marked(update, read.encoding());
+        update = withEncoding(update, read.encoding());
         history.received(header.destination(), update);
         sink.accept(update);
       } catch (UnreadableUpdateException | IllegalStateException e) {
@@ -327,7 +327,7 @@ public final class TensorPort implements AutoCloseable {
     }
 
     /** The server answers a push in the encoding in which it came. */
-    private static Update marked(Update update, @Nullable Encoding encoding) {
+    private static Update withEncoding(Update update, @Nullable Encoding encoding) {
       return encoding != null && update instanceof PseudoGradient push
           ? new PseudoGradient(
               push.header(), EncodedVector.arrived(push.delta(), encoding), push.report())
@@ -335,14 +335,14 @@ public final class TensorPort implements AutoCloseable {
     }
 
     private static void check(Update update, boolean toServer) {
-      boolean ofServer = update.header().sender().isServer();
+      boolean fromServer = update.header().sender().isServer();
       boolean fits =
           switch (update) {
-            case PseudoGradient p -> toServer && !ofServer;
-            case GlobalModel m -> !toServer && ofServer;
+            case PseudoGradient p -> toServer && !fromServer;
+            case GlobalModel m -> !toServer && fromServer;
             // Workers send their models to the registrar, too, on request.
-            case NeighbourModel m -> !ofServer;
-            case NeighbourShare s -> !toServer && !ofServer;
+            case NeighbourModel m -> !fromServer;
+            case NeighbourShare s -> !toServer && !fromServer;
             case MergedPush m -> false;
           };
       if (!fits) {
@@ -376,7 +376,7 @@ public final class TensorPort implements AutoCloseable {
     private void warn(String kind, String format, Object what, String why) {
       long times = warned.computeIfAbsent(kind, k -> new AtomicLong()).incrementAndGet();
       if (Long.bitCount(times) == 1) {
-        LOG.warn(format + "{}", what, why, times == 1 ? "" : "; " + times + " of this kind by now");
+        LOG.warn(format + "{}", what, why, times == 1 ? "" : "; " + times + " of this kind so far");
       }
     }
 

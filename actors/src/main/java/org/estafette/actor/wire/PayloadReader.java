@@ -67,7 +67,7 @@ public final class PayloadReader {
       return;
     }
     if (encoding == null && update instanceof NeighbourShare share && bytes < plainBytes()) {
-      // Only the front was sent.
+      // Only a prefix was sent.
       ((Float32Vector) share.values().vector()).segment().asSlice(bytes).fill((byte) 0);
       return;
     }

@@ -45,13 +45,13 @@ public final class UpdateCodec {
   private static final byte APPLIED = 1;
   private static final byte REFUSED = 2;
   private static final byte NO_WORK = 0;
-  private static final byte A_ROUND = 1;
+  private static final byte ONE_ROUND = 1;
 
   /** An assignment that includes the round after the next. */
   private static final byte TWO_ROUNDS = 2;
 
   /** A later exchange of a round that takes several. */
-  private static final byte A_STAGE = 3;
+  private static final byte STAGE = 3;
 
   private UpdateCodec() {}
 
@@ -104,7 +104,7 @@ public final class UpdateCodec {
       }
       case MergedPush merged ->
           throw new IllegalArgumentException(
-              "a merged push of " + merged.members().size() + " does not travel");
+              "a merged push of " + merged.members().size() + " cannot be sent");
     }
     return java.util.Arrays.copyOf(b.array(), b.position());
   }
@@ -118,7 +118,7 @@ public final class UpdateCodec {
       case NeighbourShare share -> share.values();
       case MergedPush merged ->
           throw new IllegalArgumentException(
-              "a merged push of " + merged.members().size() + " does not travel");
+              "a merged push of " + merged.members().size() + " cannot be sent");
     };
   }
 
@@ -159,7 +159,7 @@ public final class UpdateCodec {
           Encoding encoding = encoding(b);
           long base = encoding == null ? 0 : b.getLong();
           if (encoding != null && encoding.codec().isEmpty()) {
-            // Whole parameters for a worker that pulls: which of its pushes they include.
+            // Unencoded answer to a pull: these fields name the worker's last applied push.
             outcome = new Outcome.Welcome(encoding.version(), base);
             encoding = null;
             base = 0;
@@ -242,7 +242,7 @@ public final class UpdateCodec {
   private static byte kind(@Nullable Assignment a) {
     return a == null
         ? NO_WORK
-        : a.order().stage() > 0 ? A_STAGE : a.ahead() == null ? A_ROUND : TWO_ROUNDS;
+        : a.order().stage() > 0 ? STAGE : a.ahead() == null ? ONE_ROUND : TWO_ROUNDS;
   }
 
   private static void assignment(ByteBuffer b, Assignment a) {
@@ -266,12 +266,12 @@ public final class UpdateCodec {
     if (rounds == NO_WORK) {
       return null;
     }
-    if (rounds != A_ROUND && rounds != TWO_ROUNDS && rounds != A_STAGE) {
+    if (rounds != ONE_ROUND && rounds != TWO_ROUNDS && rounds != STAGE) {
       throw new UnreadableUpdateException("rounds=" + rounds + " (expected 0 … 3)");
     }
     Assignment round =
         new Assignment(b.getLong(), order(b), text(b), rounds == TWO_ROUNDS ? order(b) : null);
-    return rounds == A_STAGE ? round.atStage(b.getInt()) : round;
+    return rounds == STAGE ? round.atStage(b.getInt()) : round;
   }
 
   private static TrainOrder order(ByteBuffer b) {

@@ -29,20 +29,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file in shared memory for what a worker has not sent yet. It outlives the worker's process, but
- * not the machine, and is found by the next worker with the same key.
+ * Keeps a worker's error-feedback buffer in a shared-memory file. It outlives the worker's process,
+ * but not the machine, and is found by the next worker with the same key.
  */
 public final class KeptErrors implements LastingMemory {
   private static final Logger LOG = LoggerFactory.getLogger(KeptErrors.class);
   private static final String NEW = ".new";
 
-  /** What other runs have left is deleted when it is older than this and its worker is dead. */
-  private static final Duration LONGEST_AGE = Duration.ofHours(1);
+  /** Files of other runs are deleted once they are this old and their worker is dead. */
+  private static final Duration MAX_AGE = Duration.ofHours(1);
 
   private final long run;
   private final String key;
   private final Path file;
-  private final Path made;
+  private final Path pending;
 
   /** Holds the lock that tells others that the worker is alive. */
   private @Nullable FileChannel channel;
@@ -55,7 +55,7 @@ public final class KeptErrors implements LastingMemory {
     this.run = run;
     this.key = key;
     this.file = path(prefix(run) + key);
-    this.made = file.resolveSibling(file.getFileName() + NEW);
+    this.pending = file.resolveSibling(file.getFileName() + NEW);
   }
 
   private static String prefix(long run) {
@@ -72,19 +72,19 @@ public final class KeptErrors implements LastingMemory {
       if (!owned(file)) {
         return null;
       }
-      LOG.info("{}: takes up what its predecessor had not sent", key);
+      LOG.info("{}: restoring its predecessor's error-feedback buffer", key);
       try (FileChannel old = FileChannel.open(file, StandardOpenOption.READ)) {
         return old.map(FileChannel.MapMode.READ_ONLY, 0, old.size(), Arena.ofAuto());
       }
     } catch (NoSuchFileException e) {
       return null;
     } catch (IOException e) {
-      LOG.warn("{}: what the worker had not sent when it died is lost: {}", key, e.toString());
+      LOG.warn("{}: its predecessor's error-feedback buffer is lost: {}", key, e.toString());
       return null;
     }
   }
 
-  /** Another user could have put something there, too. */
+  /** Other users can create files in the same directory. */
   private static boolean owned(Path path) throws IOException {
     Object uid = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
     return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
@@ -94,33 +94,33 @@ public final class KeptErrors implements LastingMemory {
   @Override
   public @Nullable MemorySegment make(long bytes) {
     deleteOld();
-    ShmCheck room = ShmCheck.of(ShmCheck.sharedMemory(), bytes);
+    ShmCheck space = ShmCheck.of(ShmCheck.sharedMemory(), bytes);
     String why =
         String.format(
             Locale.ROOT,
             "%s has %.0f MiB free (expected >= %.0f MiB)",
-            room.place(),
-            room.freeBytes() / 1048576.0,
+            space.place(),
+            space.freeBytes() / 1048576.0,
             bytes / 1048576.0);
-    if (room.enough()) {
+    if (space.enough()) {
       try {
         return create(bytes);
       } catch (IOException e) {
         why = e.toString();
-        delete(made);
+        delete(pending);
         closeChannel();
       }
     }
-    LOG.warn("{}: if this process dies, what it has not sent yet is lost: {}", key, why);
+    LOG.warn("{}: the error-feedback buffer will not survive a crash: {}", key, why);
     return null;
   }
 
-  /** Writes all of it, because a file system that fills up later would kill the process. */
+  /** Preallocates the file: running out of space in a mapping would kill the process. */
   private MemorySegment create(long bytes) throws IOException {
-    Files.deleteIfExists(made); // A predecessor that is only frozen may still use its memory.
+    Files.deleteIfExists(pending); // A predecessor that is only frozen may still use its memory.
     FileChannel to =
         FileChannel.open(
-            made,
+            pending,
             Set.of(
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -139,15 +139,15 @@ public final class KeptErrors implements LastingMemory {
   @Override
   public void publish() {
     try {
-      Files.move(made, file, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(pending, file, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
-      LOG.warn("{}: if this process dies, what it has not sent yet is lost: {}", key, e.toString());
+      LOG.warn("{}: the error-feedback buffer will not survive a crash: {}", key, e.toString());
     }
   }
 
-  /** The worker needs no successor. */
+  /** Deletes the file when no successor will need it. */
   void delete() {
-    delete(made);
+    delete(pending);
     delete(file);
     closeChannel();
   }
@@ -160,7 +160,7 @@ public final class KeptErrors implements LastingMemory {
     }
   }
 
-  /** The run is over: deletes what workers that died on this machine have left. */
+  /** Deletes the files that a finished run's dead workers left on this machine. */
   public static void delete(long run) {
     for (Path old : files(prefix(run))) {
       delete(old);
@@ -170,23 +170,24 @@ public final class KeptErrors implements LastingMemory {
   private void deleteOld() {
     Path own = path(prefix(run));
     for (Path old : files("")) {
-      if (!old.getFileName().toString().startsWith(own.getFileName().toString()) && dead(old)) {
+      if (!old.getFileName().toString().startsWith(own.getFileName().toString())
+          && abandoned(old)) {
         delete(old);
       }
     }
   }
 
-  private static boolean dead(Path old) {
-    try (FileChannel of = FileChannel.open(old, StandardOpenOption.WRITE);
-        FileLock lock = of.tryLock()) {
+  private static boolean abandoned(Path old) {
+    try (FileChannel opened = FileChannel.open(old, StandardOpenOption.WRITE);
+        FileLock lock = opened.tryLock()) {
       long age = System.currentTimeMillis() - Files.getLastModifiedTime(old).toMillis();
-      return lock != null && age > LONGEST_AGE.toMillis();
+      return lock != null && age > MAX_AGE.toMillis();
     } catch (IOException | OverlappingFileLockException e) {
       return false;
     }
   }
 
-  /** This user's files whose names begin like this. */
+  /** This user's files whose names start with the prefix. */
   private static List<Path> files(String prefix) {
     Path first = path(prefix);
     List<Path> found = new ArrayList<>();

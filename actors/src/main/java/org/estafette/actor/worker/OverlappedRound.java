@@ -18,31 +18,31 @@ import org.jspecify.annotations.Nullable;
 final class OverlappedRound implements AutoCloseable {
   private final LocalTrainer trainer;
   private final Consumer<WorkerMessage> tell;
-  private final FinishedRound before;
+  private final FinishedRound previous;
   private @Nullable Lease delta;
-  private PendingCopy leaving = PendingCopy.DONE;
+  private PendingCopy deltaCopy = PendingCopy.DONE;
   private @Nullable Lease base;
-  private PendingCopy coming = PendingCopy.DONE;
-  private boolean based;
+  private PendingCopy baseCopy = PendingCopy.DONE;
+  private boolean rebased;
   private @Nullable TrainOrder ahead;
-  private @Nullable String givenUp;
+  private @Nullable String abandoned;
 
   /** Starts copying the previous round's pseudo-gradient from the device. */
   OverlappedRound(
       LocalTrainer trainer,
       Supplier<Lease> leases,
       Consumer<WorkerMessage> tell,
-      FinishedRound before) {
+      FinishedRound previous) {
     this.trainer = trainer;
     this.tell = tell;
-    this.before = before;
+    this.previous = previous;
     Lease lease = leases.get();
     try {
-      leaving = trainer.startPseudoGradient(lease.vector());
+      deltaCopy = trainer.startPseudoGradient(lease.vector());
       delta = lease;
       trainer.goOn();
     } catch (Throwable e) {
-      leaving.close();
+      deltaCopy.close();
       lease.close();
       throw e;
     }
@@ -50,64 +50,64 @@ final class OverlappedRound implements AutoCloseable {
 
   /** Processes whatever copies have completed. */
   void pollCopies() {
-    if (leaving.arrived()) {
-      depart();
+    if (deltaCopy.arrived()) {
+      submitPrevious();
     }
-    if (base != null && coming.arrived()) {
+    if (base != null && baseCopy.arrived()) {
       applyBase();
     }
   }
 
-  /** Passes on the previous round's pseudo-gradient, waiting for its copy if necessary. */
-  void depart() {
+  /** Submits the previous round's pseudo-gradient, waiting for its copy if necessary. */
+  void submitPrevious() {
     Lease lease = delta;
     if (lease != null) {
-      leaving.await();
+      deltaCopy.await();
       delta = null;
-      tell.accept(before.message(lease, true));
+      tell.accept(previous.message(lease, true));
     }
   }
 
   /** Receives the base parameters. Those of another round are released. */
   void base(TrainingThread.Rebase r) {
     if (!awaitsBase()
-        || r.registration() != before.registration()
-        || r.round() != before.round() + 1) {
+        || r.registration() != previous.registration()
+        || r.round() != previous.round() + 1) {
       r.close();
       return;
     }
-    depart(); // The base is the answer to this pseudo-gradient, so its copy is complete.
+    submitPrevious(); // The base is the answer to this pseudo-gradient, so its copy is complete.
     base = r.base();
     ahead = r.ahead();
-    coming = trainer.bring(r.base().vector());
+    baseCopy = trainer.bring(r.base().vector());
   }
 
   private void applyBase() {
     Lease lease = base;
     if (lease != null) {
-      coming.await();
+      baseCopy.await();
       trainer.rebase();
       lease.close();
       base = null;
-      based = true;
+      rebased = true;
     }
   }
 
   /** Ends the round at once if it has no base yet; otherwise completes it, and no other follows. */
   void giveUp(String why) {
     ahead = null;
-    if (awaitsBase() && givenUp == null) {
-      givenUp = why;
+    if (awaitsBase() && abandoned == null) {
+      abandoned = why;
     }
   }
 
-  boolean givenUp() {
-    return givenUp != null;
+  boolean abandoned() {
+    return abandoned != null;
   }
 
   /** Whether the round still waits for its base parameters. */
   boolean awaitsBase() {
-    return !based && base == null && givenUp == null;
+    return !rebased && base == null && abandoned == null;
   }
 
   /** The next round; null if the worker then waits for an answer. */
@@ -122,12 +122,12 @@ final class OverlappedRound implements AutoCloseable {
    */
   boolean end(TrainedRound result) {
     applyBase();
-    if (based) {
+    if (rebased) {
       return false;
     }
-    String why = givenUp == null ? "the worker begins anew" : givenUp;
+    String why = abandoned == null ? "the worker begins anew" : abandoned;
     tell.accept(
-        new WorkerMessage.RoundDropped(before.registration(), before.round() + 1, result, why));
+        new WorkerMessage.RoundDropped(previous.registration(), previous.round() + 1, result, why));
     return true;
   }
 
@@ -135,12 +135,12 @@ final class OverlappedRound implements AutoCloseable {
   @Override
   public void close() {
     if (delta != null) {
-      leaving.close();
+      deltaCopy.close();
       delta.close();
       delta = null;
     }
     if (base != null) {
-      coming.close();
+      baseCopy.close();
       base.close();
       base = null;
     }

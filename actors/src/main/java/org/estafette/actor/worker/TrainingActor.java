@@ -316,7 +316,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     }
   }
 
-  /** Gives up the provisional round; no other is started. */
+  /** Abandons the provisional round; no other is started. */
   protected final void giveUp(String why) {
     thread.giveUp(why);
   }

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The thread that takes a worker's local steps. The trainer is used by this thread only. */
 final class TrainingThread extends Thread {
-  /** Tasks for this thread. */
   sealed interface Task {
     /** Releases its vectors. */
     default void close() {}
@@ -50,10 +49,10 @@ final class TrainingThread extends Thread {
     }
   }
 
-  /** Gives up the provisional round, or ends after the current one. */
+  /** Abandons the provisional round, or ends after the current one. */
   record GiveUp(String why) implements Task {}
 
-  /** Measures a model for the run. */
+  /** Evaluates a model for the run. */
   private record Evaluate(long id, Lease model) implements Task {
     @Override
     public void close() {
@@ -99,7 +98,7 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Trains a round from {@code start} and gives up any round of an earlier registration. This
+   * Trains a round from {@code start} and abandons any round of an earlier registration. This
    * thread owns the leases from now on.
    *
    * @param ahead the next round, to be started without waiting; null to wait
@@ -123,12 +122,12 @@ final class TrainingThread extends Thread {
    *
    * @param ahead the round after it; null to wait
    */
-  void rebase(int incarnation, long round, @Nullable TrainOrder ahead, Lease base) {
-    tasks.add(new Rebase(incarnation, round, ahead, base));
+  void rebase(int registration, long round, @Nullable TrainOrder ahead, Lease base) {
+    tasks.add(new Rebase(registration, round, ahead, base));
   }
 
   /**
-   * Gives up the provisional round after its current step. A round that has its base is completed,
+   * Abandons the provisional round after its current step. A round that has its base is completed,
    * and no other follows.
    */
   void giveUp(String why) {
@@ -136,7 +135,7 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Measures these parameters after the current round, or between steps of a provisional one. This
+   * Evaluates these parameters after the current round, or between steps of a provisional one. This
    * thread owns the lease from now on.
    *
    * @param id of the request
@@ -204,7 +203,7 @@ final class TrainingThread extends Thread {
             gate.leave();
           }
         } else if (task instanceof Evaluate e) {
-          measure(t, e);
+          evaluateNow(t, e);
         } else {
           task.close(); // It was for a provisional round that is already over.
         }
@@ -224,7 +223,7 @@ final class TrainingThread extends Thread {
     }
   }
 
-  private void measure(LocalTrainer t, Evaluate task) {
+  private void evaluateNow(LocalTrainer t, Evaluate task) {
     try (Lease model = task.model()) {
       tell.accept(new WorkerMessage.Evaluated(task.id(), t.evaluate(model.vector()), ""));
     } catch (IllegalStateException e) {
@@ -285,23 +284,23 @@ final class TrainingThread extends Thread {
     tell.accept(done.message(delta, false));
   }
 
-  private boolean over(int of) {
-    return ending || of != registration;
+  private boolean over(int roundRegistration) {
+    return ending || roundRegistration != registration;
   }
 
   /**
    * Waits for the base parameters of a round whose steps are done. For a pause, the thread counts
    * as stopped meanwhile.
    */
-  private void awaitBase(LocalTrainer t, OverlappedRound round, int of)
+  private void awaitBase(LocalTrainer t, OverlappedRound round, int roundRegistration)
       throws InterruptedException {
-    round.depart();
-    if (!round.awaitsBase() || over(of)) {
+    round.submitPrevious();
+    if (!round.awaitsBase() || over(roundRegistration)) {
       return;
     }
     gate.leave();
     try {
-      while (round.awaitsBase() && !over(of)) {
+      while (round.awaitsBase() && !over(roundRegistration)) {
         handleBetweenSteps(t, round, tasks.take());
       }
     } finally {
@@ -313,7 +312,7 @@ final class TrainingThread extends Thread {
     switch (task) {
       case Rebase r -> round.base(r);
       case GiveUp g -> round.giveUp(g.why());
-      case Evaluate e -> measure(trainer, e);
+      case Evaluate e -> evaluateNow(trainer, e);
       case Train t -> {
         upcoming = t;
         round.giveUp("another round was given out");
@@ -337,7 +336,7 @@ final class TrainingThread extends Thread {
         handleBetweenSteps(trainer, round, task);
       }
       round.pollCopies();
-      return over || round.givenUp();
+      return over || round.abandoned();
     };
   }
 
@@ -347,12 +346,12 @@ final class TrainingThread extends Thread {
   private final class Pace {
     private final long began = System.nanoTime();
     private long stepBegan = began;
-    private final int of;
+    private final int roundRegistration;
     private boolean first = true;
-    private long halted;
+    private long pausedNanos;
 
-    Pace(int of) {
-      this.of = of;
+    Pace(int roundRegistration) {
+      this.roundRegistration = roundRegistration;
     }
 
     boolean betweenSteps() {
@@ -360,18 +359,18 @@ final class TrainingThread extends Thread {
         waitAfterStep();
       }
       first = false;
-      halted += gate.pass(this::over);
+      pausedNanos += gate.pass(this::over);
       stepBegan = System.nanoTime();
       return over();
     }
 
     private boolean over() {
-      return TrainingThread.this.over(of);
+      return TrainingThread.this.over(roundRegistration);
     }
 
     double end() {
       waitAfterStep();
-      return (System.nanoTime() - began - halted) / 1e9;
+      return (System.nanoTime() - began - pausedNanos) / 1e9;
     }
 
     private void waitAfterStep() {

@@ -77,7 +77,7 @@ final class WorkerActor extends TrainingActor {
       getContext()
           .getLog()
           .warn(
-              "{}: welcomed by a server of epoch {} (expected >= {}): it has been taken over",
+              "{}: registered by a server of epoch {} (expected >= {}), which has been replaced",
               setup.key(),
               w.epoch(),
               registered.epoch());
@@ -122,7 +122,7 @@ final class WorkerActor extends TrainingActor {
       getContext()
           .getLog()
           .warn(
-              "{}: the server does not read codec {} (it reads {}): pushes travel as they are",
+              "{}: the server does not read codec {} (it reads {}): pushes are sent uncompressed",
               setup.key(),
               encoder.encoding(),
               readable);

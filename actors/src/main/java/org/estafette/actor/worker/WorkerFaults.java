@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * actor starts them; the training thread calls {@link #afterStep}.
  */
 final class WorkerFaults {
-  private static final long LONGEST_PARK = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final @Nullable NodeFaults activeFaults;
   private final Runnable killDriver;
@@ -58,19 +58,19 @@ final class WorkerFaults {
   /**
    * Starts a fault at this worker or its node.
    *
-   * @param again schedules a message, after which {@link #report} is called
+   * @param schedule schedules a message, after which {@link #report} is called
    */
-  void on(WorkerMessage.InjectFault m, BiConsumer<WorkerMessage, Duration> again) {
-    NodeFaults w = activeFaults;
-    if (w == null) {
+  void on(WorkerMessage.InjectFault m, BiConsumer<WorkerMessage, Duration> schedule) {
+    NodeFaults faults = activeFaults;
+    if (faults == null) {
       return; // The configuration does not allow faults.
     }
     Fault fault = FaultFormat.parse(m.fault());
     switch (fault) {
       case Fault.KillDriver k -> killDriver.run();
       default -> {
-        w.begin(m.id(), fault, m.left(), m.seed());
-        again.accept(
+        faults.begin(m.id(), fault, m.left(), m.seed());
+        schedule.accept(
             new WorkerMessage.FaultOver(m.id()), Duration.ofNanos((long) (m.left() * 1e9)));
       }
     }
@@ -83,16 +83,16 @@ final class WorkerFaults {
 
   /** Seconds until this worker is no longer frozen. */
   double frozenFor() {
-    NodeFaults w = activeFaults;
+    NodeFaults faults = activeFaults;
     PeerId me = self;
-    return w == null || me == null ? 0 : w.frozenFor(me);
+    return faults == null || me == null ? 0 : faults.frozenFor(me);
   }
 
   /** Whether a control message gets through; false if an injected partition drops it. */
   boolean passes(PeerId to) {
-    NodeFaults w = activeFaults;
+    NodeFaults faults = activeFaults;
     PeerId me = self;
-    return w == null || me == null || !w.cut(me, to);
+    return faults == null || me == null || !faults.cut(me, to);
   }
 
   /**
@@ -103,20 +103,20 @@ final class WorkerFaults {
    * @param over whether the round is over, which ends the waiting
    */
   void afterStep(long nanos, BooleanSupplier over) {
-    NodeFaults w = activeFaults;
+    NodeFaults faults = activeFaults;
     PeerId me = self;
-    if (w == null || me == null) {
+    if (faults == null || me == null) {
       return;
     }
-    double slowness = w.slowness(me);
+    double slowness = faults.slowness(me);
     if (slowness > 1) {
       long until = System.nanoTime() + (long) (nanos * (slowness - 1));
       while (!over.getAsBoolean() && System.nanoTime() - until < 0) {
-        LockSupport.parkNanos(Math.min(LONGEST_PARK, until - System.nanoTime()));
+        LockSupport.parkNanos(Math.min(MAX_PARK_NANOS, until - System.nanoTime()));
       }
     }
-    while (!over.getAsBoolean() && w.frozenFor(me) > 0) {
-      LockSupport.parkNanos(LONGEST_PARK);
+    while (!over.getAsBoolean() && faults.frozenFor(me) > 0) {
+      LockSupport.parkNanos(MAX_PARK_NANOS);
     }
   }
 
@@ -126,10 +126,11 @@ final class WorkerFaults {
    * @return whether it was changed
    */
   boolean corrupt(FlatVector delta) {
-    NodeFaults w = activeFaults;
+    NodeFaults faults = activeFaults;
     PeerId me = self;
-    List<Fault.Corruption> corruptions = w == null || me == null ? List.of() : w.corruptions(me);
-    corruptions.forEach(venom -> venom.apply(delta));
+    List<Fault.Corruption> corruptions =
+        faults == null || me == null ? List.of() : faults.corruptions(me);
+    corruptions.forEach(corruption -> corruption.apply(delta));
     return !corruptions.isEmpty();
   }
 }

@@ -69,7 +69,7 @@ final class ClusterTest {
       RunFactory factory, @Nullable ServerState resume, int local, int more) throws Exception {
     RunCheckpoints checkpoints = checkpoints(factory);
     if (resume != null) {
-      checkpoints.latest(); // As the command does that resumes.
+      checkpoints.latest(); // As the resume command does.
     }
     return new Coordinator.Plan(
         run,
@@ -121,7 +121,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldTrainToTheEndWithTwoWorkersAndGiveAllBack() throws Exception {
+  void shouldTrainToTheEndWithTwoWorkersAndReleaseAllLeases() throws Exception {
     try (RunFactory factory = TinyRuns.factory(text)) {
       Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0));
       RunResult ended;
@@ -138,7 +138,7 @@ final class ClusterTest {
   void shouldNotWaitForAWorkerWhoseMessageOutlivedIt() throws Exception {
     try (RunFactory factory = TinyRuns.factory(text, "tokens", "100000000");
         Coordinator coordinator = Coordinator.start(plan(factory, null, 1, 1))) {
-      // Of a worker that the server's actor has seen go.
+      // From a worker that is no longer registered.
       coordinator.tell(new ServerMessage.PullRequest(run, 1, 1, 1, 1, 0, 1, 0, null));
       await()
           .atMost(Duration.ofSeconds(20))
@@ -222,7 +222,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldGoOnWithoutAWorkerWhoseTrainerThrows() throws Exception {
+  void shouldContinueWithoutAWorkerWhoseTrainerThrows() throws Exception {
     try (RunFactory factory =
         TinyRuns.factory(
             text,
@@ -255,7 +255,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldCheckpointWhenStoppedAndGoOnFromThere() throws Exception {
+  void shouldCheckpointWhenStoppedAndContinueFromThere() throws Exception {
     Path checkpoint;
     try (RunFactory factory = TinyRuns.factory(text, "tokens", "100000000");
         Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0))) {
@@ -290,7 +290,7 @@ final class ClusterTest {
         again = store.read(CheckpointStore.open(verified(end(coordinator))));
         assertThat(coordinator.now().restarts()).as("a resumed run has restarted nobody").isZero();
       }
-      // The server between had epoch 2, though it saved nothing new.
+      // The second server had epoch 2, though it saved nothing new.
       assertThat(again.epoch()).isEqualTo(3);
       assertThat(again.version()).isGreaterThan(saved.version());
       assertThat(again.localSteps()).isGreaterThan(saved.localSteps());
@@ -320,7 +320,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldGoOnWithAFinishedRunThatIsGivenMore() throws Exception {
+  void shouldContinueWithAFinishedRunThatIsGivenMore() throws Exception {
     ServerState saved;
     try (RunFactory factory = TinyRuns.factory(text, "tokens", "1280");
         Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0))) {
@@ -335,7 +335,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldSayThatASavedStateDoesNotFitInsteadOfWaiting() throws Exception {
+  void shouldReportThatASavedStateDoesNotFitInsteadOfWaiting() throws Exception {
     ServerState saved;
     try (RunFactory factory = TinyRuns.factory(text, "outer.rule", "sgd");
         var server = factory.newServer(run, factory.initialParameters())) {
@@ -351,7 +351,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldSayThatThePortIsInUse() throws Exception {
+  void shouldReportThatThePortIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         RunFactory factory =
             TinyRuns.factory(text, "cluster.port", Integer.toString(taken.getLocalPort()))) {
@@ -362,7 +362,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldRefuseAMailboxPolicyThatIsNone() throws Exception {
+  void shouldRefuseAMailboxPolicyOfTheWrongType() throws Exception {
     try (RunFactory factory =
         TinyRuns.factory(text, "mailbox", "mine", "mailboxes.mine.policy", "java.lang.String")) {
       assertThatThrownBy(() -> Coordinator.start(plan(factory, null, 1, 0)))
@@ -373,7 +373,7 @@ final class ClusterTest {
   }
 
   @Test
-  void shouldGiveUpJoiningWhereNobodyIs() throws Exception {
+  void shouldGiveUpJoiningIfNothingListens() throws Exception {
     int nobody;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       nobody = socket.getLocalPort();

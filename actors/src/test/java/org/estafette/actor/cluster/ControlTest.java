@@ -39,10 +39,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What people ask of a cluster while it trains. */
+/** Commands to a cluster while it trains. */
 @Timeout(90)
 final class ControlTest {
-  // Long enough for a timeout of a second to run out, if it did not stand still.
+  // Long enough for a one-second timeout to expire if it were not paused.
   private static final Duration LONG = Duration.ofMillis(1300);
 
   /** Steps after which the workers block until the test releases them. */
@@ -124,7 +124,7 @@ final class ControlTest {
     await().atMost(Duration.ofSeconds(30)).until(() -> accepted().size() >= pushes);
   }
 
-  /** Asks while all are in a step, which ends no sooner: the run cannot be over before. */
+  /** Pauses while the workers are blocked in a step, so the run cannot finish first. */
   private Outcome pause(Coordinator coordinator) throws Exception {
     await().atMost(Duration.ofSeconds(30)).until(() -> CountingModel.steps(counter) > HOLD_FROM);
     CompletionStage<Outcome> asked = coordinator.control().pause("ada");
@@ -135,7 +135,7 @@ final class ControlTest {
     return outcome(asked);
   }
 
-  /** All that is under way has arrived when nothing has for a while. */
+  /** Waits for pushes in flight, then checks that no step or push follows. */
   private void assertIdle(Duration during) {
     long steps = CountingModel.steps(counter);
     int[] pushes = {-1};
@@ -175,7 +175,7 @@ final class ControlTest {
     "gossip, gossip.patience, 1s",
     "gossip, gossip.method, ad-psgd",
   })
-  void shouldStandStillWhilePausedAndLoseNothing(String strategy, String key, String value)
+  void shouldTakeNoStepsWhilePausedAndLoseNothing(String strategy, String key, String value)
       throws Exception {
     try (RunFactory factory =
         factory(
@@ -413,7 +413,7 @@ final class ControlTest {
   }
 
   @Test
-  void shouldSayWhyAWorkerIsGone() throws Exception {
+  void shouldReportWhyAWorkerIsGone() throws Exception {
     try (RunFactory factory =
         factory("model.options.fails", "estafette-local-1", "tokens", "12800")) {
       CountingModel.release(counter);
@@ -435,7 +435,7 @@ final class ControlTest {
   }
 
   @Test
-  void shouldGoOnCountingWhereItsCheckpointWasTaken() throws Exception {
+  void shouldContinueCountingWhereItsCheckpointWasTaken() throws Exception {
     try (RunFactory factory = factory("tokens", "12800")) {
       StoredCheckpoint saved;
       try (Coordinator coordinator = start(factory, 2)) {

@@ -56,7 +56,7 @@ final class DowningWaitTest {
   }
 
   @Test
-  void shouldBeOverAsSoonAsAMemberIsGone() throws Exception {
+  void shouldFinishAsSoonAsAMemberIsGone() throws Exception {
     ActorSystem<Void> here = member(Map.of());
     ActorSystem<Void> other = member(Map.of());
     new DowningWait(here).await(null, over::countDown);
@@ -67,7 +67,7 @@ final class DowningWaitTest {
   }
 
   @Test
-  void shouldBeOverWhenTheClusterWouldHaveFoundADeadMember() throws Exception {
+  void shouldFinishWhenTheClusterWouldHaveFoundADeadMember() throws Exception {
     ActorSystem<Void> here =
         member(
             Map.of(
@@ -81,7 +81,7 @@ final class DowningWaitTest {
   }
 
   @Test
-  void shouldBeOverAtOnceWhereTheClusterHasDecidedAboutTheDeadMemberBefore() throws Exception {
+  void shouldFinishAtOnceWhenTheClusterHasDecidedAboutTheDeadMemberBefore() throws Exception {
     DowningWait downing = new DowningWait(start(Map.of()));
     downing.removed(AddressFromURIString.parse("akka://estafette@127.0.0.1:7"));
     downing.await("127.0.0.1:8", over::countDown);
@@ -91,7 +91,7 @@ final class DowningWaitTest {
   }
 
   @Test
-  void shouldBeOverWhereTheActorSystemHasEnded() throws Exception {
+  void shouldFinishWhenTheActorSystemHasEnded() throws Exception {
     ActorSystem<Void> system = member(Map.of());
     DowningWait downing = new DowningWait(system);
     end();

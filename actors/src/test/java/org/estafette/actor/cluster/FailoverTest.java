@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Servers that follow each other, several nodes in this JVM. */
+/** Server failover with several nodes in this JVM. */
 @Timeout(120)
 final class FailoverTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
@@ -69,7 +69,7 @@ final class FailoverTest {
     return metrics.stream().filter(m -> m instanceof Metric.RunEvent e && e.kind() == kind).count();
   }
 
-  private boolean said(String text) {
+  private boolean logged(String text) {
     return metrics.stream()
         .anyMatch(m -> m instanceof Metric.RunEvent e && e.text().contains(text));
   }
@@ -80,7 +80,7 @@ final class FailoverTest {
       RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
       try (Coordinator former = Coordinator.start(plan(factory, own))) {
         await().atMost(TIMEOUT).until(() -> former.now().version() > 2);
-        // What a successor does first, which the former server, frozen or cut off, is not told.
+        // A successor's first action, which a frozen or partitioned server does not hear about.
         assertThat(FencingEpochs.claim(checkpoints(), 1, "successor", 9).epoch()).isEqualTo(2);
         assertThatThrownBy(() -> former.result().get(40, TimeUnit.SECONDS))
             .hasMessageContaining("epoch=1 (expected 2): another server has taken this run over");
@@ -90,7 +90,7 @@ final class FailoverTest {
   }
 
   @Test
-  void shouldEndTheRunAndSayWhyWhenItsMediaDriverIsGone() throws Exception {
+  void shouldEndTheRunAndReportWhyWhenItsMediaDriverIsGone() throws Exception {
     try (RunFactory factory = factory("tokens", "100000000")) {
       RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
       Coordinator.Plan plan = plan(factory, own);
@@ -121,7 +121,7 @@ final class FailoverTest {
         await().atMost(TIMEOUT).until(() -> events(Metric.RunKind.CHECKPOINT) > 0);
         full.set(true);
         await().atMost(TIMEOUT).until(() -> events(Metric.RunKind.CHECKPOINT_FAILED) > 1);
-        assertThat(said("No space left on device")).isTrue();
+        assertThat(logged("No space left on device")).isTrue();
         assertThat(coordinator.view().status().warnings())
             .anyMatch(w -> w.contains("No space left on device"));
         long then = coordinator.now().version();
@@ -142,8 +142,8 @@ final class FailoverTest {
     }
   }
 
-  /** What a host takes up, with nothing but the checkpoints. */
-  private ServerHost.Successor heir(RunFactory factory, RunCheckpoints checkpoints) {
+  /** Takes over from the checkpoints alone. */
+  private ServerHost.Successor successor(RunFactory factory, RunCheckpoints checkpoints) {
     return new ServerHost.Successor() {
       @Override
       public ServerHost.TakeoverState succeed(long epoch) throws IOException {
@@ -175,11 +175,11 @@ final class FailoverTest {
             0,
             driver.directory(),
             List.of(role),
-            heir(factory, own)));
+            successor(factory, own)));
   }
 
   @Test
-  void shouldGoOnAtTheNodeThatStandsByAndKeepTheWorker() throws Exception {
+  void shouldContinueAtTheNodeThatStandsByAndKeepTheWorker() throws Exception {
     long run = System.nanoTime();
     String[] settings = {
       "tokens", "100000000",
@@ -216,13 +216,13 @@ final class FailoverTest {
         former.close();
         await().atMost(TIMEOUT).until(() -> standby.takenOver().isDone());
         assertThat(standby.takenOver().get().epoch()).isEqualTo(2);
-        assertThat(said("server of epoch 2 goes on from version")).isTrue();
+        assertThat(logged("server of epoch 2 goes on from version")).isTrue();
         long saved = standby.takenOver().get().monitor().now().version();
         await()
             .atMost(TIMEOUT)
             .until(() -> standby.takenOver().get().monitor().now().version() > saved + 5);
         assertThat(worker.result().isDone()).as("the worker is still the same").isFalse();
-        launcher.dead("worker"); // As those do who cannot reach it any more.
+        launcher.dead("worker"); // Downs it, as if it were unreachable.
         assertThatThrownBy(() -> worker.result().get(40, TimeUnit.SECONDS))
             .hasCauseInstanceOf(JoinException.class)
             .hasMessageContaining("this node is no longer in the cluster");
@@ -242,7 +242,7 @@ final class FailoverTest {
       RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
       ServerHost.Plan plan =
           new ServerHost.Plan(
-              System.nanoTime(), factory, own, "", 0, null, List.of(), heir(factory, own));
+              System.nanoTime(), factory, own, "", 0, null, List.of(), successor(factory, own));
       try (ServerHost host = ServerHost.start(plan)) {
         ServerHost.TakenOver run = host.takenOver().get(40, TimeUnit.SECONDS);
         List<String> notices = new ArrayList<>();
@@ -259,7 +259,7 @@ final class FailoverTest {
   }
 
   @Test
-  void shouldSayThatAServerWasPutOutOfTheCluster() throws Exception {
+  void shouldReportThatAServerWasDowned() throws Exception {
     long run = System.nanoTime();
     String[] settings = {
       "tokens", "100000000",

@@ -41,7 +41,7 @@ final class JoinStormTest {
   private static final int NODES = 16;
   private static final Duration LONG = Duration.ofSeconds(240);
 
-  /** All of them share this machine's cores: who is silent for long is not dead. */
+  /** All of them share this machine's cores: a long silence does not mean a crash. */
   private static final String SILENCE = "akka.cluster.failure-detector.acceptable-heartbeat-pause";
 
   @TempDir Path dir;
@@ -150,7 +150,7 @@ final class JoinStormTest {
         coordinator.begun().get(200, TimeUnit.SECONDS);
         assertThatThrownBy(() -> twin.result().get(200, TimeUnit.SECONDS))
             .hasCauseInstanceOf(JoinException.class)
-            .hasMessageContaining("runs already at 127.0.0.1:" + first);
+            .hasMessageContaining("is already running at 127.0.0.1:" + first);
         assertThat(twin.begun()).as("it began no cluster of its own").isNotDone();
         // While some are in and others are not.
         await().atMost(LONG).until(() -> !pushed().isEmpty());

@@ -18,7 +18,7 @@ import org.estafette.algorithm.PeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is known of a run that is resumed, in which a worker was marked. */
+/** The status of a resumed run in which a worker was marked as an outlier. */
 final class LiveRunFactoryTest {
   private static final List<Metric> PAST =
       List.of(
@@ -45,7 +45,7 @@ final class LiveRunFactoryTest {
   }
 
   @Test
-  void aMarkShouldNotStayWhereNobodyWouldTakeItAway() throws Exception {
+  void aMarkShouldNotStayWhenNobodyWouldTakeItAway() throws Exception {
     WorkerStatus worker = resumed("guard.outliers", "false");
     assertThat(worker.live()).isTrue();
     assertThat(worker.outlier()).isNull();

@@ -59,7 +59,7 @@ final class NodeManagementTest {
   }
 
   @Test
-  void shouldTellOfARealRunAndObeyAndNameItsNodeElsewhere() throws Exception {
+  void shouldServeStatusAndCommandsAndLinkFromOtherNodes() throws Exception {
     List<String> notices = new CopyOnWriteArrayList<>();
     try (RunFactory factory =
             TinyRuns.factory(
@@ -141,7 +141,7 @@ final class NodeManagementTest {
   }
 
   @Test
-  void shouldRunWithoutManagementWhereItIsSwitchedOff() throws Exception {
+  void shouldRunWithoutManagementWhenItIsSwitchedOff() throws Exception {
     try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), "management.enabled", "false");
         Coordinator coordinator = start(factory, 0)) {
       assertThat(coordinator.management()).isNull();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Workers that go on while their pushes travel, as actors. */
+/** Worker actors that keep training while their pushes are in flight. */
 @Timeout(60)
 final class OverlapActorTest {
   private static final int STEPS = 400;
@@ -29,7 +29,7 @@ final class OverlapActorTest {
     return TinyRuns.factory(TinyRuns.text(dir), all);
   }
 
-  /** Runs it to its end; its history holds. */
+  /** Trains to the end and checks the history. */
   private TinyCluster train(RunFactory factory, int workers) throws Exception {
     Path folder = Files.createDirectories(dir.resolve("run"));
     TinyCluster run = new TinyCluster(factory, folder, workers);

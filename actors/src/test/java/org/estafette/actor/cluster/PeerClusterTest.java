@@ -144,14 +144,14 @@ final class PeerClusterTest {
   }
 
   @Test
-  void shouldHoldNothingOverInRoundsWhereNothingIsLost() throws Exception {
+  void shouldHoldNothingOverInRoundsWhenNothingIsLost() throws Exception {
     try (RunFactory factory = factory("strategy", "gossip")) {
       Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
       try (coordinator) {
         assertThat(end(coordinator).finished()).isTrue();
       }
       assertThat(rounds().map(Metric.PushRecord::mix)).allMatch(m -> m != null && m.held() == 0);
-      // Whoever is first in the last round takes the others with it: all have done as many.
+      // All workers finish the round that exhausts the budget, so their counts are equal.
       long each = rounds("worker-0");
       assertThat(each).isBetween(20L, 21L);
       for (int i = 1; i < 4; i++) {
@@ -215,7 +215,7 @@ final class PeerClusterTest {
   }
 
   @Test
-  void shouldGoOnFromTheMeanOfAResumedRun() throws Exception {
+  void shouldContinueFromTheMeanOfAResumedRun() throws Exception {
     ServerState saved;
     try (RunFactory factory = factory("strategy", "relay")) {
       Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
@@ -234,7 +234,7 @@ final class PeerClusterTest {
         assertThat(end(coordinator).finished()).isTrue();
       }
       assertThat(coordinator.now().tokens()).isBetween(15_360L, 16_640L);
-      // What was learnt is where they begin, not the seed's first values.
+      // They start from the trained parameters, not from the seed.
       assertThat(rounds().findFirst().orElseThrow().loss()).isLessThan(3.5);
       assertThat(coordinator.port().leased()).as("leased vectors").isZero();
     }

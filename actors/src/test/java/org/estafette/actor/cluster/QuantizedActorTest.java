@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs whose pushes travel in fewer bits: they learn, and what arrives is what was sent. */
+/** Runs with quantized pushes: they learn, and what arrives is what was sent. */
 @Timeout(60)
 final class QuantizedActorTest {
   private static final int WORKERS = 2;
@@ -41,7 +41,7 @@ final class QuantizedActorTest {
       List<Metric.PushRecord> pushes = run.pushes();
       assertThat(pushes).noneMatch(p -> p.outcome() == Metric.Outcome.REFUSED);
       assertThat(pushes.getLast().loss()).isLessThan(pushes.getFirst().loss() - 0.2);
-      // Parameters to begin with, then a push and its answer each; heads and frames beside them.
+      // Parameters to begin with, then a push and its answer each; plus header overhead.
       long plain = Float.BYTES * factory.layout().length();
       long tensors = 2 * pushes.size() * (plain / 3) + WORKERS * plain;
       assertThat(run.bytesSent).isLessThan(tensors + 1000L * (2 * pushes.size() + WORKERS));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A worker of three sends NaN, is put into quarantine, and is let out by hand. */
+/** One of three workers sends NaN, is quarantined, and is released by a command. */
 @Timeout(60)
 final class QuarantineReleaseTest {
   @TempDir Path dir;
@@ -44,7 +44,7 @@ final class QuarantineReleaseTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"async", "sync", "relay"})
-  void shouldLetAWorkerOutAndSayWhoDidIt(String strategy) throws Exception {
+  void shouldReleaseAWorkerAndReportWhoDidIt(String strategy) throws Exception {
     String plan =
         "faults { seed = 1, list = [{ kind = poison, who = worker-2, venom = nan, at-version = 1,"
             + " seconds = 1h }] }";

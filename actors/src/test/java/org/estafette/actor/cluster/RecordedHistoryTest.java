@@ -46,7 +46,7 @@ final class RecordedHistoryTest {
   }
 
   @Test
-  void nothingShouldBeWrittenWhereNobodyAsksForIt() throws Exception {
+  void nothingShouldBeWrittenWhenNobodyAsksForIt() throws Exception {
     Path folder = Files.createDirectories(dir.resolve("run"));
     train(folder);
     assertThat(folder.resolve("history")).doesNotExist();

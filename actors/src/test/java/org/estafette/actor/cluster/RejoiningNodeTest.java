@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class RejoiningNodeTest {
   /** In the same process every round on that GPU would fail. */
   @Test
-  void shouldNotStayWithAGpuThatIsLost() {
+  void shouldNotRejoinWithAGpuThatIsLost() {
     RuntimeException lost = new DeviceLostException(new IllegalStateException("error 700"));
     assertThat(RejoiningNode.lasting(new IllegalStateException("node-a cannot train", lost)))
         .isTrue();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Coordinators of releases that are made up: older and newer ones. */
+/** Joining fake coordinators of older and newer releases. */
 @Timeout(120)
 final class ReleaseCompatibilityTest {
   @TempDir Path dir;
@@ -132,8 +132,7 @@ final class ReleaseCompatibilityTest {
   }
 
   @Test
-  void shouldWorkForANewerReleaseThatStillSpeaksItsProtocolAndGoWithoutItsNewKeys()
-      throws Exception {
+  void shouldWorkForANewerReleaseThatStillSpeaksItsProtocolAndIgnoreItsNewKeys() throws Exception {
     RunConfig config = config();
     ActorSystem<Void> coordinator =
         coordinator(
@@ -148,7 +147,7 @@ final class ReleaseCompatibilityTest {
   }
 
   @Test
-  void shouldReadMessagesWithFieldsMoreAndFieldsLess() throws Exception {
+  void shouldReadMessagesWithExtraOrMissingFields() throws Exception {
     ActorSystem<Void> system =
         NodeActorSystem.start(Behaviors.empty(), config(), "127.0.0.1", 0, List.of("worker"));
     try {

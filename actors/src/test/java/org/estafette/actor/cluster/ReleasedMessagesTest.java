@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of the first release understand what ours send, and the other way round. */
 final class ReleasedMessagesTest {
-  /** Of Akka's CBOR serializer, which wrote the released messages. */
+  /** The id of Akka's CBOR serializer, which wrote the released messages. */
   private static final int SERIALIZER = 33;
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -75,7 +75,7 @@ final class ReleasedMessagesTest {
     assertHas(name, CBOR.readTree(serialization.serialize(read).get()), fields);
   }
 
-  /** Fields may come, and none may go or mean something else. */
+  /** Fields may be added, but not removed or changed. */
   private static void assertHas(String where, JsonNode written, JsonNode released) {
     if (released.isObject()) {
       released
@@ -143,7 +143,7 @@ final class ReleasedMessagesTest {
     assertThat(NodeActorSystem.roleOf("local-1")).isEqualTo("key-local-1");
   }
 
-  /** Akka lets no node join that would settle a partition otherwise than the cluster does. */
+  /** Akka rejects a node whose split-brain strategy differs from the cluster's. */
   @Test
   void partitionsShouldBeSettledAsTheReleaseDoes() {
     Config cluster = system.settings().config().getConfig("akka.cluster");

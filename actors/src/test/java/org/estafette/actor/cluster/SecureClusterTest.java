@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who has the cluster's keys takes part; nobody else does, and each is told why. */
+/** Only nodes with the cluster's keys can join; the others are told why not. */
 @Timeout(90)
 final class SecureClusterTest {
   private static final String FOR_EVER = "100000000";
@@ -129,7 +129,7 @@ final class SecureClusterTest {
   }
 
   @Test
-  void shouldKeepOutsidersOutTellThemWhyAndGoOn() throws Exception {
+  void shouldKeepOutsidersOutTellThemWhyAndContinue() throws Exception {
     Path foreign = dir.resolve("foreign");
     KeyFolderGenerator.create(foreign, List.of(), 30, false);
     Path half = dir.resolve("half");

@@ -108,7 +108,7 @@ final class SeveralHostsTest {
   }
 
   private RejoiningNode node(String join, String host, String key) {
-    // Who is there before the coordinator asks again soon.
+    // A node that starts before the coordinator retries quickly.
     Map<String, String> own =
         Map.of(
             "akka.loglevel",
@@ -158,7 +158,7 @@ final class SeveralHostsTest {
   void shouldStartJoinTrainLeaveAndRejoinWithMembersAndWorkersAgreeing() throws Exception {
     int port = freePort("127.0.0.2");
     Path seeds = dir.resolve("seeds");
-    // Nodes may be there before the coordinator, and before anybody wrote down where it is.
+    // Nodes may start before the coordinator, and before the seed file exists.
     RejoiningNode second = node("file:" + seeds, "127.0.0.4", "two");
     try (RunFactory factory = factory("127.0.0.2", port);
         Coordinator coordinator = Coordinator.start(plan(factory, null, 2))) {
@@ -259,9 +259,9 @@ final class SeveralHostsTest {
     };
     try (RunFactory one = factory("127.0.0.2", first, seeds);
         RunFactory two = factory("127.0.0.3", second, seeds)) {
-      // The other one before the first: which of them begins does not depend on that.
+      // The second seed starts first: start order must not decide which forms the cluster.
       Coordinator twin = Coordinator.start(plan(run - 1, two, null, 1));
-      // Who is refused ends first, as its process would: there is nobody to hand a server over to.
+      // The refused node closes first, as its process would, so there is no singleton handover.
       try (Coordinator coordinator = Coordinator.start(plan(run, one, null, 1));
           twin) {
         assertThatThrownBy(() -> twin.result().get(90, TimeUnit.SECONDS))
@@ -295,10 +295,10 @@ final class SeveralHostsTest {
   }
 
   @Test
-  void shouldHandInItsRoundWhenItIsAskedToLeave() throws Exception {
+  void shouldSubmitItsRoundWhenItIsAskedToLeave() throws Exception {
     int port = freePort("127.0.0.2");
     String counter = "leave-" + System.nanoTime();
-    // Its third round stands after five of its ten steps, until it was asked to leave.
+    // Its third round blocks after five of its ten steps, until it was asked to leave.
     try (RunFactory factory =
             factory(
                 "127.0.0.2",

@@ -17,7 +17,7 @@ import org.estafette.actor.config.RunConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clusters whose oldest node goes on in any case, as with {@code train --standby}. */
+/** Clusters whose oldest node always survives, as with {@code train --standby}. */
 @Timeout(60)
 final class SurvivorsTest {
   private static final RunConfig OLDEST =

@@ -32,7 +32,7 @@ final class TinyCluster {
   private final boolean synchronous;
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
 
-  /** Trains until the run is over; all must be given back then. */
+  /** Trains until the run is over; all leases must have been released. */
   TinyCluster(RunFactory factory, Path folder, int workers) throws Exception {
     this.folder = folder;
     this.workers = workers;
@@ -59,7 +59,7 @@ final class TinyCluster {
     assertThat(coordinator.port().leased()).as("leased vectors").isZero();
   }
 
-  /** What its record, which must hold, says. */
+  /** Checks the recorded history and returns the verdict. */
   RunHistory.Verdict history() throws Exception {
     RunHistory.Verdict v = RunHistory.read(List.of(folder)).check();
     assertThat(v.violations()).isEmpty();

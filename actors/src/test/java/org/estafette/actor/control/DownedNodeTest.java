@@ -24,7 +24,7 @@ import org.estafette.actor.discovery.JoinException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a run says whose actor was stopped, by what is known two seconds later. */
+/** The failure reported when a run's actor is stopped, given what is known two seconds later. */
 final class DownedNodeTest {
   private final CountDownLatch ends = new CountDownLatch(1);
   private final ActorSystem<Void> system =
@@ -61,13 +61,13 @@ final class DownedNodeTest {
   }
 
   @Test
-  void shouldSayWhatWasGivenWhereNobodyKnowsBetter() {
+  void shouldReportTheGivenCauseByDefault() {
     DownedNode.ended(result, stopped, system);
     assertThatThrownBy(() -> result.get(20, TimeUnit.SECONDS)).hasCause(stopped);
   }
 
   @Test
-  void shouldLeaveTheWordToWhoKnowsBetterALittleLater() throws Exception {
+  void shouldPreferACauseThatIsReportedSoonAfter() throws Exception {
     DownedNode.ended(result, stopped, system);
     TimeUnit.MILLISECONDS.sleep(100);
     result.completeExceptionally(new IOException("another server has taken over"));
@@ -75,7 +75,7 @@ final class DownedNodeTest {
   }
 
   @Test
-  void shouldSayThatTheNodeWasPutOutWhereThatIsKnownMeanwhile() {
+  void shouldReportThatTheNodeWasDownedWhenThatIsKnownMeanwhile() {
     DownedNode.watch(system, result);
     DownedNode.ended(result, stopped, system);
     putOut();
@@ -83,7 +83,7 @@ final class DownedNodeTest {
   }
 
   @Test
-  void shouldSayItThoughTheActorSystemDoesNotEnd() {
+  void shouldReportDowningThoughTheActorSystemDoesNotEnd() {
     DownedNode.watch(system, result);
     putOut();
     assertFailsWith(JoinException.class);
@@ -91,7 +91,7 @@ final class DownedNodeTest {
   }
 
   @Test
-  void shouldSayItAtOnceWhereTheActorSystemHasEnded() throws Exception {
+  void shouldReportDowningAtOnceWhenTheActorSystemHasEnded() throws Exception {
     end();
     DownedNode.ended(result, stopped, system);
     assertFailsWith(JoinException.class);

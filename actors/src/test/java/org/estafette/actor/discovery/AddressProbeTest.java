@@ -30,14 +30,14 @@ final class AddressProbeTest {
   }
 
   @Test
-  void shouldSayThatANameDoesNotResolve() {
+  void shouldReportThatANameDoesNotResolve() {
     ProbeResult finding = plain.look(new HostPort("no-such-host.invalid", 25520));
     assertThat(finding.kind()).isEqualTo(Kind.UNRESOLVED);
     assertThat(finding.sentence()).contains("does not resolve", "expected", "getent hosts");
   }
 
   @Test
-  void shouldSayThatNothingListens() throws Exception {
+  void shouldReportThatNothingListens() throws Exception {
     HostPort nobody;
     try (ServerSocket socket = listen()) {
       nobody = at(socket);
@@ -48,7 +48,7 @@ final class AddressProbeTest {
   }
 
   @Test
-  void shouldSayThatNothingComesBack() throws Exception {
+  void shouldReportThatNothingComesBack() throws Exception {
     // A listener whose queue is full drops what else comes, as a firewall does.
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         Socket first = new Socket();
@@ -69,7 +69,7 @@ final class AddressProbeTest {
     try {
       ProbeResult finding = plain.look(new HostPort("127.0.0.1", http.getAddress().getPort()));
       assertThat(finding.kind()).isEqualTo(Kind.NOT_A_NODE);
-      assertThat(finding.sentence()).contains("no node of Estafette", "after \"join\"");
+      assertThat(finding.sentence()).contains("not an Estafette node", "after \"join\"");
     } finally {
       http.stop(0);
     }

@@ -65,7 +65,7 @@ final class AddressSourcesTest {
         "kubernetes:",
         "::1:3"
       })
-  void shouldRefuseWhatIsNoAddressAndSayWhatIsExpected(String text) {
+  void shouldRefuseAnInvalidAddressAndReportWhatIsExpected(String text) {
     assertThatThrownBy(() -> AddressSources.check(text))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("--join " + text)
@@ -73,7 +73,7 @@ final class AddressSourcesTest {
   }
 
   @Test
-  void shouldReadAFileAnewAtEachLook(@TempDir Path dir) throws Exception {
+  void shouldRereadTheFileOnEachLookup(@TempDir Path dir) throws Exception {
     Path file = dir.resolve("seeds");
     AddressSource source = of("file:" + file);
     assertThatThrownBy(source::look)
@@ -85,7 +85,8 @@ final class AddressSourcesTest {
     assertThat(source.look())
         .containsExactly(new HostPort("10.0.0.1", 25520), new HostPort("10.0.0.2", 25520));
     Files.writeString(file, "10.0.0.1:25520\nnonsense\n");
-    assertThatThrownBy(source::look).hasMessageContaining(file + ":2: \"nonsense\" is no address");
+    assertThatThrownBy(source::look)
+        .hasMessageContaining(file + ":2: \"nonsense\" is not an address");
   }
 
   @Test

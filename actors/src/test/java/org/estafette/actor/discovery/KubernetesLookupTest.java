@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Against an API server of the test's own; in a process, as where it is stands in the environment.
+ * Uses a fake API server. Runs in a subprocess, because the server's address comes from the
+ * environment.
  */
 @Timeout(120)
 final class KubernetesLookupTest {
@@ -73,7 +74,7 @@ final class KubernetesLookupTest {
   }
 
   @Test
-  void shouldFindThePodsThatRunAndSayWhoMayList() throws Exception {
+  void shouldFindThePodsThatRunAndReportWhoMayList() throws Exception {
     Queue<String> asked = new ConcurrentLinkedQueue<>();
     HttpsServer api = server(asked);
     try {

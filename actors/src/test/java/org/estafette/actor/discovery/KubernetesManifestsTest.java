@@ -169,7 +169,7 @@ final class KubernetesManifestsTest {
   }
 
   @Test
-  void shouldSelectThePodsThatThereAre() {
+  void shouldSelectThePodsThatExist() {
     List<StatefulSet> sets = every(StatefulSet.class);
     assertThat(sets).hasSize(2);
     List<Map<String, String>> pods = new ArrayList<>();
@@ -305,7 +305,7 @@ final class KubernetesManifestsTest {
   }
 
   @Test
-  void shouldUseOptionsAndKeysThatThereAre(@TempDir Path dir) throws Exception {
+  void shouldUseOptionsAndKeysThatExist(@TempDir Path dir) throws Exception {
     String conf = every(ConfigMap.class).getFirst().getData().get("run.conf");
     var config = ConfigReader.read(Files.writeString(dir.resolve("run.conf"), conf), Map.of());
     StatefulSet worker =

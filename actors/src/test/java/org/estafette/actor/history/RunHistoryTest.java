@@ -159,7 +159,8 @@ class RunHistoryTest {
     }
     List<String> lines = new ArrayList<>(Files.readAllLines(file("first")));
     lines.removeLast();
-    lines.removeLast(); // "came when the run was over" is the word of one that was not killed.
+    lines.removeLast(); // "came when the run was over" is only written by a process that was not
+    // killed.
     Files.writeString(file("first"), String.join("\n", lines) + "\n");
     RunHistory.Verdict v = check();
     assertThat(v.violations()).isEmpty();
@@ -207,7 +208,7 @@ class RunHistoryTest {
     Files.writeString(file, String.join("\n", lines) + "\n");
     assertThatThrownBy(this::check).isInstanceOf(DamagedHistoryException.class);
     Files.writeString(file, whole.replaceFirst("\\{\"at\"", "?"));
-    assertThatThrownBy(this::check).hasMessageContaining("no JSON");
+    assertThatThrownBy(this::check).hasMessageContaining("not JSON");
     Files.writeString(file, whole);
     assertThat(check().violations()).isEmpty();
   }

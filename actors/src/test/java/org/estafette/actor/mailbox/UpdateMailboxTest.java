@@ -171,7 +171,7 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldHandOutControlMessagesFirst() {
+  void shouldDeliverControlMessagesFirst() {
     ActorRef<Command> actor = held(new FifoQueue(QueueOptions.of(3, 1)));
     actor.tell(new Push(push(0, 1)));
     actor.tell(new Control(1));
@@ -260,7 +260,7 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldGiveBackWhatAnEndedActorDidNotSee() {
+  void shouldReleaseWhatAnEndedActorDidNotSee() {
     ActorRef<Command> actor = held(new FifoQueue(QueueOptions.of(100_000, 1)));
     for (int i = 1; i <= 10; i++) {
       actor.tell(new Push(push(0, i)));
@@ -272,7 +272,7 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldAgreeOnWhetherThereIsSomething() {
+  void shouldKeepHasMessagesAndDequeueConsistent() {
     UpdateMessageQueue queue = new UpdateMessageQueue(new NewestFirst());
     akka.actor.ActorRef nobody = Adapter.toClassic(KIT.system()).deadLetters();
     assertThat(queue.hasMessages()).isFalse();

@@ -243,7 +243,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
-  void shouldTellASuccessorWhatItsPredecessorWantedKept() throws IOException {
+  void shouldPassSavedStateToASuccessor() throws IOException {
     List<String> counting =
         script(
             """
@@ -264,7 +264,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
-  void shouldHandInTheStepsOfAProcessThatFinishes() throws IOException {
+  void shouldSubmitTheStepsOfAProcessThatFinishes() throws IOException {
     List<String> finite =
         script(
             """

@@ -17,7 +17,7 @@ final class ProtocolVersionsTest {
     "1, 1, 1, 3, 2, 1, false",
     "2, 1, 1, 2, 1, 2, false",
   })
-  void shouldGoTogetherWhereTheRangesMeetAndTensorsHaveOneForm(
+  void shouldBeCompatibleIfRangesOverlapAndWireVersionsMatch(
       int newest, int oldest, int wire, int n, int o, int w, boolean together) {
     ProtocolVersions own = new ProtocolVersions("1.4.0", newest, oldest, wire);
     ProtocolVersions cluster = new ProtocolVersions("2.7.1", n, o, w);

@@ -172,7 +172,7 @@ final class MeanModelTest {
   }
 
   @Test
-  void shouldEndWhereNobodyHasParametersAtTheEnd() throws Exception {
+  void shouldEndWhenNobodyHasParametersAtTheEnd() throws Exception {
     ActorRef<ServerMessage> runActor = runActor(null);
     PlayedWorker one = new PlayedWorker(runActor, "one");
     PlayedWorker two = new PlayedWorker(runActor, "two");
@@ -184,7 +184,7 @@ final class MeanModelTest {
   }
 
   @Test
-  void shouldNameTheCheckpointThatIsBeingWrittenWhereItIsStoppedBeforeItBegins() throws Exception {
+  void shouldNameTheCheckpointThatIsBeingWrittenWhenItIsStoppedBeforeItBegins() throws Exception {
     CountDownLatch stopped = new CountDownLatch(1);
     checkpoints.diskFull(() -> {
       try {

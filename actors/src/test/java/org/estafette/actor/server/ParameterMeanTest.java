@@ -53,7 +53,7 @@ final class ParameterMeanTest {
   }
 
   @Test
-  void shouldFindNoDistanceWhereAllAgreeOrOneIsAlone() {
+  void shouldFindNoDistanceWhenAllAgreeOrOneIsAlone() {
     try (ParameterMean sums = new ParameterMean()) {
       for (int i = 0; i < 3; i++) {
         Lease lease = pool.lease();
@@ -76,7 +76,7 @@ final class ParameterMeanTest {
   }
 
   @Test
-  void shouldGiveBackWhatNobodyTook() {
+  void shouldReleaseWhatNobodyTook() {
     ParameterMean sums = new ParameterMean();
     assertThatThrownBy(sums::take).isInstanceOf(IllegalStateException.class);
     sums.add(pool.lease());

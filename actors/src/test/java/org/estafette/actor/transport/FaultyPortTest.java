@@ -105,7 +105,7 @@ final class FaultyPortTest {
   }
 
   @Test
-  void shouldOpenNoStreamWhileSharedMemoryIsFullAndGoOnAfterwards() {
+  void shouldOpenNoStreamWhileSharedMemoryIsFullAndContinueAfterwards() {
     activeFaults.begin(1, new Fault.FillShm(0.5), 0.5, 7);
     sendOne();
     await().until(() -> failures.get() == 1);
@@ -127,7 +127,7 @@ final class FaultyPortTest {
   }
 
   @Test
-  void shouldGiveBackWhatIsHeldWhenThePortIsClosed() {
+  void shouldReleaseWhatIsHeldWhenThePortIsClosed() {
     activeFaults.begin(1, new Fault.Delay(3600, 3600), 3600, 7);
     sendAllHeld();
     assertThat(port.leased()).isEqualTo(10);

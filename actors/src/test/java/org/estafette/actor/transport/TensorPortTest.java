@@ -144,7 +144,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void shouldGiveBackWhatComesAfterItsReaderHasEnded() {
+  void shouldReleaseWhatComesAfterItsReaderHasEnded() {
     Queue<Update> told = new ConcurrentLinkedQueue<>();
     UpdateSink sink = new UpdateSink(told::add);
     sink.accept(new NeighbourModel(header(ALICE, 1), ExchangeTag.MODEL, filled(1)));
@@ -206,7 +206,7 @@ final class TensorPortTest {
     }
   }
 
-  /** Without a word on how they are packed, which is told by the length. */
+  /** They name no codec; the payload's length identifies it. */
   @Test
   void shouldReadPackedPushesOfTheFirstRelease() {
     Map<String, double[]> packed =
@@ -228,7 +228,7 @@ final class TensorPortTest {
                 old.directory(Path.of(five.endpoint().directory()))
                     .driver(ChannelConfig.Driver.ELSEWHERE)
                     .build(),
-                new Deaf())) {
+                new IgnoringListener())) {
       five.register(PeerId.SERVER, toServer::add);
       long sequence = 0;
       for (Map.Entry<String, double[]> push : packed.entrySet()) {
@@ -254,8 +254,7 @@ final class TensorPortTest {
     }
   }
 
-  /** A sender that is told nothing. */
-  private static final class Deaf implements ChannelListener {
+  private static final class IgnoringListener implements ChannelListener {
     @Override
     public Lease lease(FrameHeader header, long payloadBytes) {
       return null;

@@ -88,7 +88,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void anEncodedAnswerShouldSayWhatItIsTheDifferenceTo() throws Exception {
+  void anEncodedAnswerShouldReportWhatItIsTheDifferenceTo() throws Exception {
     Float32Vector difference = Float32Vector.allocate(LENGTH);
     difference.fill(0.5);
     EncodedVector.Payload payload = encoder("8-bit").encodeAnswer(difference, 0, 43, 42);

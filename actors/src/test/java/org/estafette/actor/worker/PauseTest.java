@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 final class PauseTest {
   @Test
-  void aClockShouldStandStillWhileItIsStopped() {
+  void aClockShouldTakeNoStepsWhileItIsStopped() {
     AtomicLong nanos = new AtomicLong(5_000_000_000L);
     RunClock clock = new RunClock(10, nanos::get);
     nanos.addAndGet(2_000_000_000L);

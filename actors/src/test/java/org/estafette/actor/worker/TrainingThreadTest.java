@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A training thread that goes on while a push travels, step by step. */
+/** A training thread that continues while a push is in flight, step by step. */
 @Timeout(20)
 final class TrainingThreadTest {
   private final VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT32, 1);
@@ -127,7 +127,7 @@ final class TrainingThreadTest {
       return late(() -> brought = value);
     }
 
-    /** There only when the second look asks for it. */
+    /** Completes on the second poll. */
     private PendingCopy late(Runnable copy) {
       return new PendingCopy() {
         private int looks;
@@ -175,7 +175,7 @@ final class TrainingThreadTest {
   }
 
   @AfterEach
-  void shouldGiveAllBack() throws Exception {
+  void shouldReleaseAllLeases() throws Exception {
     thread.end();
     steps.release(100);
     thread.join(Duration.ofSeconds(10));
@@ -268,7 +268,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void shouldGiveUpAtTheNextStepAndSayHowManyWereForNothing() throws Exception {
+  void shouldGiveUpAtTheNextStepAndReportHowManyWereWasted() throws Exception {
     step(5);
     done(1, true);
     thread.giveUp("refused");
@@ -311,7 +311,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void theEndShouldGiveBackWhatIsOnItsWay() throws Exception {
+  void theEndShouldReleaseWhatIsOnItsWay() throws Exception {
     step(4);
     thread.rebase(1, 2, null, lease(100));
     thread.end();

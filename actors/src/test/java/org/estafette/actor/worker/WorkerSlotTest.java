@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which of the configured workers one is, it learns from the run's actor. */
+/** A worker's configuration depends on the slot that the run's actor assigns. */
 @Timeout(60)
 final class WorkerSlotTest {
   @Test
