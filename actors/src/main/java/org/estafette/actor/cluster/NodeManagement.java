@@ -22,18 +22,9 @@ final class NodeManagement implements AutoCloseable {
   }
 
   /**
-   * Checks the settings before a node starts anything.
+   * Starts management on the node that hosts the run's actor.
    *
-   * @throws org.estafette.actor.config.ConfigException if management would be open to others
-   */
-  static void check(RunConfig config) {
-    Management.check(config.management(), config.security());
-  }
-
-  /**
-   * Starts that of the node with the run's actor.
-   *
-   * @throws PortInUseException if the port is taken; the system is ended then
+   * @throws PortInUseException if the port is taken
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
    */
   static NodeManagement ofRun(
@@ -52,10 +43,10 @@ final class NodeManagement implements AutoCloseable {
   }
 
   /**
-   * Starts that of a node with workers only.
+   * Starts management on a worker node.
    *
-   * @param opening what the node opens; null before the run is known
-   * @throws PortInUseException if the port is taken; the system is ended then
+   * @param opening the node's resources; null until the run is known
+   * @throws PortInUseException if the port is taken
    * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
    */
   static NodeManagement ofWorkers(
@@ -89,12 +80,9 @@ final class NodeManagement implements AutoCloseable {
       return new NodeManagement(
           Management.start(system, config.management(), config.security(), own));
     } catch (PortInUseException e) {
-      NodeActorSystem.end(system); // The caller has no reference to it yet.
       throw e;
     } catch (RuntimeException e) {
-      RuntimeException why = DownedNode.orElse(e, system);
-      NodeActorSystem.end(system);
-      throw why;
+      throw DownedNode.orElse(e, system);
     }
   }
 

@@ -3,6 +3,7 @@ package org.estafette.actor.worker;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -15,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The thread that takes a worker's local steps. The trainer is used by this thread only. */
 final class TrainingThread extends Thread {
-  /** Tasks for this thread. */
   sealed interface Task {
     /** Releases its vectors. */
     default void close() {}
@@ -49,10 +49,10 @@ final class TrainingThread extends Thread {
     }
   }
 
-  /** Gives up the provisional round, or ends after the current one. */
+  /** Abandons the provisional round, or ends after the current one. */
   record GiveUp(String why) implements Task {}
 
-  /** Measures a model for the run. */
+  /** Evaluates a model for the run. */
   private record Evaluate(long id, Lease model) implements Task {
     @Override
     public void close() {
@@ -98,7 +98,7 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Trains a round from {@code start} and gives up any round of an earlier registration. This
+   * Trains a round from {@code start} and abandons any round of an earlier registration. This
    * thread owns the leases from now on.
    *
    * @param ahead the next round, to be started without waiting; null to wait
@@ -122,12 +122,12 @@ final class TrainingThread extends Thread {
    *
    * @param ahead the round after it; null to wait
    */
-  void rebase(int incarnation, long round, @Nullable TrainOrder ahead, Lease base) {
-    tasks.add(new Rebase(incarnation, round, ahead, base));
+  void rebase(int registration, long round, @Nullable TrainOrder ahead, Lease base) {
+    tasks.add(new Rebase(registration, round, ahead, base));
   }
 
   /**
-   * Gives up the provisional round after its current step. A round that has its base is completed,
+   * Abandons the provisional round after its current step. A round that has its base is completed,
    * and no other follows.
    */
   void giveUp(String why) {
@@ -135,7 +135,7 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Measures these parameters after the current round, or between steps of a provisional one. This
+   * Evaluates these parameters after the current round, or between steps of a provisional one. This
    * thread owns the lease from now on.
    *
    * @param id of the request
@@ -203,7 +203,7 @@ final class TrainingThread extends Thread {
             gate.leave();
           }
         } else if (task instanceof Evaluate e) {
-          measure(t, e);
+          evaluateNow(t, e);
         } else {
           task.close(); // It was for a provisional round that is already over.
         }
@@ -223,7 +223,7 @@ final class TrainingThread extends Thread {
     }
   }
 
-  private void measure(LocalTrainer t, Evaluate task) {
+  private void evaluateNow(LocalTrainer t, Evaluate task) {
     try (Lease model = task.model()) {
       tell.accept(new WorkerMessage.Evaluated(task.id(), t.evaluate(model.vector()), ""));
     } catch (IllegalStateException e) {
@@ -261,7 +261,7 @@ final class TrainingThread extends Thread {
       order = ahead;
       try (OverlappedRound next = new OverlappedRound(t, leases, tell, done)) {
         pace = new Pace(task.registration());
-        result = t.train(order, new StepInterleaver(t, pace, next)::betweenSteps);
+        result = t.train(order, betweenSteps(t, pace, next));
         done = new FinishedRound(task.registration(), done.round() + 1, result, pace.end());
         stepsTaken += result.steps();
         awaitBase(t, next, task.registration());
@@ -284,23 +284,23 @@ final class TrainingThread extends Thread {
     tell.accept(done.message(delta, false));
   }
 
-  private boolean over(int of) {
-    return ending || of != registration;
+  private boolean over(int roundRegistration) {
+    return ending || roundRegistration != registration;
   }
 
   /**
    * Waits for the base parameters of a round whose steps are done. For a pause, the thread counts
    * as stopped meanwhile.
    */
-  private void awaitBase(LocalTrainer t, OverlappedRound round, int of)
+  private void awaitBase(LocalTrainer t, OverlappedRound round, int roundRegistration)
       throws InterruptedException {
-    round.depart();
-    if (!round.awaitsBase() || over(of)) {
+    round.submitPrevious();
+    if (!round.awaitsBase() || over(roundRegistration)) {
       return;
     }
     gate.leave();
     try {
-      while (round.awaitsBase() && !over(of)) {
+      while (round.awaitsBase() && !over(roundRegistration)) {
         handleBetweenSteps(t, round, tasks.take());
       }
     } finally {
@@ -312,7 +312,7 @@ final class TrainingThread extends Thread {
     switch (task) {
       case Rebase r -> round.base(r);
       case GiveUp g -> round.giveUp(g.why());
-      case Evaluate e -> measure(trainer, e);
+      case Evaluate e -> evaluateNow(trainer, e);
       case Train t -> {
         upcoming = t;
         round.giveUp("another round was given out");
@@ -325,18 +325,8 @@ final class TrainingThread extends Thread {
   }
 
   /** Handles the tasks that arrive between two steps of a provisional round. */
-  private final class StepInterleaver {
-    private final LocalTrainer trainer;
-    private final Pace pace;
-    private final OverlappedRound round;
-
-    StepInterleaver(LocalTrainer trainer, Pace pace, OverlappedRound round) {
-      this.trainer = trainer;
-      this.pace = pace;
-      this.round = round;
-    }
-
-    boolean betweenSteps() {
+  private BooleanSupplier betweenSteps(LocalTrainer trainer, Pace pace, OverlappedRound round) {
+    return () -> {
       boolean over = pace.betweenSteps();
       while (!over && upcoming == null) {
         Task task = tasks.poll();
@@ -346,8 +336,8 @@ final class TrainingThread extends Thread {
         handleBetweenSteps(trainer, round, task);
       }
       round.pollCopies();
-      return over || round.givenUp();
-    }
+      return over || round.abandoned();
+    };
   }
 
   /**
@@ -356,12 +346,12 @@ final class TrainingThread extends Thread {
   private final class Pace {
     private final long began = System.nanoTime();
     private long stepBegan = began;
-    private final int of;
+    private final int roundRegistration;
     private boolean first = true;
-    private long halted;
+    private long pausedNanos;
 
-    Pace(int of) {
-      this.of = of;
+    Pace(int roundRegistration) {
+      this.roundRegistration = roundRegistration;
     }
 
     boolean betweenSteps() {
@@ -369,18 +359,18 @@ final class TrainingThread extends Thread {
         waitAfterStep();
       }
       first = false;
-      halted += gate.pass(this::over);
+      pausedNanos += gate.pass(this::over);
       stepBegan = System.nanoTime();
       return over();
     }
 
     private boolean over() {
-      return TrainingThread.this.over(of);
+      return TrainingThread.this.over(roundRegistration);
     }
 
     double end() {
       waitAfterStep();
-      return (System.nanoTime() - began - halted) / 1e9;
+      return (System.nanoTime() - began - pausedNanos) / 1e9;
     }
 
     private void waitAfterStep() {
