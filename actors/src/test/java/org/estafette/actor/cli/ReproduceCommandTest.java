@@ -28,6 +28,7 @@ class ReproduceCommandTest {
     assertThat(Files.readAllLines(out.resolve("failure.csv"))).hasSize(6);
     String page = Files.readString(out.resolve("figures.html"));
     assertThat(page).contains("uPlot", "data-figure=1").doesNotContain("{{", "src=\"http");
+    assertThat(page).contains("<br><code>estafette reproduce relay-failure --quick</code></div>");
   }
 
   @Test

@@ -46,7 +46,7 @@ final class FiguresPage {
     page.append("Estafette</div><h1>")
         .append(escape(experiment.name()))
         .append("</h1><div class=sub>");
-    page.append(escape(experiment.about())).append("<br>").append(escape(how));
+    page.append(escape(experiment.about())).append("<br>").append(withCodeSpans(how));
     page.append("</div></header><main><div class=grid>");
     page.append("<section class='card wide'><h2>Verdict</h2><p>");
     page.append(findings.hold() ? "All claims hold." : "Not all claims hold.").append("</p>");
@@ -125,6 +125,11 @@ final class FiguresPage {
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("figures cannot be written as JSON", e);
     }
+  }
+
+  /** Escapes text, and turns its Markdown code spans into HTML. */
+  private static String withCodeSpans(String markdown) {
+    return escape(markdown).replaceAll("`([^`]+)`", "<code>$1</code>");
   }
 
   private static String escape(String text) {

@@ -23,7 +23,7 @@ public final class ResultFolder {
   /**
    * Writes all files and replaces those of an earlier run of the same experiment.
    *
-   * @param how description of how the experiment was run
+   * @param how how the experiment was run, with the command in backticks
    * @throws IOException if a file cannot be written
    */
   public static void write(
