@@ -121,7 +121,7 @@ public final class Training implements AutoCloseable {
       } finally {
         listeners.shutdown();
       }
-      Summary summary = record.finish(ended);
+      Summary summary = record.finish(ended.checkpoint());
       while (!listeners.awaitTermination(1, TimeUnit.MINUTES)) {
         config.tell("waiting for a listener that has not returned from its last call");
       }

@@ -72,12 +72,7 @@ final class CheckpointCommand {
           || path.getFileName() != null && path.getFileName().toString().startsWith("version-")) {
         return List.of(path);
       }
-      Path store =
-          Files.isDirectory(path.resolve("checkpoints")) ? path.resolve("checkpoints") : path;
-      if (!Files.isDirectory(store)) {
-        throw new CheckpointException(path + " is neither a checkpoint nor a run folder");
-      }
-      List<Path> found = new CheckpointStore(store, 1).list();
+      List<Path> found = CheckpointLocator.store(path).list();
       if (found.isEmpty()) {
         throw new CheckpointException(path + " has no checkpoints");
       }

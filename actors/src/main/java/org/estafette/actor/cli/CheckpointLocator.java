@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.run.RunCheckpoints;
 
 /**
  * Finds the checkpoint that a path refers to: the path itself, or the newest checkpoint of a run
@@ -18,14 +19,8 @@ final class CheckpointLocator {
     if (Files.isRegularFile(path.resolve("manifest.json"))) {
       return CheckpointStore.open(path);
     }
-    Path store =
-        Files.isDirectory(path.resolve("checkpoints")) ? path.resolve("checkpoints") : path;
-    if (!Files.isDirectory(store)) {
-      throw new CheckpointException(
-          path
-              + " is neither a checkpoint nor a run folder (expected a folder with manifest.json)");
-    }
-    CheckpointStore.Search search = new CheckpointStore(store, 1).latest();
+
+    CheckpointStore.Search search = store(path).latest();
     StoredCheckpoint checkpoint = search.checkpoint();
     if (checkpoint == null) {
       throw new CheckpointException(
@@ -33,9 +28,20 @@ final class CheckpointLocator {
               + " has no checkpoint that verifies"
               + (search.corrupt().isEmpty()
                   ? ""
-                  : ":\n"
-                      + String.join("\n", org.estafette.actor.run.RunCheckpoints.reports(search))));
+                  : ":\n" + String.join("\n", RunCheckpoints.reports(search))));
     }
     return checkpoint;
+  }
+
+  /** The store of a run, given the run's folder or its {@code checkpoints/}. */
+  static CheckpointStore store(Path path) throws IOException {
+    Path store =
+        Files.isDirectory(path.resolve("checkpoints")) ? path.resolve("checkpoints") : path;
+    if (!Files.isDirectory(store)) {
+      throw new CheckpointException(
+          path
+              + " is neither a checkpoint nor a run folder (expected a folder with manifest.json)");
+    }
+    return new CheckpointStore(store, 1);
   }
 }

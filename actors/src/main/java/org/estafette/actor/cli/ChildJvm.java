@@ -4,12 +4,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 
-/**
- * The command line for child processes: the same java, JVM options and class path as this process.
- */
+/** Child processes, which use the same java, JVM options and class path as this process. */
 final class ChildJvm {
   /** Names the file of flags with which the launcher has started this JVM. */
   private static final String OPTIONS = "estafette.options";
@@ -88,5 +87,17 @@ final class ChildJvm {
       options.add("cluster.survivors=oldest");
     }
     return options;
+  }
+
+  /** Waits for a process to exit, and kills it after the timeout. */
+  static void awaitOrKill(Process process, long timeoutNanos) {
+    try {
+      if (!process.waitFor(timeoutNanos, TimeUnit.NANOSECONDS)) {
+        process.destroyForcibly();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      process.destroyForcibly();
+    }
   }
 }

@@ -86,7 +86,7 @@ final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     Map<String, String> settings = RunOptions.parse(set);
     if (keys != null) {
-      settings.put("security.keys", RunOptions.quoted(keys.toAbsolutePath().normalize()));
+      settings.put("security.keys", RunOptions.absolute(keys));
     }
     RunConfig config = ConfigReader.read(conf, settings);
     jdk();
@@ -108,8 +108,12 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void report(boolean ok, String what, String found) {
-    System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", ok ? "ok" : "BAD", what, found);
+    print(ok ? "ok" : "BAD", what, found);
     problems += ok ? 0 : 1;
+  }
+
+  private static void print(String verdict, String what, @Nullable String found) {
+    System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", verdict, what, found);
   }
 
   private void jdk() {
@@ -215,10 +219,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
     KeyInspection found = KeyFolder.inspect(Path.of(config.security().keys()));
     found.problems().forEach(problem -> report(false, "keys", problem));
-    found
-        .warnings()
-        .forEach(warning ->
-            System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", "note", "keys", warning));
+    found.warnings().forEach(warning -> print("note", "keys", warning));
     if (found.problems().isEmpty()) {
       found
           .certificates()
@@ -247,8 +248,7 @@ final class DoctorCommand implements Callable<Integer> {
   private void gpu() {
     for (DeviceProvider provider : Devices.providers()) {
       for (DeviceProvider.Finding f : provider.findings()) {
-        System.out.printf(
-            Locale.ROOT, "  %-4s %-14s %s%n", f.there() ? "ok" : "note", f.what(), f.found());
+        print(f.there() ? "ok" : "note", f.what(), f.found());
       }
     }
     report(true, "device", Devices.autoReason());
@@ -258,7 +258,7 @@ final class DoctorCommand implements Callable<Integer> {
     try {
       report(true, "JDK sources", CorpusReader.jdkSources().toString());
     } catch (UnreadableDataException e) {
-      System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", "note", "JDK sources", e.getMessage());
+      print("note", "JDK sources", e.getMessage());
     }
   }
 

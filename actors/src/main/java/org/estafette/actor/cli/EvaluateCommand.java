@@ -135,7 +135,7 @@ final class EvaluateCommand implements Callable<Integer> {
     settings.put("compute.precision", "float32");
     settings.putAll(RunOptions.parse(set));
     if (data != null) {
-      settings.put("data.path", RunOptions.quoted(data.toAbsolutePath().normalize()));
+      settings.put("data.path", RunOptions.absolute(data));
     }
     return settings;
   }

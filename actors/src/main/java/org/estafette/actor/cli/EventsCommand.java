@@ -1,12 +1,10 @@
 package org.estafette.actor.cli;
 
-import java.util.concurrent.Callable;
 import org.estafette.actor.cli.client.EventFormatter;
 import org.estafette.actor.cli.client.ManagementClient;
 import org.estafette.actor.config.ConfigException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Prints the events of a running cluster as they happen. */
@@ -15,8 +13,7 @@ import picocli.CommandLine.Option;
     description = "Follows a running cluster: pushes, workers that come and go, commands.",
     mixinStandardHelpOptions = true,
     footer = {"", "Examples:", "  estafette events", "  estafette events --after 0 --json"})
-final class EventsCommand implements Callable<Integer> {
-  @Mixin ManagementOptions asking = new ManagementOptions();
+final class EventsCommand extends ManagementCommand {
 
   @Option(
       names = "--after",
@@ -30,11 +27,13 @@ final class EventsCommand implements Callable<Integer> {
       throw new ConfigException(
           "--after " + after + " (expected the id of an event, or 0 for all that are kept)");
     }
-    try (ManagementClient client = asking.client()) {
-      client.follow(
-          "/estafette/events" + (after == null ? "" : "?after=" + after),
-          new EventFormatter(asking.json, System.out::println));
-      return ExitStatus.OK.code();
-    }
+    return super.call();
+  }
+
+  @Override
+  void run(ManagementClient client) throws InterruptedException {
+    client.follow(
+        "/estafette/events" + (after == null ? "" : "?after=" + after),
+        new EventFormatter(json, System.out::println));
   }
 }

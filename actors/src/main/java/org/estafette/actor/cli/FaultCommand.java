@@ -3,10 +3,8 @@ package org.estafette.actor.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import org.estafette.actor.cli.client.ManagementClient;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Injects a fault into a running cluster, or lists the injected faults. */
@@ -26,8 +24,7 @@ import picocli.CommandLine.Parameters;
       "  estafette fault kind=lose probability=0.1 seconds=10",
       "  estafette fault plan=lossy                        one of conf/faults",
     })
-final class FaultCommand implements Callable<Integer> {
-  @Mixin ManagementOptions asking = new ManagementOptions();
+final class FaultCommand extends ManagementCommand {
 
   @Parameters(
       arity = "0..*",
@@ -36,24 +33,17 @@ final class FaultCommand implements Callable<Integer> {
   List<String> pairs = List.of();
 
   @Override
-  public Integer call() throws Exception {
-    try (ManagementClient client = asking.client()) {
-      if (pairs.isEmpty()) {
-        list(client);
-      } else {
-        String answer = client.post("/estafette/faults", ControlCommands.json("fault", pairs));
-        System.out.println(
-            asking.json
-                ? answer
-                : "  " + client.read(answer, JsonNode.class).path("detail").asText());
-      }
-      return ExitStatus.OK.code();
+  void run(ManagementClient client) throws InterruptedException {
+    if (pairs.isEmpty()) {
+      list(client);
+    } else {
+      post(client, "faults", toJson("fault", pairs));
     }
   }
 
   private void list(ManagementClient client) throws InterruptedException {
     String answer = client.get("/estafette/faults");
-    if (asking.json) {
+    if (json) {
       System.out.println(answer);
       return;
     }

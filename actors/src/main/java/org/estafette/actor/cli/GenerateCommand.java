@@ -1,10 +1,12 @@
 package org.estafette.actor.cli;
 
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.pretrained.ModelFolder;
@@ -128,14 +130,14 @@ final class GenerateCommand implements Callable<Integer> {
   private static int[] beginning(Tokenizer tokenizer, String start) {
     int[] before = tokenizer.beginning();
     int[] tokens = tokenizer.encode(start);
-    int[] text = java.util.Arrays.copyOf(before, before.length + tokens.length);
+    int[] text = Arrays.copyOf(before, before.length + tokens.length);
     System.arraycopy(tokens, 0, text, before.length, tokens.length);
     // A model without a token for the beginning knows one text behind the end of another.
     return text.length == 0 ? tokenizer.end().stream().toArray() : text;
   }
 
   private void talk(Conversation conversation, Conversation.Answer answer, PrintStream out)
-      throws java.io.IOException {
+      throws IOException {
     if (prompt.isEmpty()) {
       BufferedReader in =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

@@ -2,9 +2,11 @@ package org.estafette.actor.cli;
 
 import java.util.List;
 import org.estafette.actor.config.WholeNumber;
+import org.estafette.actor.session.SoftwareVersions;
 import org.estafette.kernel.VectorModule;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
 
 /** The command {@code estafette}. */
 @Command(
@@ -12,7 +14,7 @@ import picocli.CommandLine.Command;
     description = "Trains one model on many workers of unequal speed, without waiting.",
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
+    versionProvider = Main.Version.class,
     footer = {
       "",
       "Examples:",
@@ -103,6 +105,14 @@ public final class Main {
       return WholeNumber.parse(text);
     } catch (NumberFormatException e) {
       throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** What {@code --version} prints. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"estafette " + SoftwareVersions.own(), "JDK " + Runtime.version()};
     }
   }
 }

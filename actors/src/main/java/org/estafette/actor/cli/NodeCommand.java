@@ -142,13 +142,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
     RunOptions.atLeast(1, "--workers", workers);
     Map<String, String> overrides = new LinkedHashMap<>(RunOptions.parse(set));
     if (data != null) {
-      overrides.put("data.path", RunOptions.quoted(data.toAbsolutePath().normalize()));
+      overrides.put("data.path", RunOptions.absolute(data));
     }
     if (device != null) {
       overrides.put("device", RunOptions.quoted(device));
     }
     if (keys != null) {
-      overrides.put("security.keys", RunOptions.quoted(keys.toAbsolutePath().normalize()));
+      overrides.put("security.keys", RunOptions.absolute(keys));
     }
     String where = join != null ? join : ConfigReader.read(null, overrides).cluster().join();
     if (where.isEmpty()) {

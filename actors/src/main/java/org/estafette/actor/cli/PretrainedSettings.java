@@ -31,7 +31,7 @@ record PretrainedSettings(Map<String, String> settings, Map<String, String> usua
   static PretrainedSettings of(Path path) throws IOException {
     ModelFolder folder = StoredModel.open(path);
     ModelForm form = folder.form();
-    String place = RunOptions.quoted(folder.path().toAbsolutePath().normalize());
+    String place = RunOptions.absolute(folder.path());
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("model.kind", PretrainedProvider.KIND);
     settings.put("model.pretrained.config", RunOptions.quoted(form.text()));

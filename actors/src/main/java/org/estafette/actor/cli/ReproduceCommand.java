@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.lab.reproduce.Experiments;
@@ -126,6 +125,6 @@ final class ReproduceCommand implements Callable<Integer> {
                     Locale.ROOT,
                     "reproduce %s: no such experiment (expected one of %s)",
                     name,
-                    names.stream().collect(Collectors.joining(", ")))));
+                    String.join(", ", names))));
   }
 }

@@ -1,11 +1,13 @@
 package org.estafette.actor.cli;
 
+import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
@@ -107,17 +109,14 @@ final class RunOptions {
 
   Map<String, String> settings() {
     Map<String, String> settings = new LinkedHashMap<>(ofModel);
-    put(settings, "data.path", data == null ? null : quoted(data.toAbsolutePath().normalize()));
-    put(
-        settings,
-        "data.tokenizer",
-        tokenizer == null ? null : quoted(tokenizer.toAbsolutePath().normalize()));
+    put(settings, "data.path", data == null ? null : absolute(data));
+    put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
     put(settings, "seed", seed);
     put(settings, "device", device == null ? null : quoted(device));
     if (faults != null) {
-      settings.put("faults.plan", quoted(FaultPlanLocator.find(faults)));
+      settings.put("faults.plan", quoted(faultPlan(faults)));
       settings.put("faults.enabled", "true");
     }
     settings.putAll(parse(set));
@@ -154,8 +153,14 @@ final class RunOptions {
     }
   }
 
+  /** A string literal for HOCON or JSON. */
   static String quoted(Object text) {
-    return "\"" + text.toString().replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+    return ConfigUtil.quoteString(text.toString());
+  }
+
+  /** The absolute path, quoted. */
+  static String absolute(Path path) {
+    return quoted(path.toAbsolutePath().normalize());
   }
 
   private static void put(Map<String, String> map, String key, @Nullable Object value) {
@@ -190,5 +195,21 @@ final class RunOptions {
       }
       throw e;
     }
+  }
+
+  /** The file at that path, or the bundled plan with that name. */
+  private static Path faultPlan(String given) {
+    Path file = Path.of(given);
+    if (Files.isRegularFile(file)) {
+      return file.toAbsolutePath().normalize();
+    }
+    return BundledFaultPlans.find(given)
+        .orElseThrow(() ->
+            new ConfigException(
+                "--faults "
+                    + given
+                    + " (expected a file, or one of "
+                    + String.join(", ", BundledFaultPlans.names())
+                    + ")"));
   }
 }

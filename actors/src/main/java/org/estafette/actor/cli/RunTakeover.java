@@ -98,7 +98,7 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
             factory,
             checkpoints,
             resumed,
-            metric -> TrainCommand.show(shown, metric),
+            metric -> RunPrinter.show(shown, metric),
             shown::message);
     record = run;
     if (epoch > 1) {

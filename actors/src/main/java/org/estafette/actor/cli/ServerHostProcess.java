@@ -1,6 +1,5 @@
 package org.estafette.actor.cli;
 
-import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,10 +75,12 @@ record ServerHostProcess(
         interrupts.accept(() -> host.stop("interrupted"));
         standBy(host, heir, watch);
         if (host.takenOver().state() != CompletableFuture.State.SUCCESS) {
-          return TrainCommand.quiet(host.result().get());
+          // The process that has the server reports the run's result.
+          boolean interrupted = host.result().get().reason().equals("interrupted");
+          return (interrupted ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
         }
         ended = lead(host, folder, config, factory, heir);
-        summary = heir.record().finish(ended);
+        summary = heir.record().finish(ended.checkpoint());
       }
       SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
       if (json) {
@@ -115,20 +116,16 @@ record ServerHostProcess(
       String url = host.manage(here, heir.display()::message);
       managed = TrainCommand.writeManagement(folder, config, url, here.view());
       if (here.epoch() == 1) {
-        TrainCommand.facts(heir.display(), folder, factory);
-        TrainCommand.addresses(heir.display(), join, url);
+        RunPrinter.header(heir.display(), folder, factory);
+        RunPrinter.addresses(heir.display(), join, url);
       } else if (join.isEmpty()) {
         heir.display().message("  join      estafette node --join " + host.address());
       }
-      return TrainCommand.await(host.result(), heir.display(), here.monitor(), heir.began());
+      return RunPrinter.await(host.result(), heir.display(), here.monitor(), heir.began());
     } finally {
       if (managed) {
-        deleteManagement(folder);
+        Files.deleteIfExists(ManagementFile.in(folder.path()));
       }
     }
-  }
-
-  private static void deleteManagement(RunFolder folder) throws IOException {
-    Files.deleteIfExists(ManagementFile.in(folder.path()));
   }
 }

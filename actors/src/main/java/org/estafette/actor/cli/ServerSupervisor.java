@@ -35,11 +35,8 @@ final class ServerSupervisor implements AutoCloseable {
   private final Map<Process, String> running = new HashMap<>();
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
   private final ScheduledExecutorService restarts =
-      Executors.newSingleThreadScheduledExecutor(r -> {
-        Thread t = new Thread(r, "estafette-server-restarts");
-        t.setDaemon(true);
-        return t;
-      });
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("estafette-server-restarts").daemon().factory());
   private int started;
   private int inRow;
   private boolean ending;
@@ -214,15 +211,6 @@ final class ServerSupervisor implements AutoCloseable {
     restarts.shutdownNow();
     left.forEach(Process::destroy);
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(SHUTDOWN_SECONDS);
-    for (Process p : left) {
-      try {
-        if (!p.waitFor(Math.max(1, until - System.nanoTime()), TimeUnit.NANOSECONDS)) {
-          p.destroyForcibly();
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        p.destroyForcibly();
-      }
-    }
+    left.forEach(p -> ChildJvm.awaitOrKill(p, Math.max(1, until - System.nanoTime())));
   }
 }

@@ -12,16 +12,13 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.record.MetricsLog;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.record.tensorboard.TensorBoard;
 import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
-import org.estafette.actor.session.SummaryWriter;
 import org.estafette.simulation.SimulationState;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,85 +66,68 @@ final class SimulateCommand implements Callable<Integer> {
     RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));
-    try (MetricsLog metrics = MetricsLog.open(folder.metrics());
-        ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
-        TensorBoard board =
-            TensorBoard.open(
-                config.tensorboard(),
+    try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
+        RecordedRun record =
+            RecordedRun.simulated(
                 folder,
-                () -> System.currentTimeMillis() / 1e3,
-                why -> display.message("  " + why))) {
-      RunMonitor monitor =
-          new RunMonitor(
-              config.tokens(), board.after(metric -> FaultPrinter.log(metrics, display, metric)));
-      monitor.spending(factory.privacySpent());
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
-        if (options.resume) {
-          if (config.withoutServer()) {
-            throw new ConfigException(
-                "--resume: a simulated run without a server keeps no worker's state (expected a run"
-                    + " with a server; or train on from its model with `estafette train"
-                    + " --resume`)");
-          }
-          if (run.inOneGo()) {
-            throw new ConfigException(
-                "--resume: a simulated run with faults or overlap is simulated in one go (expected"
-                    + " a run without estafette.faults.plan, with exchange.overlap = false)");
-          }
-          resume(folder, checkpoints, run, out);
-        } else {
-          run.start();
+                factory,
+                checkpoints,
+                metric -> RunPrinter.showFault(display, metric),
+                display::message);
+        SimulatedRun run = new SimulatedRun(factory, record.monitor())) {
+      RunMonitor monitor = record.monitor();
+      if (options.resume) {
+        if (config.withoutServer()) {
+          throw new ConfigException(
+              "--resume: a simulated run without a server does not save its workers' state"
+                  + " (expected a run with a server; or continue from its model with `estafette"
+                  + " train --resume`)");
         }
-        heading(display, folder, factory);
-        LastShownValidation shown = new LastShownValidation();
-        long[] savedAt = {System.nanoTime()};
-        run.run(
-            () -> interrupted.get() || !monitor.hopeless().isEmpty(),
-            at -> {
-              display.update(shown.next(monitor.now(), at));
-              if (System.nanoTime() - savedAt[0] > config.checkpoint().every().toNanos()
-                  && run.atRest()) {
-                save(checkpoints, run);
-                savedAt[0] = System.nanoTime();
-              }
-            });
-        if (!interrupted.get()) {
-          run.validate();
-        }
-        Path checkpoint;
         if (run.inOneGo()) {
-          run.endFaults();
-          checkpoint = checkpoints.write(run.model(), monitor.tally());
-        } else {
-          run.runToRest();
-          checkpoint = save(checkpoints, run);
+          throw new ConfigException(
+              "--resume: a simulated run with faults or overlap cannot be resumed (expected a run"
+                  + " without estafette.faults.plan, with exchange.overlap = false)");
         }
-        display.close();
-        metrics.sync();
-        Summary summary = summarize(folder, factory, monitor, checkpoint, out);
-        if (!interrupted.get() && !run.finished()) {
-          throw tooEarly(summary, config, monitor.hopeless());
-        }
+        resume(folder, checkpoints, run, out);
+      } else {
+        run.start();
+      }
+      RunPrinter.header(display, factory);
+      display.message("  run       " + folder.path() + " (seconds are virtual)");
+      var shown = new RunPrinter.LastShownValidation();
+      long[] savedAt = {System.nanoTime()};
+      run.run(
+          () -> interrupted.get() || !monitor.hopeless().isEmpty(),
+          at -> {
+            display.update(shown.next(monitor.now(), at));
+            if (System.nanoTime() - savedAt[0] > config.checkpoint().every().toNanos()
+                && run.atRest()) {
+              save(checkpoints, run);
+              savedAt[0] = System.nanoTime();
+            }
+          });
+      if (!interrupted.get()) {
+        run.validate();
+      }
+      Path checkpoint;
+      if (run.inOneGo()) {
+        run.endFaults();
+        checkpoint = checkpoints.write(run.model(), monitor.tally());
+      } else {
+        run.runToRest();
+        checkpoint = save(checkpoints, run);
+      }
+      display.close();
+      Summary summary = record.finish(checkpoint);
+      SummaryPrinter.print(out, folder, config, summary, checkpoint);
+      if (options.json) {
+        System.out.println(summary.toJson());
+      }
+      if (!interrupted.get() && !run.finished()) {
+        throw tooEarly(summary, config, monitor.hopeless());
       }
     }
     return interrupted.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
-  }
-
-  private static void heading(ProgressDisplay display, RunFolder folder, RunFactory factory) {
-    TrainCommand.facts(display, factory);
-    display.message("  run       " + folder.path() + " (seconds are virtual)");
-  }
-
-  private Summary summarize(
-      RunFolder folder, RunFactory factory, RunMonitor monitor, Path checkpoint, PrintStream out)
-      throws IOException {
-    RunConfig config = factory.config();
-    Summary summary = SummaryWriter.write(folder, config, monitor, factory.gain(), checkpoint);
-    SummaryPrinter.print(out, folder, config, summary, checkpoint);
-    if (options.json) {
-      System.out.println(summary.toJson());
-    }
-    return summary;
   }
 
   private static RunFailedException tooEarly(Summary summary, RunConfig config, String why) {

@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.estafette.actor.config.ConfigException;
 import org.estafette.simulation.chaos.ChaosRun;
 import org.estafette.simulation.chaos.PeerChaosRun;
 import org.jspecify.annotations.Nullable;
@@ -99,9 +98,7 @@ final class SoakCommand implements Callable<Integer> {
     if (minutes != null) {
       return ProcessSoakRunner.run(minutes, meanBetween, seed, out, json);
     }
-    if (runs < 1) {
-      throw new ConfigException("--runs " + runs + " (expected >= 1)");
-    }
+    RunOptions.atLeast(1, "--runs", runs);
     PrintStream to = json ? System.err : System.out;
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));

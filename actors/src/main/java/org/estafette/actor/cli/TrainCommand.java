@@ -2,27 +2,21 @@ package org.estafette.actor.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.data.UnreadableDataException;
-import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.process.Processes;
-import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.RunCheckpoints;
@@ -119,7 +113,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
 
   @Override
   public Integer call() throws Exception {
-    List<String> set = new java.util.ArrayList<>(options.set);
+    List<String> set = new ArrayList<>(options.set);
     if (port != null) {
       set.add("cluster.port=" + port);
     }
@@ -130,13 +124,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       set.add("cluster.join=" + RunOptions.quoted(join));
     }
     if (keys != null) {
-      set.add("security.keys=" + RunOptions.quoted(keys.toAbsolutePath().normalize()));
+      set.add("security.keys=" + RunOptions.absolute(keys));
     }
     if (standby != null) {
       set.add("cluster.survivors=oldest");
     }
     if (init != null) {
-      set.add("model.init=" + RunOptions.quoted(init.toAbsolutePath().normalize()));
+      set.add("model.init=" + RunOptions.absolute(init));
     }
     options.set = set;
     if (program.given()) {
@@ -177,9 +171,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       RunFolder folder = run.begin();
       try {
         return train(folder, config, factory, out);
-      } catch (UncheckedIOException e) {
-        run.withdraw(folder);
-        throw e.getCause();
       } catch (Exception e) {
         run.withdraw(folder);
         throw e;
@@ -213,7 +204,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       }
     } catch (Exception e) {
       run.withdraw(folder);
-      throw e instanceof UncheckedIOException io ? io.getCause() : e;
+      throw e;
     }
   }
 
@@ -253,9 +244,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
                 factory,
                 checkpoints,
                 resumed,
-                metric -> show(display, metric),
+                metric -> RunPrinter.show(display, metric),
                 display::message)) {
-      facts(display, folder, factory); // Before the start, which takes seconds.
+      RunPrinter.header(display, folder, factory); // Before the start, which takes seconds.
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       boolean managed = false;
@@ -276,19 +267,19 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
         managed = writeManagement(folder, config, coordinator.management(), coordinator.view());
-        addresses(display, coordinator.address(), coordinator.management());
+        RunPrinter.addresses(display, coordinator.address(), coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));
         if (processes && !nodesOnly) {
           children.start(config.workers().count());
         }
-        ended = await(coordinator.result(), display, run.monitor(), began);
+        ended = RunPrinter.await(coordinator.result(), display, run.monitor(), began);
       } finally {
         if (managed) {
           Files.deleteIfExists(ManagementFile.in(folder.path()));
         }
       }
       display.close();
-      Summary summary = run.finish(ended);
+      Summary summary = run.finish(ended.checkpoint());
       SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
       if (ended.checkpoint() != null) {
         SummaryPrinter.resumption(out, folder, config, summary, program.command);
@@ -297,49 +288,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         System.out.println(summary.toJson());
       }
       return status(ended);
-    }
-  }
-
-  static void show(ProgressDisplay display, Metric metric) {
-    FaultPrinter.show(display, metric);
-    if (metric instanceof Metric.WorkerEvent e && e.kind() != Metric.Kind.JOINED) {
-      display.message("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
-    } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
-      display.message("  run " + e.kind().json() + ": " + e.text());
-    }
-  }
-
-  private static boolean isWorthShowing(Metric.RunKind kind) {
-    return switch (kind) {
-      case PAUSED, RESUMED, CHANGED, CHECKPOINT_FAILED -> true;
-      case CHECKPOINT, STOPPING, MEMBER, NOTE -> false;
-    };
-  }
-
-  /** Prints what the run consists of. */
-  static void facts(ProgressDisplay display, RunFolder folder, RunFactory factory) {
-    facts(display, factory);
-    display.message("  run       " + folder.path());
-  }
-
-  /** Prints data, model and methods, and why tuning chose them. */
-  static void facts(ProgressDisplay display, RunFactory factory) {
-    factory
-        .describe()
-        .forEach(
-            (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
-    String label = "  chosen    ";
-    for (String choice : ConfigReader.choices(factory.config())) {
-      display.message(label + choice);
-      label = " ".repeat(label.length());
-    }
-  }
-
-  /** Prints where the run can be joined and watched. */
-  static void addresses(ProgressDisplay display, String address, @Nullable String management) {
-    display.message("  join      estafette node --join " + address);
-    if (management != null) {
-      display.message("  dashboard " + management + "/estafette/");
     }
   }
 
@@ -360,28 +308,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
             password.isEmpty() ? null : Path.of(password).toAbsolutePath().toString())
         .write(folder.path());
     return true;
-  }
-
-  static RunResult await(
-      CompletableFuture<RunResult> result, ProgressDisplay display, RunMonitor monitor, long began)
-      throws Exception {
-    LastShownValidation shown = new LastShownValidation();
-    while (true) {
-      try {
-        return result.get(500, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        RunMonitor.Snapshot now = monitor.now();
-        display.target(now.budgetTokens());
-        display.update(shown.next(now, (System.nanoTime() - began) / 1e9));
-      }
-    }
-  }
-
-  /** The exit status of a process that does not report the run's result. */
-  static int quiet(RunResult ended) {
-    return ended.reason().equals("interrupted")
-        ? ExitStatus.INTERRUPTED.code()
-        : ExitStatus.OK.code();
   }
 
   static int status(RunResult ended) {

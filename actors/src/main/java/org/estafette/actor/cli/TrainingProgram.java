@@ -123,7 +123,7 @@ final class TrainingProgram {
       Path file =
           InitialModel.write(
               folder.path().resolve("init"), first.layout(), first.parameters(), first.config());
-      model.put("model.init", RunOptions.quoted(file.toAbsolutePath().normalize()));
+      model.put("model.init", RunOptions.absolute(file));
     }
     RunConfig known = with(config, first.layout(), model);
     folder.writeConfig(ConfigReader.render(known));

@@ -26,11 +26,8 @@ final class WorkerSupervisor implements AutoCloseable {
   private final Consumer<String> message;
   private final ObjIntConsumer<String> died;
   private final ScheduledExecutorService restarts =
-      Executors.newSingleThreadScheduledExecutor(r -> {
-        Thread t = new Thread(r, "estafette-restarts");
-        t.setDaemon(true);
-        return t;
-      });
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("estafette-restarts").daemon().factory());
   private final Map<Integer, Process> running = new HashMap<>();
   private final Map<Process, Double> killed = new HashMap<>();
   private int restarting;
@@ -205,15 +202,6 @@ final class WorkerSupervisor implements AutoCloseable {
     }
     restarts.shutdownNow();
     left.forEach(Process::destroy);
-    for (Process p : left) {
-      try {
-        if (!p.waitFor(10, TimeUnit.SECONDS)) {
-          p.destroyForcibly();
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        p.destroyForcibly();
-      }
-    }
+    left.forEach(p -> ChildJvm.awaitOrKill(p, TimeUnit.SECONDS.toNanos(10)));
   }
 }

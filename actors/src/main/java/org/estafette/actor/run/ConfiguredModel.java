@@ -166,7 +166,7 @@ final class ConfiguredModel {
   }
 
   /** The content of config.json for transformers; empty if it does not know the model. */
-  Map<String, Object> transformersConfig() {
+  private Map<String, Object> transformersConfig() {
     RunConfig.ModelChoice m = config.model();
     if (m.computedElsewhere()) {
       return m.init().isEmpty() ? Map.of() : InitialModel.configBeside(Path.of(m.init()));

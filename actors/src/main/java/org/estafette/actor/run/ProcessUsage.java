@@ -1,12 +1,12 @@
 package org.estafette.actor.run;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.estafette.device.DeviceUse;
@@ -20,7 +20,7 @@ public final class ProcessUsage {
 
   private final boolean children;
   private final Supplier<List<DeviceUse>> gpus;
-  private final LongSupplier nanos;
+
   private long measured;
   private long processorNanos;
   private Reading newest = new Reading(-1, Double.NaN, List.of());
@@ -39,20 +39,17 @@ public final class ProcessUsage {
    * @param gpus on which this process trains
    */
   ProcessUsage(boolean children, Supplier<List<DeviceUse>> gpus) {
-    this(children, gpus, System::nanoTime);
-  }
 
-  ProcessUsage(boolean children, Supplier<List<DeviceUse>> gpus, LongSupplier nanos) {
     this.children = children;
     this.gpus = gpus;
-    this.nanos = nanos;
-    this.measured = nanos.getAsLong();
+
+    this.measured = System.nanoTime();
     this.processorNanos = processorNanos();
   }
 
   /** The newest measurement. */
   public synchronized Reading now() {
-    long since = nanos.getAsLong() - measured;
+    long since = System.nanoTime() - measured;
     if (since >= EVERY.toNanos()) {
       long used = processorNanos();
       // A child that has ended takes its time along.
@@ -100,7 +97,7 @@ public final class ProcessUsage {
               .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
               .sum()
           * 1024;
-    } catch (IOException | java.io.UncheckedIOException | NumberFormatException e) {
+    } catch (IOException | UncheckedIOException | NumberFormatException e) {
       return 0;
     }
   }

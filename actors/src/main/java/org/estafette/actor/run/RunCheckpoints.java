@@ -136,7 +136,7 @@ public final class RunCheckpoints {
   }
 
   /** Adds a check that must pass, besides the claim, before anything on disk is changed. */
-  public void guard(WriteGuard also) {
+  void guard(WriteGuard also) {
     asked = also;
     store.guard(also);
   }

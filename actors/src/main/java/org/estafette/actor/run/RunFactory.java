@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -426,9 +427,13 @@ public final class RunFactory implements AutoCloseable {
 
   /** The server of run {@code run}. It owns {@code parameters} from now on. */
   public Server newServer(long run, Float32Vector parameters) {
+    return newServer(run, parameters, randomKey());
+  }
+
+  private static byte[] randomKey() {
     byte[] key = new byte[KeyedNoise.KEY_BYTES];
     new SecureRandom().nextBytes(key);
-    return newServer(run, parameters, key);
+    return key;
   }
 
   /**
@@ -463,7 +468,7 @@ public final class RunFactory implements AutoCloseable {
   private Server plainServer(long run, Float32Vector parameters, byte[] key) {
     OuterOptimizer outer = ConfiguredMethods.outer(config, layout().length(), Precision.FLOAT32);
     long[] sizes = new long[dataset.shards()];
-    java.util.Arrays.setAll(sizes, dataset::shardTokens);
+    Arrays.setAll(sizes, dataset::shardTokens);
     ServerPlan plan = ConfiguredMethods.plan(config, run, budget(), sizes);
     if (config.ownStrategy().named()) {
       Strategy.ServerParts parts =
@@ -533,9 +538,7 @@ public final class RunFactory implements AutoCloseable {
    */
   public ServerWorker newWorker(
       long run, double timeout, double secondsPerStep, @Nullable PushEncoder encoder) {
-    byte[] secret = new byte[KeyedNoise.KEY_BYTES];
-    new SecureRandom().nextBytes(secret);
-    return newWorker(run, timeout, secondsPerStep, encoder, secret);
+    return newWorker(run, timeout, secondsPerStep, encoder, randomKey());
   }
 
   /**
@@ -632,13 +635,8 @@ public final class RunFactory implements AutoCloseable {
     return ConfiguredMethods.gain(config, ConfiguredMethods.outer(config, 1, Precision.FLOAT32));
   }
 
-  /** The contents of config.json for Python's transformers; empty if it does not know the model. */
-  public Map<String, Object> transformersConfig() {
-    return model.transformersConfig();
-  }
-
   /** How the model is written to checkpoints. */
-  public SavedModel savedModel() {
+  SavedModel savedModel() {
     return model.saved();
   }
 

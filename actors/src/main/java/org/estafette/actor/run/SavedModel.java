@@ -12,7 +12,7 @@ import java.util.function.UnaryOperator;
  * @param files further files by name, such as the tokenizer's
  * @param adapters whether the parameters are adapters of another model
  */
-public record SavedModel(
+record SavedModel(
     UnaryOperator<String> names,
     Map<String, Object> config,
     Map<String, byte[]> files,

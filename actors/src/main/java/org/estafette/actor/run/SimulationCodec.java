@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.codec.EncodedVector;
@@ -44,14 +45,13 @@ final class SimulationCodec {
   static Encoded write(SimulationState state) throws IOException {
     List<FlatVector> vectors = new ArrayList<>();
     SimpleModule module = new SimpleModule();
-    module.addSerializer(FlatVector.class, new VectorWriter<>(vectors, v -> v));
-    module.addSerializer(Lease.class, new LeaseWriter(vectors));
+    module.addSerializer(FlatVector.class, new VectorWriter<>(vectors));
+    module.addSerializer(Lease.class, new VectorWriter<>(vectors));
     return new Encoded(mapper(module).writeValueAsBytes(state), vectors);
   }
 
   /** Reads a state; {@code lease} allocates the copies of leased vectors. */
-  static SimulationState read(
-      byte[] json, List<FlatVector> vectors, java.util.function.Supplier<Lease> lease)
+  static SimulationState read(byte[] json, List<FlatVector> vectors, Supplier<Lease> lease)
       throws IOException {
     SimpleModule module = new SimpleModule();
     module.addDeserializer(
@@ -106,37 +106,26 @@ final class SimulationCodec {
     }
   }
 
-  /** Of a tensor under way that is encoded, also how: the server answers in the same way. */
-  private static final class LeaseWriter extends VectorWriter<Lease> {
-    LeaseWriter(List<FlatVector> vectors) {
-      super(vectors, Lease::vector);
-    }
+  /**
+   * Writes the index of a vector or lease. An encoded tensor in flight also keeps its encoding,
+   * because the server answers in the same one.
+   */
+  private static final class VectorWriter<T> extends JsonSerializer<T> {
+    private final List<FlatVector> vectors;
 
-    @Override
-    public void serialize(Lease value, JsonGenerator g, SerializerProvider p) throws IOException {
-      Encoding encoding = EncodedVector.encoding(value);
-      if (encoding == null) {
-        super.serialize(value, g, p);
-      } else {
-        g.writeString(vectors.size() + " " + encoding);
-        vectors.add(value.vector());
-      }
-    }
-  }
-
-  private static class VectorWriter<T> extends JsonSerializer<T> {
-    final List<FlatVector> vectors;
-    private final java.util.function.Function<T, FlatVector> vector;
-
-    VectorWriter(List<FlatVector> vectors, java.util.function.Function<T, FlatVector> vector) {
+    VectorWriter(List<FlatVector> vectors) {
       this.vectors = vectors;
-      this.vector = vector;
     }
 
     @Override
     public void serialize(T value, JsonGenerator g, SerializerProvider p) throws IOException {
-      g.writeNumber(vectors.size());
-      vectors.add(vector.apply(value));
+      Encoding encoding = value instanceof Lease lease ? EncodedVector.encoding(lease) : null;
+      if (encoding == null) {
+        g.writeNumber(vectors.size());
+      } else {
+        g.writeString(vectors.size() + " " + encoding);
+      }
+      vectors.add(value instanceof Lease lease ? lease.vector() : (FlatVector) value);
     }
 
     @Override

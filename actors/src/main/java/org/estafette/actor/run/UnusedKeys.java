@@ -14,6 +14,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.method.StrategyKind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds configured keys that have no effect in this run, such as {@code outer.rate} for a relay,
@@ -83,8 +84,7 @@ final class UnusedKeys {
                 + ")"));
   }
 
-  private static boolean same(
-      ConfigValue given, @org.jspecify.annotations.Nullable ConfigValue reference) {
+  private static boolean same(ConfigValue given, @Nullable ConfigValue reference) {
     Object a = given.unwrapped();
     Object b = reference == null ? null : reference.unwrapped();
     return a instanceof Number x && b instanceof Number y

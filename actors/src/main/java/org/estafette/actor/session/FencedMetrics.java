@@ -13,7 +13,7 @@ import org.estafette.actor.record.Metric;
  * frozen during a failover may still have lines to write before it learns that it was replaced;
  * they would mix with those of its successor.
  */
-public final class FencedMetrics implements Consumer<Metric> {
+final class FencedMetrics implements Consumer<Metric> {
   private static final Duration TRUSTED = Duration.ofMillis(100);
 
   private final Path checkpoints;
@@ -27,7 +27,7 @@ public final class FencedMetrics implements Consumer<Metric> {
    * @param checkpoints folder of the run's checkpoints, which also holds the servers' epochs
    * @param nanos a clock
    */
-  public FencedMetrics(Path checkpoints, LongSupplier nanos, Consumer<Metric> to) {
+  FencedMetrics(Path checkpoints, LongSupplier nanos, Consumer<Metric> to) {
     this.checkpoints = checkpoints;
     this.nanos = nanos;
     this.to = to;

@@ -1,18 +1,22 @@
 package org.estafette.actor.session;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RunContext;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.MetricsLog;
+import org.estafette.actor.record.PrivacySpent;
+import org.estafette.actor.record.Report;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.tensorboard.TensorBoard;
 import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
 /** A run whose folder keeps its metrics, and at the end its summary and report. */
@@ -30,7 +34,7 @@ public final class RecordedRun implements AutoCloseable {
       RunFactory factory,
       RunCheckpoints checkpoints,
       @Nullable Resumption resumed,
-      MetricsLog metrics,
+      boolean fenced,
       Consumer<Metric> shown,
       Consumer<String> messages)
       throws IOException {
@@ -38,26 +42,30 @@ public final class RecordedRun implements AutoCloseable {
     this.factory = factory;
     this.checkpoints = checkpoints;
     this.resumed = resumed;
-    this.metrics = metrics;
-    this.board =
-        TensorBoard.open(
-            factory.config().tensorboard(),
-            folder,
-            () -> System.currentTimeMillis() / 1e3,
-            why -> messages.accept("  " + why));
-    this.monitor =
-        new RunMonitor(
-            factory.config().tokens(),
-            new FencedMetrics(
-                folder.checkpoints(),
-                System::nanoTime,
-                board.after(metric -> {
-                  metrics.append(metric);
-                  shown.accept(metric);
-                })));
-    monitor.spending(factory.privacySpent());
-    if (resumed != null && resumed.tally() != null) {
-      monitor.before(resumed.tally());
+    this.metrics = MetricsLog.open(folder.metrics());
+    try {
+      this.board =
+          TensorBoard.open(
+              factory.config().tensorboard(),
+              folder,
+              () -> System.currentTimeMillis() / 1e3,
+              why -> messages.accept("  " + why));
+      Consumer<Metric> sink =
+          board.after(metric -> {
+            metrics.append(metric);
+            shown.accept(metric);
+          });
+      this.monitor =
+          new RunMonitor(
+              factory.config().tokens(),
+              fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
+      monitor.spending(factory.privacySpent());
+      if (resumed != null && resumed.tally() != null) {
+        monitor.before(resumed.tally());
+      }
+    } catch (IOException | RuntimeException e) {
+      metrics.close();
+      throw e;
     }
   }
 
@@ -77,13 +85,18 @@ public final class RecordedRun implements AutoCloseable {
       Consumer<Metric> shown,
       Consumer<String> messages)
       throws IOException {
-    MetricsLog metrics = MetricsLog.open(folder.metrics());
-    try {
-      return new RecordedRun(folder, factory, checkpoints, resumed, metrics, shown, messages);
-    } catch (IOException | RuntimeException e) {
-      metrics.close();
-      throw e;
-    }
+    return new RecordedRun(folder, factory, checkpoints, resumed, true, shown, messages);
+  }
+
+  /** Like {@link #open}, for a simulation: no other server can take over, so nothing is fenced. */
+  public static RecordedRun simulated(
+      RunFolder folder,
+      RunFactory factory,
+      RunCheckpoints checkpoints,
+      Consumer<Metric> shown,
+      Consumer<String> messages)
+      throws IOException {
+    return new RecordedRun(folder, factory, checkpoints, null, false, shown, messages);
   }
 
   /** The store for the checkpoints of a run. */
@@ -125,11 +138,54 @@ public final class RecordedRun implements AutoCloseable {
     return context.at(folder.path());
   }
 
-  /** Writes summary and report of a run that has ended. */
-  public Summary finish(RunResult ended) throws IOException {
+  /**
+   * Writes summary.json and report.html at the end of the run.
+   *
+   * @param checkpoint the last one; null if there is none
+   */
+  public Summary finish(@Nullable Path checkpoint) throws IOException {
     metrics.sync();
-    return SummaryWriter.write(
-        folder, factory.config(), monitor, factory.gain(), ended.checkpoint());
+    RunConfig config = factory.config();
+    RunMonitor.Snapshot end = monitor.now();
+    Summary summary =
+        new Summary(
+            config.strategy(),
+            config.workers().count(),
+            config.localSteps().count(),
+            end.tokens(),
+            end.wholeSeconds(),
+            end.wholeTokensPerSecond(),
+            end.trainLoss(),
+            end.validationLoss(),
+            end.validationAccuracy(),
+            end.pushes(),
+            end.staleness(),
+            factory.gain(),
+            checkpoint == null ? null : relative(folder, checkpoint),
+            config.seed(),
+            end.version(),
+            end.restarts(),
+            end.exchanges(),
+            end.wasted(),
+            monitor.workerLosses(),
+            privacy(config, end),
+            Summary.versions(SoftwareVersions.all()),
+            Summary.runningJdk(),
+            MachineInfo.here());
+    folder.writeSummary(summary);
+    Report.write(folder);
+    return summary;
+  }
+
+  private static @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
+    RunConfig.Privacy promised = config.privacy();
+    return end.epsilon() == null
+        ? null
+        : new PrivacySpent(end.epsilon(), promised.delta(), promised.epsilon(), end.version());
+  }
+
+  private static String relative(RunFolder folder, Path checkpoint) {
+    return folder.path().toAbsolutePath().relativize(checkpoint.toAbsolutePath()).toString();
   }
 
   @Override

@@ -161,7 +161,7 @@ final class RunFactoryTest {
       assertThat(trainer.score(2).classifies())
           .isEqualTo(List.of("convnet", "mlp", "logistic").contains(model));
       assertThat(factory.describe()).containsKeys("data", "model", "device", "strategy");
-      assertThat(factory.transformersConfig().isEmpty()).isEqualTo(!model.equals("gpt"));
+      assertThat(factory.savedModel().config().isEmpty()).isEqualTo(!model.equals("gpt"));
     }
   }
 

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.security.KeyFolder;
@@ -83,7 +84,7 @@ public record ManagementTarget(
     KeyFolder folder = keys == null ? null : KeyFolder.open(keys);
     URI url =
         file == null
-            ? uri("--url", java.util.Objects.requireNonNull(given.url()))
+            ? uri("--url", Objects.requireNonNull(given.url()))
             : uri("url" + found, file.url());
     String password = password(given, file, folder, environment);
     if (!password.isEmpty() && url.getScheme().equals("http") && !loopback(url.getHost())) {

@@ -3,7 +3,6 @@ package org.estafette.actor.cli.client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Collectors;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.NumberFormats;
@@ -123,10 +122,7 @@ public final class StatusFormatter {
   }
 
   private static String pushes(Pushes p) {
-    String reasons =
-        p.refused().entrySet().stream()
-            .map(e -> e.getValue() + " " + e.getKey())
-            .collect(Collectors.joining(", "));
+    String reasons = WorkersFormatter.reasons(p.refused());
     return p.accepted()
         + " accepted, "
         + p.merged()

@@ -84,7 +84,7 @@ public final class WorkersFormatter {
             : "back after " + NumberFormats.duration(r.secondsLost()));
   }
 
-  private static String reasons(Map<String, Long> refused) {
+  static String reasons(Map<String, Long> refused) {
     return refused.entrySet().stream()
         .map(e -> e.getValue() + " " + e.getKey())
         .collect(Collectors.joining(", "));

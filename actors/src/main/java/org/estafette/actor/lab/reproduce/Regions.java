@@ -174,10 +174,12 @@ final class Regions implements Experiment {
       double loss = method.loss() / other.loss();
       double time = method.seconds() / other.seconds();
       claims.add(
-          new Claim(
+          Claim.of(
               text,
-              String.format(Locale.ROOT, "%.3f of the loss, %.2f of the time", loss, time),
-              loss <= mostLoss && time <= mostTime));
+              loss <= mostLoss && time <= mostTime,
+              "%.3f of the loss, %.2f of the time",
+              loss,
+              time));
     }
 
     /** ACPD (arXiv 1910.04235). */
@@ -204,10 +206,7 @@ final class Regions implements Experiment {
           first, rounds, 1.03, 0.8);
       double bytes = first.bytesPerToken() / rounds.bytesPerToken();
       claims.add(
-          new Claim(
-              "ACPD: and with at most 0.35 of the bytes",
-              String.format(Locale.ROOT, "%.3f", bytes),
-              bytes <= 0.35));
+          Claim.of("ACPD: and with at most 0.35 of the bytes", bytes <= 0.35, "%.3f", bytes));
     }
 
     /** Decoupled DiLoCo (arXiv 2604.21428). */

@@ -243,7 +243,7 @@ public final class ProcessSoak {
     }
   }
 
-  private static @Nullable Double loss(JsonNode summary) {
+  static @Nullable Double loss(JsonNode summary) {
     JsonNode loss = summary.path("validation_loss");
     return loss.isNumber() ? (Double) loss.asDouble() : null;
   }

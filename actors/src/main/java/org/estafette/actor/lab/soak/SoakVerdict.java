@@ -48,7 +48,7 @@ public record SoakVerdict(
       @Nullable JsonNode summary,
       @Nullable Double control,
       List<String> failures) {
-    JsonNode loss = summary == null ? null : summary.path("validation_loss");
+
     return new SoakVerdict(
         plan.seed(),
         plan.minutes(),
@@ -59,7 +59,7 @@ public record SoakVerdict(
         runner.serverDeaths(),
         List.copyOf(runner.recoveries()),
         summary == null ? null : (Long) summary.path("tokens").asLong(),
-        loss == null || !loss.isNumber() ? null : (Double) loss.asDouble(),
+        summary == null ? null : ProcessSoak.loss(summary),
         control,
         List.copyOf(failures));
   }
