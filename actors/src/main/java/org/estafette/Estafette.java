@@ -21,8 +21,8 @@ public final class Estafette {
   private Estafette() {}
 
   /**
-   * Starts a run, and returns when its workers are about to begin. Other machines can join it as
-   * they can join one of {@code estafette train}.
+   * Starts a run, and returns when its workers are about to begin. Other machines can join it just
+   * like a run of {@code estafette train}.
    *
    * @throws org.estafette.actor.config.ConfigException if a setting cannot be used, or if this JVM
    *     lacks a flag; the message says which, and what is expected

@@ -3,16 +3,16 @@ package org.estafette;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a run is.
+ * The progress of a run.
  *
- * @param seconds since it began, without pauses; a resumed run counts on
+ * @param seconds since the start, excluding pauses; keeps counting after a resume
  * @param tokens that all workers have trained on
  * @param budget tokens at which it ends
  * @param trainLoss moving average of the training loss, in nats; NaN before the first round
- * @param validationLoss in nats; null if this is no validation
- * @param validationAccuracy share of correctly classified samples, 0 … 1; null if this is no
- *     validation, or the model is no classifier
- * @param tokensPerSecond of all workers, lately
+ * @param validationLoss in nats; null between validations
+ * @param validationAccuracy share of correctly classified samples, 0 … 1; null between validations,
+ *     or if the model is not a classifier
+ * @param tokensPerSecond recent throughput of all workers
  * @param workers that are training
  */
 public record Progress(

@@ -26,7 +26,7 @@ import org.estafette.actor.session.Resumption;
 import org.estafette.algorithm.data.ReadProgress;
 import org.jspecify.annotations.Nullable;
 
-/** A run that is going on. All methods may be called by any thread. */
+/** A run in progress. Thread-safe. */
 public final class Training implements AutoCloseable {
   private static final String CALLER = "the program that started it";
 
@@ -48,7 +48,7 @@ public final class Training implements AutoCloseable {
     this.folder = folder;
     RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
     this.record =
-        RecordedRun.open(folder, factory, checkpoints, resumed, this::follow, config::tell);
+        RecordedRun.open(folder, factory, checkpoints, resumed, this::onMetric, config::report);
     try {
       this.coordinator = Coordinator.start(record.plan(factory.config().workers().count(), 0));
     } catch (RuntimeException e) {
@@ -61,10 +61,11 @@ public final class Training implements AutoCloseable {
   static Training start(TrainingConfig config) throws IOException {
     JvmFlags.check();
     if (!JvmFlags.fast()) {
-      config.tell("this JVM has not all flags that make training fast; see docs/library.md");
+      config.report(
+          "this JVM lacks some of the flags that make training fast; see docs/library.md");
     }
     OpenedRun run = config.open();
-    RunFactory factory = RunFactory.open(run.config(), ReadProgress.NONE, config::tell);
+    RunFactory factory = RunFactory.open(run.config(), ReadProgress.NONE, config::report);
     try {
       factory.checkMemory(run.config().workers().count(), true);
       RunFolder folder = run.begin();
@@ -72,13 +73,13 @@ public final class Training implements AutoCloseable {
         Resumption resumed =
             config.resumes()
                 ? Resumption.read(
-                    folder, RecordedRun.checkpoints(folder, factory), factory, config::tell)
+                    folder, RecordedRun.checkpoints(folder, factory), factory, config::report)
                 : null;
         Training training = new Training(config, factory, folder, resumed);
         training.begin();
         return training;
       } catch (IOException | RuntimeException e) {
-        run.withdraw(folder);
+        run.rollBack(folder);
         throw e;
       }
     } catch (IOException | RuntimeException e) {
@@ -89,15 +90,14 @@ public final class Training implements AutoCloseable {
 
   private void begin() {
     new Thread(this::run, "estafette-run").start();
-    // Commands to a run that has not begun would have to wait. If it never does, its result says
-    // why.
+    // Return only once the run accepts commands. If it fails to start, its result says why.
     CompletableFuture.anyOf(coordinator.begun(), coordinator.result().exceptionally(e -> null))
         .join();
   }
 
   private void run() {
     try {
-      TrainingResult ended = end();
+      TrainingResult ended = awaitAndRelease();
       RuntimeException failure = listenerFailure;
       if (failure != null) {
         result.completeExceptionally(failure);
@@ -111,8 +111,8 @@ public final class Training implements AutoCloseable {
     }
   }
 
-  /** Waits for the end, then gives everything back before anybody learns of it. */
-  private TrainingResult end() throws Exception {
+  /** Waits for the run to end, and releases its resources before the result is published. */
+  private TrainingResult awaitAndRelease() throws Exception {
     try (factory;
         record) {
       RunResult ended;
@@ -123,7 +123,7 @@ public final class Training implements AutoCloseable {
       }
       Summary summary = record.finish(ended.checkpoint());
       while (!listeners.awaitTermination(1, TimeUnit.MINUTES)) {
-        config.tell("waiting for a listener that has not returned from its last call");
+        config.report("waiting for a listener that has not returned from its last call");
       }
       if (!ended.failure().isEmpty()) {
         throw new TrainingException("the last checkpoint could not be written: " + ended.failure());
@@ -136,23 +136,24 @@ public final class Training implements AutoCloseable {
   }
 
   /** Called by the thread that decides on updates, which must not wait for a listener. */
-  private void follow(Metric metric) {
+  private void onMetric(Metric metric) {
     switch (metric) {
       case Metric.ProgressPoint p -> {
         long budget = record.monitor().now().budgetTokens();
-        listeners.execute(() -> tell(() -> config.tell(progress(p, budget))));
+        listeners.execute(() -> callListener(() -> config.report(progress(p, budget))));
       }
       case Metric.WorkerEvent e when e.kind() != Metric.Kind.JOINED ->
           listeners.execute(() ->
-              tell(() -> config.tell(e.worker() + " " + e.kind().json() + ": " + e.reason())));
+              callListener(
+                  () -> config.report(e.worker() + " " + e.kind().json() + ": " + e.reason())));
       case Metric.RunEvent e when e.kind() != Metric.RunKind.MEMBER ->
           listeners.execute(
-              () -> tell(() -> config.tell("run " + e.kind().json() + ": " + e.text())));
+              () -> callListener(() -> config.report("run " + e.kind().json() + ": " + e.text())));
       default -> {}
     }
   }
 
-  private void tell(Runnable call) {
+  private void callListener(Runnable call) {
     if (listenerFailure != null) {
       return;
     }
@@ -188,21 +189,21 @@ public final class Training implements AutoCloseable {
   }
 
   /**
-   * Pauses the workers before their next step, and returns when they stand still.
+   * Pauses the workers before their next step, and returns once they have paused.
    *
    * @throws IllegalStateException if the run has ended
    */
   public void pause() {
-    done(coordinator.control().pause(CALLER));
+    awaitCommand(coordinator.control().pause(CALLER));
   }
 
   /**
-   * Goes on after {@link #pause}.
+   * Resumes after {@link #pause}.
    *
    * @throws IllegalStateException if the run has ended
    */
   public void resume() {
-    done(coordinator.control().resume(CALLER));
+    awaitCommand(coordinator.control().resume(CALLER));
   }
 
   /**
@@ -212,10 +213,10 @@ public final class Training implements AutoCloseable {
    * @throws IllegalStateException if the run is ending, or the checkpoint cannot be written
    */
   public Path checkpoint() {
-    return Path.of(done(coordinator.control().checkpoint(CALLER)));
+    return Path.of(awaitCommand(coordinator.control().checkpoint(CALLER)));
   }
 
-  private static String done(CompletionStage<RunControl.Outcome> command) {
+  private static String awaitCommand(CompletionStage<RunControl.Outcome> command) {
     RunControl.Outcome outcome = command.toCompletableFuture().join();
     if (outcome instanceof RunControl.Outcome.Done) {
       return outcome.detail();
@@ -223,12 +224,12 @@ public final class Training implements AutoCloseable {
     throw new IllegalStateException(outcome.detail());
   }
 
-  /** Lets the run write a checkpoint and end; {@link #await} returns then. Does not wait. */
+  /** Asks the run to write a checkpoint and end. Does not block; see {@link #await}. */
   public void stop() {
     var unused = coordinator.control().stop(CALLER);
   }
 
-  /** How the run ends. Completed when all that it used is given back. */
+  /** The run's result. Completes after its resources have been released. */
   public CompletableFuture<TrainingResult> result() {
     return result.copy();
   }
@@ -236,7 +237,7 @@ public final class Training implements AutoCloseable {
   /**
    * Waits for the end. Must not be called by a listener.
    *
-   * @throws TrainingException if the run ended by itself before its time
+   * @throws TrainingException if the run ended early without being stopped
    */
   public TrainingResult await() throws InterruptedException {
     try {
@@ -249,7 +250,7 @@ public final class Training implements AutoCloseable {
     }
   }
 
-  /** Stops the run if it is going on, and waits for its end, however that is. */
+  /** Stops the run if necessary and waits for it to end, ignoring any failure. */
   @Override
   public void close() {
     if (!result.isDone()) {

@@ -14,7 +14,7 @@ import org.estafette.actor.session.OpenedRun;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What to train, and who is told of it. Immutable: each method returns a new configuration.
+ * The settings and listeners of a run. Immutable: each method returns a new configuration.
  *
  * <p>The keys are those of a configuration file, without {@code estafette.}; docs/configuration.md
  * has them all.
@@ -46,7 +46,7 @@ public final class TrainingConfig {
     return new TrainingConfig(file, resumed, null, Map.of(), p -> {}, m -> {});
   }
 
-  /** What {@code estafette train} does without a configuration. */
+  /** The defaults of {@code estafette train}. */
   public static TrainingConfig defaults() {
     return of(null, null);
   }
@@ -57,7 +57,7 @@ public final class TrainingConfig {
   }
 
   /**
-   * Goes on with a run from its newest checkpoint, as {@code estafette train --resume}.
+   * Resumes a run from its newest checkpoint, like {@code estafette train --resume}.
    *
    * @param folder of that run
    */
@@ -81,7 +81,7 @@ public final class TrainingConfig {
     return ConfigValueFactory.fromAnyRef(plain(value)).render(ConfigRenderOptions.concise());
   }
 
-  /** A path is a collection of its names, too, which would become a list. */
+  /** Converts paths to strings: a path is iterable, so it would otherwise become a list. */
   private static Object plain(Object value) {
     return switch (value) {
       case Path path -> path.toAbsolutePath().toString();
@@ -90,15 +90,15 @@ public final class TrainingConfig {
     };
   }
 
-  /** Where a new run keeps what it writes: a new or an empty folder. Default: one below runs/. */
+  /** The output folder of a new run, which must be new or empty. Default: one below runs/. */
   public TrainingConfig folder(Path newFolder) {
     return new TrainingConfig(file, resumed, newFolder, settings, progress, messages);
   }
 
   /**
    * Calls {@code listener} at each hundredth of the run and at each validation, on a thread of its
-   * own. If it throws, the run writes a checkpoint and ends, and {@link Training#await} throws the
-   * same.
+   * own. If it throws, the run writes a checkpoint and ends, and {@link Training#await} rethrows
+   * the exception.
    */
   public TrainingConfig onProgress(Consumer<Progress> listener) {
     return new TrainingConfig(file, resumed, folder, settings, listener, messages);
@@ -121,11 +121,11 @@ public final class TrainingConfig {
     return resumed != null;
   }
 
-  void tell(Progress now) {
+  void report(Progress now) {
     progress.accept(now);
   }
 
-  void tell(String message) {
+  void report(String message) {
     messages.accept(message.strip());
   }
 }

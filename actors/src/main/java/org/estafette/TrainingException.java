@@ -1,6 +1,6 @@
 package org.estafette;
 
-/** Thrown if a run ended by itself before its time; the message says why. */
+/** Thrown if a run ended early without being stopped; the message says why. */
 public final class TrainingException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -28,7 +28,7 @@ final class EstafetteTest {
   }
 
   @Test
-  void shouldTellItsProgressAndItsResult() throws Exception {
+  void shouldReportItsProgressAndItsResult() throws Exception {
     ConcurrentLinkedQueue<Progress> told = new ConcurrentLinkedQueue<>();
     TrainingResult result;
     try (Training training =
@@ -46,7 +46,7 @@ final class EstafetteTest {
   }
 
   @Test
-  void shouldPauseSaveStopAndGoOn() throws Exception {
+  void shouldPauseSaveStopAndResume() throws Exception {
     CountDownLatch learnt = new CountDownLatch(1);
     TrainingConfig endless =
         tiny.set("tokens", 1L << 40).set("evaluation.every", 1e-9).set("schedule.warmup", 0);

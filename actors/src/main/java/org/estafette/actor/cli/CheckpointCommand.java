@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 /** {@code estafette checkpoint}: verifies, shows and exports checkpoints. */
 @Command(
     name = "checkpoint",
-    description = "Verifies, shows and exports checkpoints, or lets a running cluster write one.",
+    description =
+        "Verifies, shows and exports checkpoints, or asks a running cluster to write one.",
     mixinStandardHelpOptions = true,
     subcommands = {
       CheckpointCommand.Verify.class,
@@ -42,8 +43,8 @@ final class CheckpointCommand {
   @Command(
       name = "verify",
       description =
-          "Verifies files and tensors against their checksums; names file, tensor and offset of"
-              + " what is wrong.",
+          "Verifies files and tensors against their checksums; names file, tensor and offset of any"
+              + " corruption.",
       mixinStandardHelpOptions = true,
       footer = {
         "",

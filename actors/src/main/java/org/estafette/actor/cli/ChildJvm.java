@@ -36,7 +36,7 @@ final class ChildJvm {
     }
     command.add("-Destafette.log=" + log);
     command.addAll(archive());
-    command.addAll(own());
+    command.addAll(userFlags());
     command.addAll(flags);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
@@ -44,7 +44,7 @@ final class ChildJvm {
     return command;
   }
 
-  /** This JVM's archive of loaded classes, with which a start takes half the processor time. */
+  /** This JVM's class data sharing archive, which halves the CPU time of startup. */
   private static List<String> archive() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(f -> f.startsWith("-XX:SharedArchiveFile=") || f.startsWith("-Xlog:cds"))
@@ -62,7 +62,7 @@ final class ChildJvm {
    * The -X options that were given to this JVM: a smaller heap, for example, is meant for all
    * processes.
    */
-  private static List<String> own() {
+  private static List<String> userFlags() {
     String given = System.getenv("ESTAFETTE_OPTS");
     return given == null
         ? List.of()
@@ -72,7 +72,7 @@ final class ChildJvm {
   /**
    * Options that all nodes of a cluster must share before a joining node gets the configuration.
    */
-  static List<String> agreed(RunConfig config) {
+  static List<String> clusterOptions(RunConfig config) {
     List<String> options = new ArrayList<>();
     if (!config.security().keys().isEmpty()) {
       options.add("--keys");

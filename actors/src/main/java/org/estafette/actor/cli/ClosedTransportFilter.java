@@ -5,9 +5,9 @@ import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.spi.FilterReply;
 
 /**
- * Keeps an error from the terminal that is none: when the nodes of a run end together, one may
- * close a connection just before another ends. That node's transport then tries to open it again,
- * finds that it is shutting down, and Akka logs this as an error. Named in estafette-logback.xml.
+ * Suppresses a spurious error: when the nodes of a run end together, one may close a connection
+ * just before another ends. That node's transport then tries to open it again, finds that it is
+ * shutting down, and Akka logs this as an error. Named in estafette-logback.xml.
  */
 public final class ClosedTransportFilter extends Filter<ILoggingEvent> {
   static final String SHUTTING_DOWN = "akka.remote.artery.ArteryTransport$ShuttingDown$";

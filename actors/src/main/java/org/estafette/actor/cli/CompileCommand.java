@@ -43,7 +43,7 @@ final class CompileCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       required = true,
-      description = "Where the classes go; made where it is missing.")
+      description = "Output folder for the classes; created if missing.")
   Path to = Path.of("");
 
   @Override
@@ -80,7 +80,7 @@ final class CompileCommand implements Callable<Integer> {
               .call();
       if (!done) {
         throw new ConfigException(
-            "not compiled: the compiler's messages stand above" + OptionalLibraries.remedy());
+            "not compiled: see the compiler's messages above" + OptionalLibraries.remedy());
       }
     }
     System.out.println("  " + files.size() + " compiled into " + to);

@@ -14,7 +14,7 @@ final class ControlCommands {
   /** {@code estafette pause}. */
   @Command(
       name = "pause",
-      description = "Pauses a running cluster: workers keep what they have and take no step.",
+      description = "Pauses a running cluster: workers keep their state and take no steps.",
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette pause"})
   static final class Pause extends ManagementCommand {
@@ -40,7 +40,7 @@ final class ControlCommands {
   /** {@code estafette stop}. */
   @Command(
       name = "stop",
-      description = "Checkpoints and ends a running cluster, as Ctrl+C does where it was started.",
+      description = "Checkpoints and ends a running cluster, like Ctrl+C in its terminal.",
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette stop"})
   static final class Stop extends ManagementCommand {
@@ -53,7 +53,7 @@ final class ControlCommands {
   /** {@code estafette checkpoint now}. */
   @Command(
       name = "now",
-      description = "Lets a running cluster write a checkpoint, and waits until it is on disk.",
+      description = "Asks a running cluster to write a checkpoint, and waits until it is on disk.",
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette checkpoint now"})
   static final class CheckpointNow extends ManagementCommand {
@@ -66,7 +66,7 @@ final class ControlCommands {
   /** {@code estafette change}. */
   @Command(
       name = "change",
-      description = "Changes keys of the configuration of a running cluster, all or none.",
+      description = "Changes configuration keys of a running cluster, atomically.",
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette change checkpoint.every=30s"})
   static final class Change extends ManagementCommand {
@@ -87,7 +87,7 @@ final class ControlCommands {
       name = "release",
       description = {
         "Ends a worker's quarantine: its next round counts again.",
-        "The cluster obeys where management.writes is on. docs/faults.md has the rules."
+        "Requires management.writes. docs/faults.md has the rules."
       },
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette release worker-3"})
@@ -101,7 +101,7 @@ final class ControlCommands {
         throw new ConfigException(
             "release "
                 + worker
-                + " (expected a worker, as worker-3; `estafette workers` shows them)");
+                + " (expected a worker, such as worker-3; `estafette workers` shows them)");
       }
       post(client, "workers/" + worker + "/release", "");
     }

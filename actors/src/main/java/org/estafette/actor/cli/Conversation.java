@@ -9,7 +9,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
-/** Talks with a model in the form that its chat template gives. */
+/** A chat with a model, formatted by its chat template. */
 final class Conversation {
   private final Tokenizer tokenizer;
   private final List<ChatMessage> messages = new ArrayList<>();
@@ -33,10 +33,10 @@ final class Conversation {
   }
 
   /** Answers one message. */
-  void say(String message, Answer answer) {
+  void send(String message, Answer answer) {
     messages.add(new ChatMessage("user", message));
-    String asked = tokenizer.chat(messages).orElseThrow();
-    messages.add(new ChatMessage("assistant", answer.to(tokenizer.encode(asked))));
+    String input = tokenizer.chat(messages).orElseThrow();
+    messages.add(new ChatMessage("assistant", answer.to(tokenizer.encode(input))));
   }
 
   /** Answers every line until there are no more. */
@@ -50,7 +50,7 @@ final class Conversation {
         return;
       }
       if (!line.isBlank()) {
-        say(line, answer);
+        send(line, answer);
       }
     }
   }

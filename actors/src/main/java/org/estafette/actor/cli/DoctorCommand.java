@@ -45,22 +45,22 @@ import picocli.CommandLine.Parameters;
       "  estafette doctor --join 192.168.1.10:25520     why a node cannot join"
     })
 final class DoctorCommand implements Callable<Integer> {
-  @Parameters(arity = "0..1", paramLabel = "CONF", description = "Configuration to look at.")
+  @Parameters(arity = "0..1", paramLabel = "CONF", description = "Configuration to check.")
   @Nullable Path conf;
 
   @Option(
       names = "--port",
       paramLabel = "N",
-      description = "A port to look at as well; may be repeated.")
+      description = "A port to check as well; may be repeated.")
   List<Integer> ports = new ArrayList<>();
 
-  @Option(names = "--keys", paramLabel = "DIR", description = "A folder of keys to look at.")
+  @Option(names = "--keys", paramLabel = "DIR", description = "A folder of keys to check.")
   @Nullable Path keys;
 
   @Option(
       names = "--join",
       paramLabel = "WHERE",
-      description = "A cluster to look at from here, as `node --join` takes it.")
+      description = "A cluster to check from here, as `node --join` takes it.")
   @Nullable String join;
 
   @Option(
@@ -78,7 +78,7 @@ final class DoctorCommand implements Callable<Integer> {
   List<String> set = new ArrayList<>();
 
   // Enough for the sockets, log buffers and checkpoints of a node with a few dozen peers.
-  private static final long FEWEST_FILES = 1024;
+  private static final long MIN_OPEN_FILES = 1024;
 
   private int problems;
 
@@ -95,7 +95,7 @@ final class DoctorCommand implements Callable<Integer> {
     sharedMemory(config);
     ports(config);
     keys(config);
-    products();
+    gemmProviders();
     gpu();
     data();
     files();
@@ -135,7 +135,7 @@ final class DoctorCommand implements Callable<Integer> {
         vector,
         "vector flag",
         vector
-            ? "jdk.incubator.vector is there"
+            ? "jdk.incubator.vector is loaded"
             : "missing: add --add-modules=jdk.incubator.vector, or start with ./estafette");
     report(
         exported,
@@ -208,7 +208,7 @@ final class DoctorCommand implements Callable<Integer> {
       }
     }
     if (all.isEmpty()) {
-      report(true, "ports", "any free one is taken (estafette.cluster.port = 0)");
+      report(true, "ports", "any free port will be used (estafette.cluster.port = 0)");
     }
   }
 
@@ -235,7 +235,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  private void products() {
+  private void gemmProviders() {
     for (GemmProvider p : GemmProviders.all()) {
       report(p.available() || !p.name().equals("java"), p.name(), p.reason());
       Optional.ofNullable(p.gemm())
@@ -266,14 +266,14 @@ final class DoctorCommand implements Callable<Integer> {
     long limit = openFiles();
     if (limit >= 0) {
       report(
-          limit >= FEWEST_FILES,
+          limit >= MIN_OPEN_FILES,
           "open files",
-          limit >= FEWEST_FILES
+          limit >= MIN_OPEN_FILES
               ? "at most " + limit
               : "at most "
                   + limit
                   + " (expected >= "
-                  + FEWEST_FILES
+                  + MIN_OPEN_FILES
                   + "): ulimit -n 4096, or LimitNOFILE= of the service");
     }
   }

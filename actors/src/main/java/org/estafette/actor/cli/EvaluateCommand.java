@@ -47,14 +47,13 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description = "Other data than the run's; of text all is used, not only a part.")
+      description = "Data to use instead of the run's; a text is evaluated in full.")
   @Nullable Path data;
 
   @Option(
       names = "--batches",
       paramLabel = "N",
-      description =
-          "Validation batches; all there are if there are fewer. Default: ${DEFAULT-VALUE}.")
+      description = "Maximum number of validation batches. Default: ${DEFAULT-VALUE}.")
   int batches = 100;
 
   @Option(
@@ -76,7 +75,7 @@ final class EvaluateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     RunOptions.atLeast(1, "--batches", batches);
-    if (StoredModel.isPlain(path)) {
+    if (StoredModel.isExternal(path)) {
       return evaluateFolder();
     }
     StoredCheckpoint checkpoint = CheckpointLocator.open(path);
@@ -108,7 +107,7 @@ final class EvaluateCommand implements Callable<Integer> {
     return ExitStatus.OK.code();
   }
 
-  /** A model that no run here has trained: all of the data is new to it. */
+  /** Evaluates a model that comes from no run, so all of the data counts as held out. */
   private int evaluateFolder() throws Exception {
     if (data == null) {
       throw new ConfigException("evaluate " + path + " (expected --data with a text to measure)");
@@ -118,9 +117,9 @@ final class EvaluateCommand implements Callable<Integer> {
           "--gradients with " + path + " (expected a run, whose settings they are compared with)");
     }
     PretrainedSettings model = PretrainedSettings.of(path);
-    Map<String, String> settings = new LinkedHashMap<>(model.usual());
+    Map<String, String> settings = new LinkedHashMap<>(model.defaults());
     settings.putAll(model.settings());
-    // Nothing is trained: no room for moments, nor for activations beyond one block's.
+    // Nothing is trained: allocate no moments, and activations for one block only.
     settings.put("inner.optimizer", "sgd");
     settings.put("model.recompute", "true");
     try (RunFactory factory = open(ConfigReader.read(null, settings(settings)), true)) {
@@ -129,8 +128,8 @@ final class EvaluateCommand implements Callable<Integer> {
     return ExitStatus.OK.code();
   }
 
-  private Map<String, String> settings(Map<String, String> usual) {
-    Map<String, String> settings = new LinkedHashMap<>(usual);
+  private Map<String, String> settings(Map<String, String> defaults) {
+    Map<String, String> settings = new LinkedHashMap<>(defaults);
     // A model's loss should not depend on the processor that measures it.
     settings.put("compute.precision", "float32");
     settings.putAll(RunOptions.parse(set));
@@ -140,10 +139,10 @@ final class EvaluateCommand implements Callable<Integer> {
     return settings;
   }
 
-  private static RunFactory open(RunConfig config, boolean measuring)
+  private static RunFactory open(RunConfig config, boolean validationOnly)
       throws UnreadableDataException {
     return RunFactory.open(
-        config, measuring, new ReadProgressPrinter(System.err, false), System.err::println);
+        config, validationOnly, new ReadProgressPrinter(System.err, false), System.err::println);
   }
 
   /**

@@ -6,7 +6,7 @@ import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.model.Score;
 
 /**
- * What `evaluate` has measured.
+ * The result of {@code evaluate}.
  *
  * @param model that was measured
  * @param bytesPerToken bytes of text that a token stands for; 0 for models of other data

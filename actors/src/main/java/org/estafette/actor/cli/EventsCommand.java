@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /** Prints the events of a running cluster as they happen. */
 @Command(
     name = "events",
-    description = "Follows a running cluster: pushes, workers that come and go, commands.",
+    description = "Follows a running cluster: pushes, workers that join and leave, commands.",
     mixinStandardHelpOptions = true,
     footer = {"", "Examples:", "  estafette events", "  estafette events --after 0 --json"})
 final class EventsCommand extends ManagementCommand {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code checkpoint export}: a folder that other programs load. */
+/** {@code checkpoint export}: writes a folder that other programs can load. */
 @Command(
     name = "export",
     description =
@@ -41,7 +41,8 @@ final class ExportCommand implements Callable<Integer> {
       names = "--dtype",
       paramLabel = "T",
       description =
-          "float32, float16 or bfloat16. Default: as the model came, float32 for a new one.")
+          "float32, float16 or bfloat16. Default: the original model's type, float32 for a new"
+              + " one.")
   @Nullable String dtype;
 
   @Override
@@ -49,7 +50,7 @@ final class ExportCommand implements Callable<Integer> {
     ModelFolder folder = StoredModel.open(path);
     ModelForm form = folder.form();
     String type = dtype == null ? form.dtype() : dtype;
-    Dtype written = dtype(type); // Before the weights are read, which can take minutes.
+    Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.
     Map<String, Object> config = form.content(type);
     new ModelExport(
             form.layout(),

@@ -32,7 +32,8 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       if (Boolean.getBoolean("estafette.stacktraces")) {
         cause.printStackTrace();
       } else {
-        System.err.println("  (ESTAFETTE_OPTS=-Destafette.stacktraces=true shows where)");
+        System.err.println(
+            "  (ESTAFETTE_OPTS=-Destafette.stacktraces=true prints the stack trace)");
       }
     }
     return status.code();
@@ -81,7 +82,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
   private static String message(Throwable t, ExitStatus status) {
     String text = t.getMessage();
     if (diskFull(t)) {
-      return text + ": make room for the run's folder, then go on with --resume";
+      return text + ": make room for the run's folder, then continue with --resume";
     }
     return status == ExitStatus.UNEXPECTED || text == null ? t.toString() : text;
   }

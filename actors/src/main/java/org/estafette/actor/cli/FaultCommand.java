@@ -11,15 +11,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "fault",
     description = {
-      "Injects a fault into a running cluster; without one, lists those so far.",
-      "The cluster obeys where management.writes and faults.enabled are on. docs/faults.md has the"
-          + " kinds."
+      "Injects a fault into a running cluster; without arguments, lists the faults so far.",
+      "Requires management.writes and faults.enabled. docs/faults.md has the" + " kinds."
     },
     mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
-      "  estafette fault                                   what was, and what goes on",
+      "  estafette fault                                   past and active faults",
       "  estafette fault kind=kill who=worker-0 downtime=2",
       "  estafette fault kind=lose probability=0.1 seconds=10",
       "  estafette fault plan=lossy                        one of conf/faults",

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 /** Generates text with a language model. */
 @Command(
     name = "generate",
-    description = "Continues a text with a language model, or talks with it.",
+    description = "Continues a text with a language model, or chats with it.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -38,11 +38,11 @@ import picocli.CommandLine.Parameters;
       "  estafette generate models/SmolLM2-135M-Instruct --chat",
     })
 final class GenerateCommand implements Callable<Integer> {
-  /** What a model over bytes begins with. */
-  private static final String LINE = "\n";
+  /** The default prompt of a byte-level model. */
+  private static final String BYTE_PROMPT = "\n";
 
-  /** For conversations, whose length is not known in advance. */
-  private static final int CONVERSATION = 2048;
+  /** Context length for chats, whose length is not known in advance. */
+  private static final int CHAT_CONTEXT = 2048;
 
   @Parameters(
       paramLabel = "MODEL",
@@ -52,22 +52,22 @@ final class GenerateCommand implements Callable<Integer> {
   @Option(
       names = "--prompt",
       paramLabel = "TEXT",
-      description = "The text's beginning. Default: none, or a line break for a model over bytes.")
+      description = "Text to continue. Default: none, or a line break for a byte-level model.")
   String prompt = "";
 
-  @Option(names = "--chat", description = "Answer the prompt, or without one every line typed.")
+  @Option(names = "--chat", description = "Answer the prompt, or each input line if there is none.")
   boolean chat;
 
   @Option(
       names = "--tokens",
       paramLabel = "N",
-      description = "Most tokens to add. Default: ${DEFAULT-VALUE}.")
+      description = "Maximum number of new tokens. Default: ${DEFAULT-VALUE}.")
   int tokens = 400;
 
   @Option(
       names = "--temperature",
       paramLabel = "T",
-      description = "0 takes the likeliest token always. Default: ${DEFAULT-VALUE}.")
+      description = "0 always takes the likeliest token. Default: ${DEFAULT-VALUE}.")
   double temperature = 0.8;
 
   @Option(
@@ -80,7 +80,7 @@ final class GenerateCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Decides the choices. Default: ${DEFAULT-VALUE}.")
+      description = "Random seed. Default: ${DEFAULT-VALUE}.")
   long seed = 1;
 
   @Option(
@@ -98,9 +98,9 @@ final class GenerateCommand implements Callable<Integer> {
     Tokenizer tokenizer = folder.tokenizer();
     Conversation conversation = chat ? new Conversation(tokenizer) : null;
     boolean bytes = tokenizer.files().isEmpty();
-    String start = prompt.isEmpty() && bytes ? LINE : prompt;
+    String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
-    int length = chat ? CONVERSATION : text.length + tokens;
+    int length = chat ? CHAT_CONTEXT : text.length + tokens;
     Float32Vector parameters = folder.parameters();
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     try (Device opened = Devices.open(device);
@@ -111,16 +111,16 @@ final class GenerateCommand implements Callable<Integer> {
                     opened,
                     TextLimits.ofOneText(Math.clamp(length, 1, folder.form().positions())));
         DeviceArena arena = opened.allocate("parameters", parameters.length())) {
-      DeviceVector place = arena.all().slice(0, parameters.length());
-      opened.upload(parameters, place);
-      Generator generator = new Generator(model, place);
-      // A text over bytes goes on behind a document's end, as it always did.
+      DeviceVector weights = arena.all().slice(0, parameters.length());
+      opened.upload(parameters, weights);
+      Generator generator = new Generator(model, weights);
+      // A byte-level model continues past the end of a document.
       Set<Integer> stops = bytes ? Set.of() : tokenizer.stops();
       if (conversation == null) {
         out.print(start);
-        continued(generator, tokenizer, text, stops, out);
+        complete(generator, tokenizer, text, stops, out);
       } else {
-        talk(conversation, asked -> continued(generator, tokenizer, asked, stops, out), out);
+        talk(conversation, input -> complete(generator, tokenizer, input, stops, out), out);
       }
     }
     out.flush();
@@ -132,7 +132,7 @@ final class GenerateCommand implements Callable<Integer> {
     int[] tokens = tokenizer.encode(start);
     int[] text = Arrays.copyOf(before, before.length + tokens.length);
     System.arraycopy(tokens, 0, text, before.length, tokens.length);
-    // A model without a token for the beginning knows one text behind the end of another.
+    // Without a BOS token, a text starts after the EOS token of the previous one.
     return text.length == 0 ? tokenizer.end().stream().toArray() : text;
   }
 
@@ -143,29 +143,29 @@ final class GenerateCommand implements Callable<Integer> {
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       conversation.run(in, out, answer);
     } else {
-      conversation.say(prompt, answer);
+      conversation.send(prompt, answer);
     }
   }
 
-  /** Prints what follows a text, as soon as it is known, and a line break. */
-  private String continued(
+  /** Streams the continuation of a text, followed by a line break, and returns it. */
+  private String complete(
       Generator generator, Tokenizer tokenizer, int[] text, Set<Integer> stops, PrintStream out) {
     TokenStream stream = new TokenStream(tokenizer, text);
-    StringBuilder said = new StringBuilder();
+    StringBuilder generated = new StringBuilder();
     generator.generate(
         text,
         tokens,
         new Sampling(temperature, topK, seed),
         stops,
-        token -> print(stream.next(token), said, out));
-    print(stream.end(), said, out);
+        token -> print(stream.next(token), generated, out));
+    print(stream.end(), generated, out);
     out.println();
-    return said.toString();
+    return generated.toString();
   }
 
-  private static void print(String added, StringBuilder said, PrintStream out) {
+  private static void print(String added, StringBuilder generated, PrintStream out) {
     if (!added.isEmpty()) {
-      said.append(added);
+      generated.append(added);
       out.print(added);
       out.flush();
     }

@@ -15,7 +15,7 @@ final class GradientAdvice {
     if (Double.isInfinite(critical)) {
       out.println(
           "gradients       too noisy to tell: the loss falls in no direction that these batches"
-              + " agree on (more --batches may)");
+              + " agree on (more --batches may help)");
     } else {
       out.printf(
           Locale.ROOT,

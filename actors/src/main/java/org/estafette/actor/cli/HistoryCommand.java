@@ -34,8 +34,8 @@ final class HistoryCommand implements Callable<Integer> {
   @Command(
       name = "check",
       description = {
-        "Reads the histories of all processes of a run and checks what Estafette promises:"
-            + " each push applied at most once and unaltered, versions one by one, one"
+        "Reads the histories of all processes of a run and checks Estafette's invariants:"
+            + " each push applied at most once and unaltered, consecutive versions, one"
             + " accepting server, and every push accounted for.",
       },
       mixinStandardHelpOptions = true,
@@ -68,7 +68,8 @@ final class HistoryCommand implements Callable<Integer> {
         System.out.println(new ObjectMapper().writeValueAsString(verdict(v)));
       }
       if (!v.violations().isEmpty()) {
-        throw new RunFailedException(v.violations().size() + " promises were broken; see above");
+        throw new RunFailedException(
+            v.violations().size() + " invariants were violated; see above");
       }
       return ExitStatus.OK.code();
     }
@@ -91,7 +92,7 @@ final class HistoryCommand implements Callable<Integer> {
           v.underWay());
       if (v.inferred() > 0) {
         out.printf(
-            Locale.ROOT, "             %,d came whose sending is in no file%n", v.inferred());
+            Locale.ROOT, "             %,d arrived without a record of being sent%n", v.inferred());
       }
       for (Violation violation : v.violations()) {
         out.println("  broken     " + violation.promise() + " " + violation.detail());

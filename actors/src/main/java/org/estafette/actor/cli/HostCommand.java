@@ -14,13 +14,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "host",
     hidden = true,
-    description = "Has a run's server, or stands by to have it.",
+    description = "Runs a run's server, or stands by to take it over.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
       "Examples:",
-      "  estafette train --processes --standby    starts such processes, and is all that people"
-          + " need",
+      "  estafette train --processes --standby    starts these processes for you",
     })
 final class HostCommand implements Callable<Integer> {
   @Option(names = "--run", required = true)
@@ -50,14 +49,14 @@ final class HostCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     if (parent != null) {
-      NodeCommand.endWith(parent);
+      NodeCommand.exitWithParent(parent);
     }
     ServerHostProcess process =
         new ServerHostProcess(run, id, join, 0, driver, List.of(role), Map.of(), plain, json);
     try {
       return process.run(InterruptHandler::onTermination, host -> {});
     } catch (ServerHostProcess.OutdatedException e) {
-      return ExitStatus.RUN.code(); // The launcher starts another, which reads it again.
+      return ExitStatus.RUN.code(); // Its replacement reads the new configuration.
     }
   }
 }

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "keys",
     description =
-        "Makes and shows keys: TLS between nodes, authenticated tensors, and the password of the"
+        "Creates and shows keys: TLS between nodes, authenticated tensors, and the password of the"
             + " management endpoints.",
     mixinStandardHelpOptions = true,
     subcommands = {KeysCommand.Create.class, KeysCommand.Add.class, KeysCommand.Show.class},
@@ -44,10 +44,10 @@ final class KeysCommand {
     @Option(
         names = "--days",
         paramLabel = "N",
-        description = "For how long the node's certificate is valid. Default: ${DEFAULT-VALUE}.")
+        description = "How long the node's certificate is valid. Default: ${DEFAULT-VALUE}.")
     int days = 365;
 
-    @Option(names = "--force", description = "Replace the keys that are there.")
+    @Option(names = "--force", description = "Replace existing keys.")
     boolean force;
 
     void check() {
@@ -61,7 +61,7 @@ final class KeysCommand {
   @Command(
       name = "create",
       description = {
-        "Makes a cluster's keys: ca.crt, tls.crt, tls.key, channel.key, management.password, and"
+        "Creates a cluster's keys: ca.crt, tls.crt, tls.key, channel.key, management.password, and"
             + " ca/ca.key, which stays here.",
       },
       mixinStandardHelpOptions = true,
@@ -75,7 +75,7 @@ final class KeysCommand {
     @Option(
         names = "--out",
         paramLabel = "DIR",
-        description = "Where to. Default: ${DEFAULT-VALUE}.")
+        description = "Output path. Default: ${DEFAULT-VALUE}.")
     Path out = Path.of("keys");
 
     @Override
@@ -98,7 +98,7 @@ final class KeysCommand {
   @Command(
       name = "add",
       description =
-          "Makes the folder of another node of the same cluster, or renews a node's certificate.",
+          "Creates the folder of another node of the same cluster, or renews a node's certificate.",
       mixinStandardHelpOptions = true,
       footer = {
         "",
@@ -116,7 +116,7 @@ final class KeysCommand {
     @Option(
         names = "--out",
         paramLabel = "DIR",
-        description = "Where to. Default: the folder's name with the host's.")
+        description = "Output path. Default: the --keys folder's name plus the host.")
     @Nullable Path out;
 
     @Override
@@ -141,7 +141,7 @@ final class KeysCommand {
   /** {@code keys show}: shows a key folder without secrets. */
   @Command(
       name = "show",
-      description = "Shows what is in a folder of keys, and what is the matter with it; no secret.",
+      description = "Shows the contents and problems of a key folder, without secrets.",
       mixinStandardHelpOptions = true,
       footer = {"", "Example:", "  estafette keys show keys"})
   static final class Show implements Callable<Integer> {

@@ -13,15 +13,15 @@ import org.estafette.actor.server.ResumePosition;
  * adds 1.
  */
 final class LastPositionReader implements Consumer<Metric> {
-  private ResumePosition far = ResumePosition.NOTHING;
+  private ResumePosition furthest = ResumePosition.NOTHING;
   private long version;
 
   private LastPositionReader() {}
 
   static ResumePosition read(Path metrics) throws IOException {
-    LastPositionReader wake = new LastPositionReader();
-    MetricsLog.read(metrics, wake);
-    return wake.far;
+    LastPositionReader reader = new LastPositionReader();
+    MetricsLog.read(metrics, reader);
+    return reader.furthest;
   }
 
   @Override
@@ -31,6 +31,6 @@ final class LastPositionReader implements Consumer<Metric> {
     } else if (metric instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED) {
       version++;
     }
-    far = far.and(metric.seconds(), version);
+    furthest = furthest.and(metric.seconds(), version);
   }
 }

@@ -22,9 +22,9 @@ import picocli.CommandLine.IVersionProvider;
       "  estafette train --data book.txt --workers 4 --tokens 6000000",
       "  estafette simulate conf/sim/mixture.conf",
       "  estafette topology ring --n 16           what a graph does to averaging",
-      "  estafette status                         progress of the run that goes on",
+      "  estafette status                         progress of the active run",
       "  estafette runs                           all runs with their results",
-      "  estafette COMMAND --help                 more of each command",
+      "  estafette COMMAND --help                 details of a command",
     })
 public final class Main {
   private static final List<Class<?>> COMMANDS =
@@ -71,8 +71,8 @@ public final class Main {
   }
 
   /**
-   * Runs a command and returns its status. Only that command's options are loaded, which starts it
-   * sooner.
+   * Runs a command and returns its status. Only that command's options are loaded, which speeds up
+   * startup.
    */
   static int execute(String... args) {
     List<Class<?>> named =

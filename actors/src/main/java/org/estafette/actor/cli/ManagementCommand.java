@@ -22,8 +22,7 @@ abstract class ManagementCommand implements Callable<Integer> {
   @Option(
       names = "--url",
       paramLabel = "URL",
-      description =
-          "Management of the run's node. Default: that of the newest run below runs/ that goes on.")
+      description = "Management endpoint. Default: that of the newest active run below runs/.")
   @Nullable String url;
 
   @Option(
@@ -42,8 +41,8 @@ abstract class ManagementCommand implements Callable<Integer> {
       names = "--password-file",
       paramLabel = "FILE",
       description =
-          "File with the password. Default: ESTAFETTE_PASSWORD, ESTAFETTE_PASSWORD_FILE, the"
-              + " keys' own.")
+          "File with the password. Default: ESTAFETTE_PASSWORD, ESTAFETTE_PASSWORD_FILE, the one in"
+              + " the key folder.")
   @Nullable Path passwordFile;
 
   @Option(

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     description = {
       "Joins a running cluster with workers of this machine. The run's configuration comes from"
           + " there.",
-      "After --: a program of your own that trains, one process for each worker."
+      "After --: your own training program, started once per worker."
     },
     preprocessor = TrainingProgram.AfterDashes.class,
     mixinStandardHelpOptions = true,
@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
       "  estafette node --join 192.168.1.10:25520 --standby /shared/runs/run-1",
       "  estafette node --join 192.168.1.10:25520 -- python3 train.py",
     })
-final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
+final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   private final TrainingProgram program = new TrainingProgram();
 
   @Option(
@@ -58,8 +58,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
   @Option(
       names = "--stay",
       description =
-          "When a run is over or its coordinator gone, wait and join the next one; wait for the"
-              + " first one too, however long.")
+          "When a run is over or its coordinator gone, wait and join the next one; also wait"
+              + " indefinitely for the first one.")
   boolean stay;
 
   @Option(
@@ -85,8 +85,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description =
-          "Where the run's data lies on this machine, if elsewhere than at the coordinator's.")
+      description = "Path of the run's data on this machine, if it differs from the coordinator's.")
   @Nullable Path data;
 
   @Option(
@@ -99,8 +98,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
       names = "--key",
       paramLabel = "NAME",
       description =
-          "Name of this node; one that is started later with the same name takes its workers'"
-              + " places.")
+          "Name of this node; a later node with the same name takes over its workers' slots.")
   @Nullable String key;
 
   @Option(
@@ -113,8 +111,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
       names = "--standby",
       paramLabel = "RUN",
       description =
-          "No workers: stands by to go on with the server of the run in this folder, which the"
-              + " coordinator's machine and this one share, when the node that has it dies.")
+          "Run no workers; take over the server if its node dies. RUN is the run's folder, shared"
+              + " with the coordinator's machine.")
   @Nullable Path standby;
 
   @Option(names = "--index", hidden = true)
@@ -137,7 +135,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
   @Override
   public Integer call() throws Exception {
     if (parent != null) {
-      endWith(parent);
+      exitWithParent(parent);
     }
     RunOptions.atLeast(1, "--workers", workers);
     Map<String, String> overrides = new LinkedHashMap<>(RunOptions.parse(set));
@@ -156,9 +154,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
           "no cluster to join (expected --join HOST:PORT, or a setting cluster.join)");
     }
     if (standby != null) {
-      return StandbyNode.by(standby, where, host, port, overrides);
+      return StandbyNode.run(standby, where, host, port, overrides);
     }
-    String name = key != null ? key : machine() + "-" + ProcessHandle.current().pid();
+    String name = key != null ? key : hostName() + "-" + ProcessHandle.current().pid();
     Path log = logTo(name);
     WorkerNode.Plan plan =
         new WorkerNode.Plan(
@@ -175,45 +173,45 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
     if (log != null) {
       System.out.println("  log       " + log);
     }
-    return stay ? stay(plan) : once(plan);
+    return stay ? stay(plan) : joinOnce(plan);
   }
 
-  /** Their output goes to the folder of this node's log. */
+  /** The training processes, whose output goes next to this node's log. */
   private Processes processes(String name, @Nullable Path log, long run) {
     String own = System.getProperty("estafette.log");
     Path logFile = log != null ? log : Path.of(own != null ? own : "estafette.log");
     Path folder = logFile.toAbsolutePath().resolveSibling("");
-    // Under a launcher the folder is the run's; otherwise other runs may follow there.
+    // Under a launcher the folder is the run's; otherwise later runs may share it.
     String prefix =
         own != null && log == null ? name : "node-" + name + "-" + Long.toHexString(run);
     return program.processes(folder, prefix + "-", workers, device == null ? "auto" : device);
   }
 
-  private static int once(WorkerNode.Plan plan) throws Exception {
-    AtomicBoolean told = new AtomicBoolean();
+  private static int joinOnce(WorkerNode.Plan plan) throws Exception {
+    AtomicBoolean stopRequested = new AtomicBoolean();
     Thread starting = Thread.currentThread();
     InterruptHandler.onFirst(() -> {
-      told.set(true);
+      stopRequested.set(true);
       starting.interrupt();
     });
     try (WorkerNode node = WorkerNode.start(plan)) {
       InterruptHandler.onFirst(() -> {
-        told.set(true);
+        stopRequested.set(true);
         node.leave();
       });
-      if (told.get()) {
+      if (stopRequested.get()) {
         node.leave();
       }
       node.result().get();
-      System.out.println(told.get() ? "  left the run" : "  the run is over");
-      return told.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
+      System.out.println(stopRequested.get() ? "  left the run" : "  the run is over");
+      return stopRequested.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
     } catch (JoinException | InterruptedException e) {
-      if (told.get()) {
+      if (stopRequested.get()) {
         return ExitStatus.INTERRUPTED.code();
       }
       throw e;
     } catch (ExecutionException e) {
-      if (told.get()) {
+      if (stopRequested.get()) {
         return ExitStatus.INTERRUPTED.code();
       }
       throw e.getCause() instanceof Exception cause ? cause : e;
@@ -256,7 +254,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
     }
   }
 
-  private static String machine() {
+  private static String hostName() {
     try {
       return InetAddress.getLocalHost().getHostName().replaceAll("[^A-Za-z0-9]", "-");
     } catch (UnknownHostException e) {
@@ -265,7 +263,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Training {
   }
 
   /** Ends this process when the one that started it ends. */
-  static void endWith(long parent) {
+  static void exitWithParent(long parent) {
     ProcessHandle.of(parent)
         .ifPresentOrElse(
             p -> p.onExit().thenRun(() -> Runtime.getRuntime().halt(ExitStatus.RUN.code())),

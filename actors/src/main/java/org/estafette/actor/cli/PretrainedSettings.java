@@ -10,13 +10,13 @@ import org.estafette.actor.pretrained.ModelForm;
 import org.estafette.actor.pretrained.PretrainedProvider;
 
 /**
- * What {@code --model DIR} sets.
+ * The settings that {@code --model DIR} implies.
  *
  * @param settings the model and its tokenizer
- * @param usual holds unless the configuration or the command line says otherwise
+ * @param defaults apply unless the configuration or the command line overrides them
  */
-record PretrainedSettings(Map<String, String> settings, Map<String, String> usual) {
-  /** More is rarely needed to go on training, and takes a lot of memory. */
+record PretrainedSettings(Map<String, String> settings, Map<String, String> defaults) {
+  /** Fine-tuning rarely needs a longer context, which takes a lot of memory. */
   private static final int CONTEXT = 512;
 
   /**
@@ -25,25 +25,25 @@ record PretrainedSettings(Map<String, String> settings, Map<String, String> usua
    */
   private static final double RATE = 0.03;
 
-  /** Above it, small models that know such texts already get worse before they get better. */
-  private static final double HIGHEST_RATE = 1e-4;
+  /** Above this rate, small models pretrained on similar text get worse before they get better. */
+  private static final double MAX_RATE = 1e-4;
 
   static PretrainedSettings of(Path path) throws IOException {
     ModelFolder folder = StoredModel.open(path);
     ModelForm form = folder.form();
-    String place = RunOptions.absolute(folder.path());
+    String location = RunOptions.absolute(folder.path());
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("model.kind", PretrainedProvider.KIND);
     settings.put("model.pretrained.config", RunOptions.quoted(form.text()));
-    settings.put("model.init", place);
-    settings.put("data.tokenizer", place);
-    Map<String, String> usual = new LinkedHashMap<>();
-    usual.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
-    usual.put("compute.precision", "auto");
-    usual.put("tuning", "on");
-    usual.put("inner.optimizer", "adamw");
-    double rate = Math.min(HIGHEST_RATE, RATE / form.width());
-    usual.put("inner.rate", String.format(Locale.ROOT, "%.2g", rate));
-    return new PretrainedSettings(settings, usual);
+    settings.put("model.init", location);
+    settings.put("data.tokenizer", location);
+    Map<String, String> defaults = new LinkedHashMap<>();
+    defaults.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
+    defaults.put("compute.precision", "auto");
+    defaults.put("tuning", "on");
+    defaults.put("inner.optimizer", "adamw");
+    double rate = Math.min(MAX_RATE, RATE / form.width());
+    defaults.put("inner.rate", String.format(Locale.ROOT, "%.2g", rate));
+    return new PretrainedSettings(settings, defaults);
   }
 }

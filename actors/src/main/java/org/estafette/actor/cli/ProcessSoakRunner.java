@@ -30,7 +30,7 @@ final class ProcessSoakRunner {
     Path config = Path.of(System.getProperty("estafette.home", "."), "conf", "soak.conf");
     if (!Files.isRegularFile(config)) {
       throw new ConfigException(
-          config + " is not there (expected in a checkout; soak --minutes runs there)");
+          config + " does not exist (expected a source checkout, which soak --minutes needs)");
     }
     Path folder = folder(wanted);
     List<String> command = ChildJvm.command(folder.resolve("launcher.log"), List.of());
@@ -48,13 +48,13 @@ final class ProcessSoakRunner {
     if (!verdict.good()) {
       throw new RunFailedException(
           verdict.failures().size()
-              + " things were not as they should be, above; `estafette soak --minutes "
+              + " checks failed, see above; `estafette soak --minutes "
               + minutes
               + " --mean-between "
               + meanBetween
               + " --seed "
               + seed
-              + "` does the same again, as far as processes allow");
+              + "` repeats the test, apart from process timing");
     }
     return ExitStatus.OK.code();
   }
@@ -66,7 +66,7 @@ final class ProcessSoakRunner {
       return Path.of("runs", "soak-" + time);
     }
     if (Files.exists(wanted)) {
-      throw new ConfigException("--out " + wanted + " is there already (expected a new folder)");
+      throw new ConfigException("--out " + wanted + " already exists (expected a new folder)");
     }
     return wanted;
   }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 /** {@code estafette report}: draws charts of one or more runs. */
 @Command(
     name = "report",
-    description = "Draws one run, or several over each other, as a page that needs no network.",
+    description = "Plots one run, or overlays several, on a page that works offline.",
     mixinStandardHelpOptions = true,
     footer = {"", "Example:", "  estafette report runs/async runs/sync --out comparison.html"})
 final class ReportCommand implements Callable<Integer> {
@@ -24,7 +24,7 @@ final class ReportCommand implements Callable<Integer> {
   @Option(
       names = "--out",
       paramLabel = "FILE",
-      description = "Where to. Default: ${DEFAULT-VALUE}.")
+      description = "Output path. Default: ${DEFAULT-VALUE}.")
   Path out = Path.of("report.html");
 
   @Override

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     name = "reproduce",
     description =
         "Repeats a published experiment and compares its claims with what is measured: tables,"
-            + " curves and a verdict. Ends with status 0 only where every claim holds.",
+            + " curves and a verdict. Exits with status 0 only if every claim holds.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "  estafette reproduce relay-cifar --data cifar-10-batches-bin",
     })
 final class ReproduceCommand implements Callable<Integer> {
-  @Parameters(arity = "0..1", paramLabel = "NAME", description = "Which one; see --list.")
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The experiment; see --list.")
   @Nullable String name;
 
   @Option(names = "--list", description = "Lists the experiments.")
@@ -46,7 +46,7 @@ final class ReproduceCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Of all that is random. Default: ${DEFAULT-VALUE}.")
+      description = "Random seed. Default: ${DEFAULT-VALUE}.")
   long seed;
 
   @Option(
@@ -60,7 +60,7 @@ final class ReproduceCommand implements Callable<Integer> {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Where to; what is there is replaced. Default: runs/reproduce/NAME.")
+      description = "Output folder; existing results are replaced. Default: runs/reproduce/NAME.")
   @Nullable Path out;
 
   @Override

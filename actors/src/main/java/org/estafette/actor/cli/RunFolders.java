@@ -9,7 +9,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.session.OpenedRun;
 
-/** Finds the run that a command is to begin or to go on with, and reads its configuration. */
+/** Finds the run that a command starts or resumes, and reads its configuration. */
 final class RunFolders {
   private RunFolders() {}
 
@@ -19,12 +19,11 @@ final class RunFolders {
   static OpenedRun open(RunOptions options) throws IOException {
     options.openModel();
     if (!options.resume) {
-      if (options.out != null && !free(options.out)) {
+      if (options.out != null && !isNewOrEmpty(options.out)) {
         throw new ConfigException(
             "--out "
                 + options.out
-                + " (expected a new or an empty folder; to go on with a run that lies"
-                + " there, add --resume)");
+                + " (expected a new or an empty folder; to continue the run in it, add --resume)");
       }
       return OpenedRun.fresh(options.read(null), options.out);
     }
@@ -38,7 +37,7 @@ final class RunFolders {
     return OpenedRun.resumed(folder, options.read(folder.config()));
   }
 
-  private static boolean free(Path out) throws IOException {
+  private static boolean isNewOrEmpty(Path out) throws IOException {
     if (!Files.isDirectory(out)) {
       return !Files.exists(out);
     }

@@ -34,7 +34,7 @@ final class RunOptions {
   @Option(
       names = "--model",
       paramLabel = "DIR",
-      description = "Train this model on: a folder as Hugging Face has them, or a checkpoint.")
+      description = "Model to fine-tune: a Hugging Face model folder, or a checkpoint.")
   @Nullable Path model;
 
   @Option(
@@ -52,7 +52,7 @@ final class RunOptions {
       description = "Tokens to train on, over all workers.")
   @Nullable Long tokens;
 
-  @Option(names = "--seed", paramLabel = "N", description = "Decides everything random.")
+  @Option(names = "--seed", paramLabel = "N", description = "Random seed.")
   @Nullable Long seed;
 
   @Option(
@@ -69,7 +69,7 @@ final class RunOptions {
 
   @Option(
       names = "--resume",
-      description = "Go on from the last checkpoint of --out DIR, or of the newest run.")
+      description = "Continue from the last checkpoint of --out DIR, or of the newest run.")
   boolean resume;
 
   @Option(
@@ -93,22 +93,22 @@ final class RunOptions {
           "Print the summary as JSON on standard output; the rest goes to standard error.")
   boolean json;
 
-  /** Settings that hold unless the configuration or the command line says otherwise. */
-  Map<String, String> usual = Map.of();
+  /** Settings that apply unless the configuration or the command line overrides them. */
+  Map<String, String> defaults = Map.of();
 
-  private Map<String, String> ofModel = Map.of();
+  private Map<String, String> modelSettings = Map.of();
 
   /** Reads what kind of model {@code --model} names. Must come before the configuration is read. */
   void openModel() throws IOException {
     if (model != null) {
       PretrainedSettings pretrained = PretrainedSettings.of(model);
-      ofModel = pretrained.settings();
-      usual = pretrained.usual();
+      modelSettings = pretrained.settings();
+      defaults = pretrained.defaults();
     }
   }
 
   Map<String, String> settings() {
-    Map<String, String> settings = new LinkedHashMap<>(ofModel);
+    Map<String, String> settings = new LinkedHashMap<>(modelSettings);
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
     put(settings, "workers.count", workers);
@@ -145,7 +145,7 @@ final class RunOptions {
     return settings;
   }
 
-  /** Refuses a smaller value of an option. */
+  /** Rejects an option whose value is below the minimum. */
   static void atLeast(double least, String option, double value) {
     if (!(value >= least)) {
       String given = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
@@ -176,7 +176,7 @@ final class RunOptions {
    */
   RunConfig read(@Nullable Path recorded) {
     Path file = conf == null ? recorded : conf;
-    Map<String, String> own = new LinkedHashMap<>(usual);
+    Map<String, String> own = new LinkedHashMap<>(defaults);
     own.keySet().removeIf(key -> file != null && ConfigReader.sets(file, key));
     own.putAll(settings());
     if (conf == null) {

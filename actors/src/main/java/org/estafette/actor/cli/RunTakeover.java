@@ -83,7 +83,8 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
   public ServerHost.TakeoverState succeed(long epoch) throws IOException {
     if (outdated()) {
       throw new RunFailedException(
-          folder.config() + " was changed since this process has read it; another is to go on");
+          folder.config()
+              + " has changed since this process read it; another process must take over");
     }
     CheckpointStore.Search search = checkpoints.latest();
     RunCheckpoints.reports(search).forEach(line -> out.println("  " + line));
@@ -106,7 +107,7 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
           "  server    epoch "
               + epoch
               + (from == null
-                  ? " begins anew: nothing was saved before"
+                  ? " starts from scratch: there is no checkpoint"
                   : " goes on from " + from.path() + ", version " + from.version()));
     }
     return new ServerHost.TakeoverState(
@@ -122,11 +123,11 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
   }
 
   ProgressDisplay display() {
-    return Objects.requireNonNull(display, "before the server is here");
+    return Objects.requireNonNull(display, "the server has not started in this process");
   }
 
   RecordedRun record() {
-    return Objects.requireNonNull(record, "before the server is here");
+    return Objects.requireNonNull(record, "the server has not started in this process");
   }
 
   @Override

@@ -34,7 +34,7 @@ final class RunsCommand implements Callable<Integer> {
   private static final Comparator<RunOverview> NEWEST =
       Comparator.comparing(RunOverview::updated).reversed();
 
-  /** What to sort by; equal runs stay with the newest first. */
+  /** The sort order; ties are listed newest first. */
   enum Order {
     TIME(NEWEST),
     LOSS(Comparator.comparingDouble(run -> orLast(run.validationLoss(), run.trainLoss()))),
@@ -72,7 +72,7 @@ final class RunsCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}.")
   Order order = Order.TIME;
 
-  @Option(names = "--json", description = "Print all that is known of them as JSON.")
+  @Option(names = "--json", description = "Print all details as JSON.")
   boolean json;
 
   @Override
@@ -86,7 +86,7 @@ final class RunsCommand implements Callable<Integer> {
     if (json) {
       System.out.println(Json.LINES.writerWithDefaultPrettyPrinter().writeValueAsString(found));
     } else if (found.isEmpty()) {
-      System.out.println("no runs in " + folder + "; `estafette train` begins one");
+      System.out.println("no runs in " + folder + "; `estafette train` starts one");
     } else {
       RunsFormatter.of(found).forEach(System.out::println);
     }

@@ -13,8 +13,8 @@ import org.estafette.actor.record.RunOverview;
 
 /** Formats a list of runs as text: a table, followed by what could not be read. */
 final class RunsFormatter {
-  /** Longer settings are cut; {@code --json} has all. */
-  private static final int SETTINGS = 72;
+  /** Longer settings are truncated; {@code --json} prints them in full. */
+  private static final int MAX_SETTINGS_WIDTH = 72;
 
   /** Sections that say where and how a run was operated, not what was trained. */
   private static final Set<String> OPERATION =
@@ -51,7 +51,7 @@ final class RunsFormatter {
       rows.add(
           row(
               classifiers,
-              plain(run.name()),
+              sanitize(run.name()),
               state(run),
               NumberFormats.loss(run.validationLoss()),
               NumberFormats.percent(run.validationAccuracy()),
@@ -71,7 +71,8 @@ final class RunsFormatter {
     }
     for (RunOverview run : runs) {
       if (run.problem() != null) {
-        lines.add("  " + plain(run.name() + ": " + run.problem().lines().findFirst().orElse("")));
+        lines.add(
+            "  " + sanitize(run.name() + ": " + run.problem().lines().findFirst().orElse("")));
       }
     }
     return lines;
@@ -93,20 +94,22 @@ final class RunsFormatter {
             Locale.ROOT, "%s at %.0f %%", run.state().json(), 100.0 * run.tokens() / budget);
   }
 
-  /** What tells this run from the others; all settings if it is alone. */
+  /** The settings in which this run differs from the others; all if it is the only one. */
   private static String settings(RunOverview run, List<RunOverview> runs) {
     String text =
         run.settings().entrySet().stream()
             .filter(e -> !OPERATION.contains(e.getKey().replaceFirst("\\..*", "")))
             .filter(e -> runs.size() == 1 || runs.stream().anyMatch(other -> differs(e, other)))
             .map(e -> e.getKey() + "=" + e.getValue())
-            .map(RunsFormatter::plain)
+            .map(RunsFormatter::sanitize)
             .collect(Collectors.joining(" "));
-    return text.length() <= SETTINGS ? text : text.substring(0, SETTINGS - 1) + "…";
+    return text.length() <= MAX_SETTINGS_WIDTH
+        ? text
+        : text.substring(0, MAX_SETTINGS_WIDTH - 1) + "…";
   }
 
-  /** Names and values come from anywhere: line breaks and escape sequences stay out. */
-  private static String plain(String text) {
+  /** Names and values are untrusted: removes line breaks and escape sequences. */
+  private static String sanitize(String text) {
     return text.replaceAll("\\p{Cntrl}+", " ");
   }
 

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param run folder of the run
  * @param id number of the run
- * @param join nodes of its cluster, with commas between them; empty to begin a new one
+ * @param join nodes of its cluster, comma-separated; empty to form a new one
  * @param port of this node, 0 for a free one
  * @param driver directory of the shared media driver; null to start its own
  * @param roles of this node in the cluster, besides that of a server
- * @param own settings for this node only
+ * @param overrides settings for this node only
  */
 record ServerHostProcess(
     Path run,
@@ -41,11 +41,11 @@ record ServerHostProcess(
     int port,
     @Nullable Path driver,
     List<String> roles,
-    Map<String, String> own,
+    Map<String, String> overrides,
     boolean plain,
     boolean json) {
 
-  /** The run's configuration has changed: it has to be read again before the server can be here. */
+  /** The run's configuration has changed: it must be reloaded before this node can take over. */
   static final class OutdatedException extends Exception {
     private static final long serialVersionUID = 1;
   }
@@ -54,7 +54,7 @@ record ServerHostProcess(
    * Stands by, and continues the run when the server moves to this node.
    *
    * @param interrupts registers an action for when this process is asked to end
-   * @param watch called once a second while this process stands by; what it throws ends that
+   * @param watch called once a second while this process stands by; it may throw to stop waiting
    * @return the exit status
    * @throws OutdatedException if the run's configuration has changed
    */
@@ -62,25 +62,26 @@ record ServerHostProcess(
     PrintStream out = json ? System.err : System.out;
     RunFolder folder = RunFolder.open(run);
     String hocon = Files.readString(folder.config());
-    RunConfig config = ConfigReader.recorded(folder.config(), own);
+    RunConfig config = ConfigReader.recorded(folder.config(), overrides);
     try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, line -> {})) {
       RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
-      RunTakeover heir = new RunTakeover(folder, factory, hocon, checkpoints, plain, out);
+      RunTakeover takeover = new RunTakeover(folder, factory, hocon, checkpoints, plain, out);
       RunResult ended;
       Summary summary;
-      try (heir;
+      try (takeover;
           ServerHost host =
               ServerHost.start(
-                  new ServerHost.Plan(id, factory, checkpoints, join, port, driver, roles, heir))) {
+                  new ServerHost.Plan(
+                      id, factory, checkpoints, join, port, driver, roles, takeover))) {
         interrupts.accept(() -> host.stop("interrupted"));
-        standBy(host, heir, watch);
+        standBy(host, takeover, watch);
         if (host.takenOver().state() != CompletableFuture.State.SUCCESS) {
           // The process that has the server reports the run's result.
           boolean interrupted = host.result().get().reason().equals("interrupted");
           return (interrupted ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
         }
-        ended = lead(host, folder, config, factory, heir);
-        summary = heir.record().finish(ended.checkpoint());
+        ended = serve(host, folder, config, factory, takeover);
+        summary = takeover.record().finish(ended.checkpoint());
       }
       SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
       if (json) {
@@ -91,7 +92,7 @@ record ServerHostProcess(
   }
 
   /** Waits until this process has the server or the run has ended elsewhere. */
-  private static void standBy(ServerHost host, RunTakeover heir, Consumer<ServerHost> watch)
+  private static void standBy(ServerHost host, RunTakeover takeover, Consumer<ServerHost> watch)
       throws Exception {
     CompletableFuture<Object> either = CompletableFuture.anyOf(host.takenOver(), host.result());
     while (true) {
@@ -99,7 +100,7 @@ record ServerHostProcess(
         either.get(1, TimeUnit.SECONDS);
         return;
       } catch (TimeoutException e) {
-        if (heir.outdated()) {
+        if (takeover.outdated()) {
           throw new OutdatedException();
         }
         watch.accept(host);
@@ -107,21 +108,21 @@ record ServerHostProcess(
     }
   }
 
-  private RunResult lead(
-      ServerHost host, RunFolder folder, RunConfig config, RunFactory factory, RunTakeover heir)
+  private RunResult serve(
+      ServerHost host, RunFolder folder, RunConfig config, RunFactory factory, RunTakeover takeover)
       throws Exception {
     ServerHost.TakenOver here = host.takenOver().get();
     boolean managed = false;
     try {
-      String url = host.manage(here, heir.display()::message);
+      String url = host.manage(here, takeover.display()::message);
       managed = TrainCommand.writeManagement(folder, config, url, here.view());
       if (here.epoch() == 1) {
-        RunPrinter.header(heir.display(), folder, factory);
-        RunPrinter.addresses(heir.display(), join, url);
+        RunPrinter.header(takeover.display(), folder, factory);
+        RunPrinter.addresses(takeover.display(), join, url);
       } else if (join.isEmpty()) {
-        heir.display().message("  join      estafette node --join " + host.address());
+        takeover.display().message("  join      estafette node --join " + host.address());
       }
-      return RunPrinter.await(host.result(), heir.display(), here.monitor(), heir.began());
+      return RunPrinter.await(host.result(), takeover.display(), here.monitor(), takeover.began());
     } finally {
       if (managed) {
         Files.deleteIfExists(ManagementFile.in(folder.path()));

@@ -22,15 +22,15 @@ import org.estafette.actor.record.RunFolder;
  * one of them has written its summary; the result is the exit status of the last server's process.
  */
 final class ServerSupervisor implements AutoCloseable {
-  private static final int MOST_IN_A_ROW = 20;
-  private static final long LONGEST_PAUSE_SECONDS = 30;
+  private static final int MAX_CONSECUTIVE_FAILURES = 20;
+  private static final long MAX_BACKOFF_SECONDS = 30;
   private static final long SHUTDOWN_SECONDS = 15;
 
   private final RunFolder folder;
   private final List<String> options;
   private final Consumer<String> message;
   private final Consumer<String> dead;
-  private final String[] halts =
+  private final String[] crashPoints =
       System.getProperty(CrashInjection.PROPERTY, "").split(",", -1); // one entry for each process
   private final Map<Process, String> running = new HashMap<>();
   private final CompletableFuture<Integer> result = new CompletableFuture<>();
@@ -38,7 +38,7 @@ final class ServerSupervisor implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("estafette-server-restarts").daemon().factory());
   private int started;
-  private int inRow;
+  private int consecutive;
   private boolean ending;
   private boolean closed;
 
@@ -73,7 +73,7 @@ final class ServerSupervisor implements AutoCloseable {
                 start();
               }
             } catch (IOException e) {
-              message.accept("  no process to stand by can be started: " + e.getMessage());
+              message.accept("  cannot start a standby process: " + e.getMessage());
             }
           }
         },
@@ -89,8 +89,8 @@ final class ServerSupervisor implements AutoCloseable {
     int number = started++;
     String role = "server-" + number;
     List<String> flags =
-        number < halts.length && !halts[number].isEmpty()
-            ? List.of("-D" + CrashInjection.PROPERTY + "=" + halts[number])
+        number < crashPoints.length && !crashPoints[number].isEmpty()
+            ? List.of("-D" + CrashInjection.PROPERTY + "=" + crashPoints[number])
             : List.of();
     List<String> command =
         new ArrayList<>(ChildJvm.command(folder.logs().resolve(role + ".log"), flags));
@@ -111,13 +111,13 @@ final class ServerSupervisor implements AutoCloseable {
     int status = process.exitValue();
     boolean none = running.isEmpty();
     boolean over = Files.exists(folder.summary());
-    if (lasting(status) || (over && (none || served(process)))) {
+    if (isPermanent(status) || (over && (none || wasLastServer(process)))) {
       result.complete(status);
     } else if (over) {
       // A standby process or a superseded server. The current server's process determines the
       // result.
       if (status != ExitStatus.OK.code()) {
-        message.accept(ending(role, process, status));
+        message.accept(exitMessage(role, process, status));
       }
     } else if (ending) {
       if (none) {
@@ -127,17 +127,17 @@ final class ServerSupervisor implements AutoCloseable {
       // A standby process may exit normally when the run ends, shortly before the summary is
       // written.
       dead.accept(role);
-      again(process, role, status, System.nanoTime() - startedAt > TimeUnit.MINUTES.toNanos(1));
+      restart(process, role, status, System.nanoTime() - startedAt > TimeUnit.MINUTES.toNanos(1));
     }
   }
 
-  private static String ending(String role, Process process, int status) {
+  private static String exitMessage(String role, Process process, int status) {
     return String.format(
         Locale.ROOT, "  %s (pid %d) ended with status %d", role, process.pid(), status);
   }
 
   /** Whether the process had the server last; true if that is unknown. */
-  private boolean served(Process process) {
+  private boolean wasLastServer(Process process) {
     try {
       OptionalLong holder = FencingEpochs.process(folder.checkpoints());
       return holder.isEmpty() || holder.getAsLong() == process.pid();
@@ -146,40 +146,40 @@ final class ServerSupervisor implements AutoCloseable {
     }
   }
 
-  private void again(Process process, String role, int status, boolean lived) {
-    inRow = lived ? 1 : inRow + 1;
-    if (inRow > MOST_IN_A_ROW) {
+  private void restart(Process process, String role, int status, boolean wasStable) {
+    consecutive = wasStable ? 1 : consecutive + 1;
+    if (consecutive > MAX_CONSECUTIVE_FAILURES) {
       message.accept(
           "  "
               + role
               + " ended with status "
               + status
               + ", the "
-              + inRow
+              + consecutive
               + "th in a row: giving up");
       result.complete(ExitStatus.RUN.code());
       return;
     }
-    long pause = inRow <= 4 ? 0 : Math.min(LONGEST_PAUSE_SECONDS, 1L << (inRow - 4));
+    long backoff = consecutive <= 4 ? 0 : Math.min(MAX_BACKOFF_SECONDS, 1L << (consecutive - 4));
     message.accept(
-        ending(role, process, status)
+        exitMessage(role, process, status)
             + (running.isEmpty() ? "; a new one starts " : "; another stands by, a new one starts ")
-            + (pause == 0 ? "now" : "in " + pause + " s"));
+            + (backoff == 0 ? "now" : "in " + backoff + " s"));
     restarts.schedule(
         () -> {
           try {
             start();
           } catch (IOException e) {
-            message.accept("  no server's process can be started: " + e.getMessage());
+            message.accept("  cannot start a server process: " + e.getMessage());
             result.complete(ExitStatus.RUN.code());
           }
         },
-        pause,
+        backoff,
         TimeUnit.SECONDS);
   }
 
   /** Whether a replacement would fail in the same way. */
-  private static boolean lasting(int status) {
+  private static boolean isPermanent(int status) {
     return status == ExitStatus.USAGE.code()
         || status == ExitStatus.DATA.code()
         || status == ExitStatus.CHECKPOINT.code()

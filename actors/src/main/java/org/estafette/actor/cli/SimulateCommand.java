@@ -36,7 +36,7 @@ import picocli.CommandLine.Mixin;
       "  estafette simulate conf/sim/mixture.conf",
       "  estafette simulate conf/sim/mixture.conf --seed 43 --set outer.rate=0.35",
       "  estafette simulate conf/sim/mixture.conf --faults kill-worker",
-      "  estafette simulate --resume                 go on with the newest run",
+      "  estafette simulate --resume                 continue the newest run",
     })
 final class SimulateCommand implements Callable<Integer> {
   @Mixin RunOptions options = new RunOptions();
@@ -55,7 +55,7 @@ final class SimulateCommand implements Callable<Integer> {
       try {
         return simulate(folder, run.config(), factory, out);
       } catch (Exception e) {
-        run.withdraw(folder);
+        run.rollBack(folder);
         throw e;
       }
     }
@@ -124,20 +124,20 @@ final class SimulateCommand implements Callable<Integer> {
         System.out.println(summary.toJson());
       }
       if (!interrupted.get() && !run.finished()) {
-        throw tooEarly(summary, config, monitor.hopeless());
+        throw endedEarly(summary, config, monitor.hopeless());
       }
     }
     return interrupted.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
   }
 
-  private static RunFailedException tooEarly(Summary summary, RunConfig config, String why) {
+  private static RunFailedException endedEarly(Summary summary, RunConfig config, String why) {
     return new RunFailedException(
         "the run ended early, at "
             + summary.tokens()
             + " of "
             + config.tokens()
             + " tokens: "
-            + (why.isEmpty() ? "nothing is left to happen (have all workers died?)" : why));
+            + (why.isEmpty() ? "no events are left (have all workers died?)" : why));
   }
 
   private static Path save(RunCheckpoints checkpoints, SimulatedRun run) {
@@ -156,8 +156,8 @@ final class SimulateCommand implements Callable<Integer> {
     SimulationState state = checkpoints.readSimulation(from, run::lease);
     if (state.server().finished()) {
       throw new ConfigException(
-          "the simulated run has finished: there is nothing to resume (longer ones begin anew, with"
-              + " another schedule)");
+          "the simulated run has finished: there is nothing to resume (a longer run has another"
+              + " schedule, so it must start from scratch)");
     }
     try {
       run.restore(state);

@@ -21,12 +21,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "soak",
     description = {
-      "Simulates many small runs under random faults (kills, the server's too, cuts, losses,"
-          + " doubles, delays, corruption, poison) and checks in each what Estafette promises:"
-          + " runs with a server, and runs without one over all methods of"
-          + " relay and gossip. A run is decided by its kind and seed: the same run each time.",
-      "With --minutes one real run of processes is broken instead: processes are killed and"
-          + " stopped, messages lost, and its end is compared with that of the same run without"
+      "Simulates many small runs under random faults (killed workers and servers, cut links, lost,"
+          + " duplicated, delayed, corrupt and poisoned messages) and checks Estafette's invariants"
+          + " in each: runs with a server, and runs without one over all methods of relay and"
+          + " gossip. The same kind and seed always give the same run.",
+      "With --minutes faults are injected into one real run instead: processes are killed and"
+          + " stopped, messages lost, and its result is compared with that of the same run without"
           + " faults.",
     },
     mixinStandardHelpOptions = true,
@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  estafette soak --runs 10000",
-      "  estafette soak --runs 1 --seed 4711 --kind peers     one run again",
+      "  estafette soak --runs 1 --seed 4711 --kind peers     repeat one run",
       "  estafette soak --minutes 10                          real processes",
     })
 final class SoakCommand implements Callable<Integer> {
@@ -51,7 +51,7 @@ final class SoakCommand implements Callable<Integer> {
       names = "--kind",
       paramLabel = "KIND",
       description = {
-        "Runs with a server, without one (peers), or both of each seed: ${COMPLETION-CANDIDATES}."
+        "Runs with a server, without one (peers), or both for each seed: ${COMPLETION-CANDIDATES}."
             + " Default: ${DEFAULT-VALUE}."
       })
   Kind kind = Kind.all;
@@ -59,13 +59,13 @@ final class SoakCommand implements Callable<Integer> {
   @Option(
       names = "--runs",
       paramLabel = "N",
-      description = "How many of each kind. Default: ${DEFAULT-VALUE}.")
+      description = "Runs of each kind. Default: ${DEFAULT-VALUE}.")
   int runs = 1000;
 
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "The first run's seed; the others' follow it. Default: ${DEFAULT-VALUE}.")
+      description = "The first run's seed; later runs count up from it. Default: ${DEFAULT-VALUE}.")
   long seed;
 
   @Option(names = "--json", description = "Print the verdict as JSON.")
@@ -74,13 +74,13 @@ final class SoakCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
       paramLabel = "N",
-      description = "Break a run of processes for so long; then a run without faults follows.")
+      description = "Inject faults into real processes for this long, then run a baseline.")
   @Nullable Double minutes;
 
   @Option(
       names = "--mean-between",
       paramLabel = "SECONDS",
-      description = "Between two faults of --minutes, on average. Default: ${DEFAULT-VALUE}.")
+      description = "Mean time between faults, with --minutes. Default: ${DEFAULT-VALUE}.")
   double meanBetween = 4;
 
   @Option(
@@ -105,10 +105,10 @@ final class SoakCommand implements Callable<Integer> {
     long next = System.nanoTime() + LINE_NANOS;
     for (; done < runs && !interrupted.get(); done++) {
       if (kind != Kind.peers) {
-        server.take(ChaosRun.of(seed + done), to);
+        server.add(ChaosRun.of(seed + done), to);
       }
       if (kind != Kind.server) {
-        peers.take(PeerChaosRun.of(seed + done), to);
+        peers.add(PeerChaosRun.of(seed + done), to);
       }
       if (System.nanoTime() - next > 0) {
         next = System.nanoTime() + LINE_NANOS;
@@ -127,7 +127,7 @@ final class SoakCommand implements Callable<Integer> {
     }
     if (bad() > 0) {
       throw new RunFailedException(
-          bad() + " runs of " + done + " seeds broke a promise or did not end; seeds above");
+          bad() + " runs of " + done + " seeds violated an invariant or did not end; seeds above");
     }
     return (interrupted.get() ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
   }
@@ -144,7 +144,7 @@ final class SoakCommand implements Callable<Integer> {
     }
     if (kind != Kind.server) {
       to.printf(Locale.ROOT, "without a server: %,d runs%n", done);
-      peers.print("a worker came back or came later", to);
+      peers.print("a worker rejoined or joined late", to);
     }
   }
 

@@ -32,7 +32,7 @@ final class SoakStatistics {
   }
 
   /** Adds a run, and prints it if it violates a guarantee. */
-  void take(Verdict v, PrintStream out) {
+  void add(Verdict v, PrintStream out) {
     faults += v.faults();
     returns += v.returns();
     done += v.done();

@@ -25,33 +25,34 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While its cluster is up, the cluster decides where the server goes. A machine that dies may
  * take the cluster with it: the majority of its nodes, or the oldest, without which the others give
- * up. Then this node goes on in a cluster of its own, unless somebody still gives a {@link
+ * up. Then this node continues in a new cluster, unless another process still updates the {@link
  * HeartbeatFile}. If that was a mistake, because the server's machine was only frozen, {@link
  * FencingEpochs} ends the older server.
  */
 final class StandbyNode {
-  /** Signs come once a second; a machine under load or a slow file system may delay some. */
-  private static final Duration SILENCE = Duration.ofSeconds(10);
+  /** Heartbeats come once a second; a machine under load or a slow file system may delay some. */
+  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration FRESH = Duration.ofSeconds(2);
 
   /** The server may have moved to another address meanwhile. */
-  private static final Duration LONGEST_JOIN = Duration.ofSeconds(60);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
   private final Path run;
   private final RunFolder folder;
   private final String join;
   private final int port;
-  private final Map<String, String> own;
+  private final Map<String, String> overrides;
   private final HeartbeatFile heartbeat;
-  private final AtomicBoolean told = new AtomicBoolean();
+  private final AtomicBoolean stopRequested = new AtomicBoolean();
 
-  private StandbyNode(Path run, RunFolder folder, String join, int port, Map<String, String> own) {
+  private StandbyNode(
+      Path run, RunFolder folder, String join, int port, Map<String, String> overrides) {
     this.run = run;
     this.folder = folder;
     this.join = join;
     this.port = port;
-    this.own = own;
+    this.overrides = overrides;
     this.heartbeat = new HeartbeatFile(folder.checkpoints(), System::nanoTime);
   }
 
@@ -60,7 +61,7 @@ final class StandbyNode {
    *
    * @return the exit status
    */
-  static int by(Path run, String join, String host, int port, Map<String, String> settings)
+  static int run(Path run, String join, String host, int port, Map<String, String> settings)
       throws Exception {
     HostPort at =
         HostPort.parse(join)
@@ -72,51 +73,59 @@ final class StandbyNode {
     } catch (IOException e) {
       throw new ConfigException("--standby: " + e.getMessage());
     }
-    number(run, folder); // Before anything is started.
-    Map<String, String> own = new HashMap<>(settings);
+    runId(run, folder); // Fails early if no server has started.
+    Map<String, String> overrides = new HashMap<>(settings);
     String address = host.equals("auto") ? LocalAddress.towards(at) : host;
-    own.put("cluster.host", RunOptions.quoted(address));
-    own.put("cluster.port", Integer.toString(port));
-    own.put("cluster.bind-host", "\"\"");
-    own.put("cluster.bind-port", "auto");
-    own.put("cluster.join", "\"\"");
-    own.putIfAbsent("channel.host", RunOptions.quoted(address));
-    own.putIfAbsent("channel.port", "0");
-    own.putIfAbsent("channel.advertise", "\"\"");
+    overrides.put("cluster.host", RunOptions.quoted(address));
+    overrides.put("cluster.port", Integer.toString(port));
+    overrides.put("cluster.bind-host", "\"\"");
+    overrides.put("cluster.bind-port", "auto");
+    overrides.put("cluster.join", "\"\"");
+    overrides.putIfAbsent("channel.host", RunOptions.quoted(address));
+    overrides.putIfAbsent("channel.port", "0");
+    overrides.putIfAbsent("channel.advertise", "\"\"");
     System.out.println("  standing by for the run in " + run + " at " + join);
-    return new StandbyNode(run, folder, join, port, own).stay();
+    return new StandbyNode(run, folder, join, port, overrides).standBy();
   }
 
-  private int stay() throws Exception {
+  private int standBy() throws Exception {
     String where = join;
-    while (!told.get()) {
+    while (!stopRequested.get()) {
       ServerHostProcess process =
           new ServerHostProcess(
-              run, number(run, folder), where, port, null, List.of("standby"), own, true, false);
+              run,
+              runId(run, folder),
+              where,
+              port,
+              null,
+              List.of("standby"),
+              overrides,
+              true,
+              false);
       long began = System.nanoTime();
       try {
         return process.run(
             stop ->
                 InterruptHandler.onFirst(() -> {
-                  told.set(true);
+                  stopRequested.set(true);
                   stop.run();
                 }),
             host -> checkJoinAttempt(host, began));
       } catch (ServerHostProcess.OutdatedException e) {
         continue;
       } catch (Exception e) {
-        String why = lost(e);
+        String why = retryReason(e);
         if (why.isEmpty() || heartbeat.silence().isEmpty()) {
           throw e;
         }
         System.out.println("  lost      " + why);
       }
-      where = next();
+      where = locateServer();
       if (where == null) {
         break;
       }
     }
-    return told.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
+    return stopRequested.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
   }
 
   /** Ends an attempt to join a cluster that does not answer, if there may be a better one. */
@@ -125,14 +134,14 @@ final class StandbyNode {
     if (silence.isEmpty() || host.isMember()) {
       return;
     }
-    if (silence.get().compareTo(SILENCE) >= 0
-        || System.nanoTime() - began > LONGEST_JOIN.toNanos()) {
+    if (silence.get().compareTo(HEARTBEAT_TIMEOUT) >= 0
+        || System.nanoTime() - began > JOIN_TIMEOUT.toNanos()) {
       throw JoinException.passing("the run's cluster does not answer");
     }
   }
 
   /** Why this node has to look for the server again; empty if something else has failed. */
-  private static String lost(Exception e) {
+  private static String retryReason(Exception e) {
     for (Throwable t = e; t != null; t = t.getCause()) {
       if (t instanceof FencingEpochs.SupersededException
           || t instanceof JoinException join && !join.isLasting()) {
@@ -145,20 +154,20 @@ final class StandbyNode {
   /**
    * Waits until it is known whether the server is alive.
    *
-   * @return its address; empty if it is to go on here; null if the run is over or this node was
-   *     told to end
+   * @return its address; empty if this node must take over; null if the run is over or this node
+   *     was asked to stop
    */
-  private @Nullable String next() throws IOException, InterruptedException {
-    InterruptHandler.onFirst(() -> told.set(true));
-    while (!told.get()) {
+  private @Nullable String locateServer() throws IOException, InterruptedException {
+    InterruptHandler.onFirst(() -> stopRequested.set(true));
+    while (!stopRequested.get()) {
       if (RunTakeover.over(folder)) {
         System.out.println("  the run is over");
         return null;
       }
       Duration silence = heartbeat.silence().orElse(Duration.ZERO);
-      if (silence.compareTo(SILENCE) >= 0) {
+      if (silence.compareTo(HEARTBEAT_TIMEOUT) >= 0) {
         System.out.println(
-            "  server    no sign of life for " + silence.toSeconds() + " s: the run goes on here");
+            "  server    no heartbeat for " + silence.toSeconds() + " s: the run continues here");
         return "";
       }
       if (silence.compareTo(FRESH) < 0) {
@@ -171,11 +180,11 @@ final class StandbyNode {
     return null;
   }
 
-  private static long number(Path run, RunFolder folder) throws IOException {
+  private static long runId(Path run, RunFolder folder) throws IOException {
     OptionalLong number = FencingEpochs.run(folder.checkpoints());
     if (number.isEmpty()) {
       throw new ConfigException(
-          "--standby " + run + ": no server has begun this run yet (expected one that goes on)");
+          "--standby " + run + ": no server has started this run yet (expected an active run)");
     }
     return number.getAsLong();
   }

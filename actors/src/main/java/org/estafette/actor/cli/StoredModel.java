@@ -11,11 +11,11 @@ final class StoredModel {
   private StoredModel() {}
 
   /**
-   * The model's folder: the path itself as Hugging Face has it, a checkpoint, or a run's newest
-   * one. Checkpoints are verified.
+   * The model's folder: a Hugging Face folder, a checkpoint, or a run's newest one. Checkpoints are
+   * verified.
    */
   static ModelFolder open(Path path) throws IOException {
-    if (isPlain(path)) {
+    if (isExternal(path)) {
       return ModelFolder.open(path);
     }
     Path checkpoint = CheckpointLocator.open(path).path();
@@ -27,7 +27,7 @@ final class StoredModel {
   }
 
   /** Whether a path is a model's folder that no run has written. */
-  static boolean isPlain(Path path) {
+  static boolean isExternal(Path path) {
     return ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json"));
   }
 }

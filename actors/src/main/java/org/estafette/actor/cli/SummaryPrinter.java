@@ -68,9 +68,9 @@ final class SummaryPrinter {
   }
 
   /**
-   * Says how to go on with a run that has ended before its time.
+   * Prints the command that resumes a run that ended early.
    *
-   * @param program of the user's own that trains; empty for none
+   * @param program the user's training program; empty for none
    */
   static void resumption(
       PrintStream out, RunFolder folder, RunConfig config, Summary s, List<String> program) {

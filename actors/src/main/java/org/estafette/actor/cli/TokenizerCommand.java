@@ -13,10 +13,10 @@ import org.estafette.algorithm.tokenizer.Tokenizers;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code estafette tokenizer}: tokenizers for models that begin from nothing. */
+/** {@code estafette tokenizer}: tokenizers for models trained from scratch. */
 @Command(
     name = "tokenizer",
-    description = "Makes a tokenizer for a language model that begins from nothing.",
+    description = "Creates a tokenizer for training a language model from scratch.",
     mixinStandardHelpOptions = true,
     subcommands = TokenizerCommand.Train.class,
     synopsisSubcommandLabel = "COMMAND",
@@ -31,7 +31,7 @@ final class TokenizerCommand {
   @Command(
       name = "train",
       description = {
-        "Makes a byte-level BPE vocabulary of a text.",
+        "Trains a byte-level BPE vocabulary on a text.",
         "Hugging Face's libraries open the folder, too."
       },
       mixinStandardHelpOptions = true,
@@ -52,7 +52,7 @@ final class TokenizerCommand {
     @Option(
         names = "--field",
         paramLabel = "NAME",
-        description = "Of JSON lines and Parquet files: the field with the text.")
+        description = "The text field of JSON lines and Parquet files.")
     String field = "text";
 
     @Option(

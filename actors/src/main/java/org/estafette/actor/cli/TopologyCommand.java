@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "topology",
     description =
-        "Tells what a graph does to averaging: eigenvalues, effective neighbours, relay delays, and"
+        "Shows how a graph affects averaging: eigenvalues, effective neighbours, relay delays, and"
             + " which methods cannot work on it. Draws it too.",
     mixinStandardHelpOptions = true,
     footer = {
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  estafette topology ring --n 16",
       "  estafette topology random-regular --n 32 --degree 4 --seed 7 --svg graph.svg",
-      "  estafette topology edges --edges links.txt      one edge a line: 0 3",
+      "  estafette topology edges --edges links.txt      one edge per line: 0 3",
     })
 final class TopologyCommand implements Callable<Integer> {
   private static final int COLUMNS = 60;
@@ -69,7 +69,7 @@ final class TopologyCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "S",
-      description = "Of random-regular and erdos-renyi. Default: ${DEFAULT-VALUE}.")
+      description = "Seed for random-regular and erdos-renyi. Default: ${DEFAULT-VALUE}.")
   long seed = TopologyOptions.defaults().seed();
 
   @Option(
@@ -81,25 +81,26 @@ final class TopologyCommand implements Callable<Integer> {
   @Option(
       names = "--probability",
       paramLabel = "P",
-      description = "Of each edge of erdos-renyi. Default: 2 ln n / n.")
+      description = "Edge probability for erdos-renyi. Default: 2 ln n / n.")
   double probability;
 
   @Option(
       names = "--rows",
       paramLabel = "R",
-      description = "Of the torus. Default: as square as can be.")
+      description = "Rows of the torus. Default: as square as possible.")
   int rows;
 
   @Option(
       names = "--root",
       paramLabel = "NODE",
-      description = "Of social-tree. Default: ${DEFAULT-VALUE}.")
+      description = "Root of social-tree. Default: ${DEFAULT-VALUE}.")
   int root;
 
   @Option(
       names = "--edges",
       paramLabel = "FILE",
-      description = "Edges of the kind \"edges\": one a line, two numbers from 0, # for remarks.")
+      description =
+          "Edges of the kind \"edges\": one per line, two node numbers from 0, # for comments.")
   @Nullable Path edges;
 
   @Option(
@@ -136,7 +137,7 @@ final class TopologyCommand implements Callable<Integer> {
       TopologyFormatter.of(report).forEach(System.out::println);
       System.out.println();
       TerminalDrawing.of(graph, layout, COLUMNS)
-          .ifPresentOrElse(System.out::print, () -> System.out.println(tooMuch()));
+          .ifPresentOrElse(System.out::print, () -> System.out.println(tooLarge()));
     }
     if (svg != null) {
       String title = request.kind() + ", n=" + graph.size();
@@ -146,8 +147,8 @@ final class TopologyCommand implements Callable<Integer> {
     return ExitStatus.OK.code();
   }
 
-  private String tooMuch() {
-    return "too much to draw in characters" + (svg == null ? " (--svg FILE draws it)" : "");
+  private String tooLarge() {
+    return "too large to draw as text" + (svg == null ? " (--svg FILE draws it)" : "");
   }
 
   private GraphRequest request() throws IOException {
@@ -156,14 +157,14 @@ final class TopologyCommand implements Callable<Integer> {
     if (name.equals("edges") != (edges != null)) {
       throw new IllegalArgumentException(
           edges == null
-              ? "topology=edges (expected --edges FILE, one edge a line)"
+              ? "topology=edges (expected --edges FILE, one edge per line)"
               : "--edges " + edges + " (expected only with the kind edges, was " + kind + ")");
     }
     TopologyOptions options = new TopologyOptions(seed, degree, probability, rows, root, given);
-    return new GraphRequest(kind, n == null ? usual(name, given) : n, options, weights);
+    return new GraphRequest(kind, n == null ? defaultSize(name, given) : n, options, weights);
   }
 
-  private static int usual(String name, List<Edge> given) {
+  private static int defaultSize(String name, List<Edge> given) {
     return switch (name) {
       case "social", "social-tree" -> 32;
       case "edges" -> EdgeList.nodes(given);

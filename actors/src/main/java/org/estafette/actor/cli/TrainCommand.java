@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
     name = "train",
     description = {
       "Trains a model on a cluster of actors, asynchronously.",
-      "After --: a program of your own that trains, one process for each worker."
+      "After --: your own training program, started once per worker."
     },
     preprocessor = TrainingProgram.AfterDashes.class,
     mixinStandardHelpOptions = true,
@@ -48,10 +48,10 @@ import picocli.CommandLine.Option;
       "  estafette train --model models/SmolLM2-135M --data notes.jsonl",
       "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
       "  estafette train --processes --workers 4     one JVM per worker",
-      "  estafette train --resume                    go on with the newest run",
+      "  estafette train --resume                    continue the newest run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })
-final class TrainCommand implements Callable<Integer>, TrainingProgram.Training {
+final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Mixin RunOptions options = new RunOptions();
   private final TrainingProgram program = new TrainingProgram();
 
@@ -60,7 +60,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
 
   @Option(
       names = "--nodes-only",
-      description = "No workers here: those that `workers.count` names join with `estafette node`.")
+      description = "No local workers: all `workers.count` workers join with `estafette node`.")
   boolean nodesOnly;
 
   @Option(
@@ -85,14 +85,14 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       names = "--join",
       paramLabel = "WHERE",
       description =
-          "Where a cluster may be already, in the forms of `node --join`: one that has a run is"
-              + " left alone.")
+          "Where to look for an existing cluster, as for `node --join`; one that already has a run"
+              + " is left alone.")
   @Nullable String join;
 
   @Option(
       names = "--init",
       paramLabel = "FILE",
-      description = "First parameters, as model.safetensors of a checkpoint has them.")
+      description = "Initial parameters, in the format of a checkpoint's model.safetensors.")
   @Nullable Path init;
 
   @Option(
@@ -102,8 +102,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       paramLabel = "N",
       description =
           "With --processes: the server has a process of its own, and N more stand by (default 1)"
-              + " to go on with the run from its newest checkpoint when that one dies; with 0 it is"
-              + " only started again.")
+              + " to resume from the newest checkpoint if it dies; with 0 it is only restarted.")
   @Nullable Integer standby;
 
   @Override
@@ -138,26 +137,26 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         throw new ConfigException(
             "--model with a program of your own (expected the program to load its model itself)");
       }
-      options.usual = TrainingProgram.settings();
+      options.defaults = TrainingProgram.settings();
     }
     PrintStream out = options.json ? System.err : System.out;
     OpenedRun run = RunFolders.open(options);
     if (!program.given()) {
-      run = TrainingProgram.elsewhere(run, nodesOnly);
+      run = TrainingProgram.withoutProgram(run, nodesOnly);
     }
     RunConfig config = run.config();
     if (config.workers().count() > 1024) {
       throw new ConfigException(
           "estafette.workers.count = "
               + config.workers().count()
-              + "; expected 1 … 1024 for a cluster (simulate has room for more)");
+              + "; expected 1 … 1024 for a cluster (simulate allows more)");
     }
     if (program.given() && standby == null) {
       return trainInProcesses(run, out);
     }
     if (standby != null) {
       return TrainingSupervisor.start(
-          program.given() ? begun(run, out) : run,
+          program.given() ? probeModel(run, out) : run,
           standby,
           processes,
           nodesOnly,
@@ -172,7 +171,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       try {
         return train(folder, config, factory, out);
       } catch (Exception e) {
-        run.withdraw(folder);
+        run.rollBack(folder);
         throw e;
       }
     }
@@ -190,7 +189,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
   /** The folder comes first, because the processes need a place for their output. */
   private int trainInProcesses(OpenedRun run, PrintStream out) throws Exception {
     boolean here = !processes && !nodesOnly;
-    OpenedRun known = here ? run : begun(run, out);
+    OpenedRun known = here ? run : probeModel(run, out);
     RunFolder folder = known.begin();
     int workers = run.config().workers().count();
     try (Processes trainers =
@@ -203,31 +202,31 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         return train(folder, config, factory, out);
       }
     } catch (Exception e) {
-      run.withdraw(folder);
+      run.rollBack(folder);
       throw e;
     }
   }
 
-  /** A run whose workers are elsewhere, with the model that a process here was asked for. */
-  private OpenedRun begun(OpenedRun run, PrintStream out) throws Exception {
+  /** For a run without workers in this JVM: starts one process only to obtain the model. */
+  private OpenedRun probeModel(OpenedRun run, PrintStream out) throws Exception {
     RunFolder folder = run.begin();
     try (Processes one =
         program.processes(folder.logs(), "first-", 1, run.config().device().names())) {
       return run.with(model(one, run.config(), folder, out), folder);
     } catch (Exception e) {
-      run.withdraw(folder);
+      run.rollBack(folder);
       throw e;
     }
   }
 
   private static RunConfig model(
       Processes trainers, RunConfig config, RunFolder folder, PrintStream out) throws IOException {
-    if (!TrainingProgram.asks(config)) {
+    if (!TrainingProgram.needsModel(config)) {
       return config;
     }
     InterruptHandler.onFirst(trainers::startNoMore);
     out.println("  waiting   until " + trainers + " joins; it prints to " + folder.logs());
-    return TrainingProgram.ask(trainers, config, folder);
+    return TrainingProgram.fetchModel(trainers, config, folder);
   }
 
   private int train(RunFolder folder, RunConfig config, RunFactory factory, PrintStream out)

@@ -22,18 +22,16 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/**
- * The command after {@code --}: a program of the user's own that trains, in one process a worker.
- */
+/** The command after {@code --}: the user's training program, started once per worker. */
 final class TrainingProgram {
   List<String> command = List.of();
 
-  /** A command of the command line that may have such a program. */
-  interface Training {
+  /** A command that accepts a training program. */
+  interface Owner {
     TrainingProgram program();
   }
 
-  /** Takes all that follows {@code --}, options included, before the command's own are read. */
+  /** Consumes everything after {@code --} before the command's own options are parsed. */
   static final class AfterDashes implements IParameterPreprocessor {
     @Override
     public boolean preprocess(
@@ -41,7 +39,7 @@ final class TrainingProgram {
       List<String> words = new ArrayList<>(args);
       Collections.reverse(words); // The first one was on top.
       int dashes = words.indexOf("--");
-      if (dashes >= 0 && spec.userObject() instanceof Training training) {
+      if (dashes >= 0 && spec.userObject() instanceof Owner training) {
         training.program().command = List.copyOf(words.subList(dashes + 1, words.size()));
         args.subList(0, args.size() - dashes).clear();
         if (!training.program().given()) {
@@ -70,24 +68,24 @@ final class TrainingProgram {
     return new Processes(command, home, folder, prefix, workers, devices);
   }
 
-  /** The settings of a run that its processes give its model. */
+  /** The settings of a run whose model and data come from its processes. */
   static Map<String, String> settings() {
     return Map.of("model.kind", "process", "data.kind", "process");
   }
 
-  /** Whether the run's model is not known before a process has joined. */
-  static boolean asks(RunConfig config) {
+  /** Whether the run's model is unknown until a process has joined. */
+  static boolean needsModel(RunConfig config) {
     return config.model().computedElsewhere()
         && config.source().getString("estafette.model.process.tensors").isEmpty();
   }
 
   /**
-   * A run without a program here: if others bring processes, {@code model.init} says what they
-   * train.
+   * Prepares a run without a local program. If other nodes run one, {@code model.init} defines the
+   * model.
    *
-   * @throws ConfigException if there are to be workers here that cannot train
+   * @throws ConfigException if local workers would need a program
    */
-  static OpenedRun elsewhere(OpenedRun run, boolean nodesOnly) throws IOException {
+  static OpenedRun withoutProgram(OpenedRun run, boolean nodesOnly) throws IOException {
     RunConfig config = run.config();
     if (!config.model().computedElsewhere()) {
       return run;
@@ -97,7 +95,7 @@ final class TrainingProgram {
           "model.kind = process: this run is trained by processes of your own (expected the"
               + " command that starts one at the end: -- python3 train.py; or --nodes-only)");
     }
-    if (!asks(config) || config.model().init().isEmpty()) {
+    if (!needsModel(config) || config.model().init().isEmpty()) {
       return run;
     }
     Layout layout = InitialModel.layout(Path.of(config.model().init()));
@@ -111,12 +109,13 @@ final class TrainingProgram {
   }
 
   /**
-   * Starts the processes and asks the first for the model's tensors, and unless {@code model.init}
-   * names a file for their values, which are kept in the run's folder.
+   * Starts the processes and asks the first for the model's layout. Unless {@code model.init} is
+   * set, its initial parameters are saved in the run's folder.
    *
-   * @return the run's configuration with these
+   * @return the run's configuration with that model
    */
-  static RunConfig ask(Processes processes, RunConfig config, RunFolder folder) throws IOException {
+  static RunConfig fetchModel(Processes processes, RunConfig config, RunFolder folder)
+      throws IOException {
     Processes.FirstModel first = processes.begin();
     Map<String, String> model = new LinkedHashMap<>();
     if (config.model().init().isEmpty()) {

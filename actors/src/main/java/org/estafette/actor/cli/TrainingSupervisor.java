@@ -30,7 +30,7 @@ final class TrainingSupervisor {
    * Returns when the run has ended.
    *
    * @param standby number of standby processes besides the one with the server
-   * @param program that trains for the workers; empty if they do it themselves
+   * @param program the user's training program; empty if workers train in their JVM
    * @return the run's exit status
    */
   static int start(
@@ -52,7 +52,7 @@ final class TrainingSupervisor {
       return status;
     } finally {
       if (status != ExitStatus.OK.code() && status != ExitStatus.INTERRUPTED.code()) {
-        run.withdraw(folder);
+        run.rollBack(folder);
       }
     }
   }
@@ -102,19 +102,19 @@ final class TrainingSupervisor {
       throw new ConfigException("--standby " + standby + " (expected 0 … 16)");
     }
     if (!processes) {
-      throw new ConfigException("--standby needs --processes: what is to survive is a process");
+      throw new ConfigException("--standby needs --processes: failover works between processes");
     }
     if (config.withoutServer()) {
       throw new ConfigException(
           "--standby with strategy = "
               + config.strategy()
-              + " (expected one with a server: without, there is none to take over)");
+              + " (expected one with a server: otherwise there is nothing to take over)");
     }
     if (!config.cluster().join().isEmpty() || config.cluster().bindPort().isPresent()) {
       throw new ConfigException(
           "--standby with "
               + (config.cluster().join().isEmpty() ? "cluster.bind-port" : "cluster.join")
-              + " (expected neither: this process begins the cluster, and each of its nodes has a"
+              + " (expected neither: this process forms the cluster, and each of its nodes has a"
               + " port of its own)");
     }
   }
@@ -157,11 +157,11 @@ final class TrainingSupervisor {
         heartbeat(folder);
         if (!node.alive()) {
           throw new RunFailedException(
-              "this process is no longer in the cluster that it began; see the log for why, and go"
-                  + " on with --resume");
+              "this process is no longer in the cluster that it formed; see the log for the reason,"
+                  + " and continue with --resume");
         }
         if (!driver.alive()) {
-          out.println("  the media driver in " + driver.directory() + " is gone; it starts anew");
+          out.println("  the media driver in " + driver.directory() + " is gone; restarting it");
           // The processes that used it notice, exit, and are restarted.
           driver.restart();
         }

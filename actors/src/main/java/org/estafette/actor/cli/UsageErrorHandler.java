@@ -5,7 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says what is wrong with a command line, and where to read on, instead of printing all help. */
+/** Prints a usage error and a pointer to {@code --help}, instead of the full help. */
 final class UsageErrorHandler implements CommandLine.IParameterExceptionHandler {
   @Override
   public int handleParseException(CommandLine.ParameterException e, String[] args) {
@@ -19,7 +19,7 @@ final class UsageErrorHandler implements CommandLine.IParameterExceptionHandler 
     if (commandMissing) {
       command.usage(err);
     } else if (!UnmatchedArgumentException.printSuggestions(e, err)) {
-      err.println("  " + command.getCommandSpec().qualifiedName() + " --help says what there is");
+      err.println("  " + command.getCommandSpec().qualifiedName() + " --help lists the options");
     }
     err.flush();
     return ExitStatus.USAGE.code();

@@ -17,7 +17,7 @@ import org.estafette.actor.config.RunConfig;
  * replacement gets its slot. After repeated failures the delay before a restart grows.
  */
 final class WorkerSupervisor implements AutoCloseable {
-  private static final long LONGEST_PAUSE_SECONDS = 30;
+  private static final long MAX_BACKOFF_SECONDS = 30;
 
   private final String join;
   private final RunConfig config;
@@ -36,7 +36,7 @@ final class WorkerSupervisor implements AutoCloseable {
   private volatile boolean ending;
 
   /**
-   * @param program that trains for the workers; empty if they do it themselves
+   * @param program the user's training program; empty if workers train in their JVM
    * @param died called with the key of a worker whose process has died, and its exit status
    */
   WorkerSupervisor(
@@ -55,8 +55,8 @@ final class WorkerSupervisor implements AutoCloseable {
   }
 
   /**
-   * Calls {@code action} when the last process has ended by itself, without a failure: those of
-   * users may have had enough of their data.
+   * Calls {@code action} when the last process has exited successfully on its own: a user's program
+   * may run out of data.
    */
   synchronized void onLastFinished(Runnable action) {
     lastFinished = action;
@@ -115,9 +115,9 @@ final class WorkerSupervisor implements AutoCloseable {
     }
     // A process that ran for a minute had started properly, so its end does not count as a repeated
     // failure.
-    boolean lived = System.nanoTime() - startedAt > TimeUnit.MINUTES.toNanos(1);
-    int inRow = lived ? 1 : failures + 1;
-    long pause = inRow <= 2 ? 0 : Math.min(LONGEST_PAUSE_SECONDS, 1L << (inRow - 2));
+    boolean wasStable = System.nanoTime() - startedAt > TimeUnit.MINUTES.toNanos(1);
+    int consecutive = wasStable ? 1 : failures + 1;
+    long backoff = consecutive <= 2 ? 0 : Math.min(MAX_BACKOFF_SECONDS, 1L << (consecutive - 2));
     message.accept(
         "  process-"
             + index
@@ -126,8 +126,8 @@ final class WorkerSupervisor implements AutoCloseable {
             + ") ended with status "
             + process.exitValue()
             + "; its replacement starts "
-            + (pause == 0 ? "now" : "in " + pause + " s"));
-    restart(index, inRow, TimeUnit.SECONDS.toNanos(pause));
+            + (backoff == 0 ? "now" : "in " + backoff + " s"));
+    restart(index, consecutive, TimeUnit.SECONDS.toNanos(backoff));
   }
 
   private synchronized void restart(int index, int failures, long nanos) {
@@ -140,7 +140,7 @@ final class WorkerSupervisor implements AutoCloseable {
           try {
             start(index, failures);
           } catch (IOException e) {
-            message.accept("  process-" + index + " cannot be started again: " + e.getMessage());
+            message.accept("  process-" + index + " cannot be restarted: " + e.getMessage());
           }
         },
         nanos,
@@ -184,7 +184,7 @@ final class WorkerSupervisor implements AutoCloseable {
             Long.toString(ProcessHandle.current().pid()),
             "--set",
             "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
-    command.addAll(ChildJvm.agreed(config));
+    command.addAll(ChildJvm.clusterOptions(config));
     if (!program.isEmpty()) {
       command.add("--");
       command.addAll(program);

@@ -8,7 +8,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Partition;
 
 /**
- * Advice at the start of a run where a default is easily mistaken for a choice, after "A Field
+ * Advice at the start of a run about defaults that deserve a deliberate choice, following "A Field
  * Guide to Federated Optimization" (arXiv 2107.06917).
  */
 final class ConfigAdvice {

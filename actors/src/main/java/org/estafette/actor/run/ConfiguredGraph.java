@@ -76,7 +76,7 @@ final class ConfiguredGraph {
    * The mixing matrix after workers were lost. Repairing the graph may give a worker more
    * neighbours than the configured edge weight allows; Metropolis-Hastings weights are used then.
    */
-  static MixingMatrix mixingOfRest(RunConfig config, Graph rest) {
+  static MixingMatrix mixingAfterRepair(RunConfig config, Graph rest) {
     try {
       return mixing(config, rest);
     } catch (ConfigException tooLarge) {
@@ -117,7 +117,7 @@ final class ConfiguredGraph {
           + config.workers().count()
           + ", which "
           + config.peers().method().name()
-          + " brings along";
+          + " defines itself";
     }
     Graph graph = graph(config);
     String size =

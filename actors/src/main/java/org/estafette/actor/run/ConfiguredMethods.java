@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the algorithms of a run with a server from its configuration. */
 final class ConfiguredMethods {
-  /** Share of a round that an exchange takes before workers train on meanwhile. */
-  private static final double WORTH_HIDING = 0.1;
+  /** Fraction of a round that an exchange must take for {@code overlap = auto} to overlap it. */
+  private static final double OVERLAP_THRESHOLD = 0.1;
 
   private ConfiguredMethods() {}
 
@@ -132,21 +132,21 @@ final class ConfiguredMethods {
   private static GuardPlan guard(RunConfig config) {
     RunConfig.Guard g = config.guard();
     RunConfig.Clip c = config.outer().clip();
-    // What is exchanged at the stages of a round has no common length or direction. And what a
-    // worker's push does to the judgement of others would tell of it.
-    boolean alike =
+    // Vectors from different stages of a round have no common norm or direction. And with privacy,
+    // judging one push by the others would leak information about them.
+    boolean comparable =
         stages(config, 1, Precision.FLOAT32).isEmpty()
             && !config.privacy().promised()
             && !config.privacy().masked();
     return new GuardPlan(
-        alike ? g.normFactor() : Double.POSITIVE_INFINITY,
+        comparable ? g.normFactor() : Double.POSITIVE_INFINITY,
         g.window(),
         g.warmup(),
         new Clipping(c.median(), c.norm()),
         g.refusals(),
         g.within(),
         g.probation(),
-        alike && g.outliers());
+        comparable && g.outliers());
   }
 
   /** The user's own strategy. */
@@ -185,7 +185,7 @@ final class ConfiguredMethods {
         guard(config),
         switch (config.exchange().overlap()) {
           case OFF -> Double.POSITIVE_INFINITY;
-          case AUTO -> WORTH_HIDING;
+          case AUTO -> OVERLAP_THRESHOLD;
           case ON -> 0;
         },
         rate(config, budget));
@@ -260,7 +260,7 @@ final class ConfiguredMethods {
   /**
    * Checks that workers can take their rounds' steps as planned.
    *
-   * @param inProcesses whether processes train
+   * @param inProcesses whether external processes take the steps
    * @throws ConfigException if they cannot, or would never change some parameters
    */
   static void checkRounds(RunConfig config, boolean inProcesses) {
@@ -268,7 +268,7 @@ final class ConfiguredMethods {
       throw new ConfigException(
           "estafette.local-steps.schedule = "
               + config.localSteps().schedule().name()
-              + " with processes that train (expected another schedule: they take a step per"
+              + " with external training processes (expected another schedule: they take a step per"
               + " batch)");
     }
     int period = optimizer(config).period();
@@ -315,7 +315,7 @@ final class ConfiguredMethods {
   }
 
   private static void checkStages(RunConfig config) {
-    String wrong =
+    String conflict =
         !config.synchronous() || config.ownStrategy().named()
             ? "strategy = " + config.source().getString("estafette.strategy") + " (expected sync)"
             : !config.exchange().codec().name().equals("none")
@@ -329,14 +329,14 @@ final class ConfiguredMethods {
                                 || !config.privacy().personal().isEmpty()
                             ? "the section privacy (expected its defaults)"
                             : null;
-    if (wrong != null) {
+    if (conflict != null) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.inner.optimizer = %s exchanges several vectors per round, which does not"
-                  + " go with %s",
+              "estafette.inner.optimizer = %s exchanges several vectors per round, which is"
+                  + " incompatible with %s",
               config.inner().optimizer().name(),
-              wrong));
+              conflict));
     }
   }
 
@@ -358,7 +358,7 @@ final class ConfiguredMethods {
         : workers * outer.displacement(weight(config));
   }
 
-  /** The factor on a push where all workers are equally fast. */
+  /** The weight of a push if all workers are equally fast. */
   private static double weight(RunConfig config) {
     double weight = config.outer().weight();
     return Double.isNaN(weight) ? 1.0 / config.workers().count() : weight;

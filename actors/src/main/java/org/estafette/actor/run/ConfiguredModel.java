@@ -28,42 +28,42 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configured model: its tensors and first values, and what Python's transformers calls them.
+ * The configured model: its tensors and initial values, and their names in Python's transformers.
  */
 final class ConfiguredModel {
   private final RunConfig config;
   private final Dataset dataset;
 
-  /** For questions that need no computation. */
+  /** Used only to inspect and initialize the model. */
   private final Device device;
 
   private final Layout layout;
 
   /** Parameters of the model without adapters. */
-  private final long own;
+  private final long baseParameters;
 
-  private final boolean forTexts;
+  private final boolean languageModel;
   private final @Nullable Frozen frozen;
   private volatile boolean recompute;
 
   /**
-   * @param device the model is made there once, to ask it for its tensors
+   * @param device on which the model is created once to obtain its layout
    */
   ConfiguredModel(RunConfig config, Dataset dataset, Device device) {
     this.config = config;
     this.dataset = dataset;
     this.device = device;
     this.recompute = config.model().recompute().orElse(false);
-    try (Model probe = own(device, recompute)) {
-      this.forTexts = probe instanceof LanguageModel;
-      this.own = probe.layout().parameters();
+    try (Model probe = createBase(device, recompute)) {
+      this.languageModel = probe instanceof LanguageModel;
+      this.baseParameters = probe.layout().parameters();
       this.frozen = config.model().lora().map(lora -> freeze(lora, probe)).orElse(null);
       this.layout = frozen == null ? probe.layout() : frozen.layout.adapters();
     }
   }
 
   /**
-   * A model that stays as it is while adapters are trained.
+   * The base model, which is frozen while adapters are trained.
    *
    * @param weights shared by all workers of a node
    * @param transposed whether its matrices are stored inputs × outputs
@@ -91,7 +91,7 @@ final class ConfiguredModel {
         new LoraLayout(lora, model.layout(), transposed), initial(model.layout()), transposed);
   }
 
-  private ModelProvider.Request request(Device on, ModelProvider provider, boolean again) {
+  private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
     RunConfig.ModelChoice m = config.model();
     return new ModelProvider.Request(
         on,
@@ -100,7 +100,7 @@ final class ConfiguredModel {
         m.context(),
         MethodKind.MODEL.values(m.kind(), provider),
         m.kind().options(),
-        new TextLimits(m.stepBatch(), m.batch(), m.context(), again));
+        new TextLimits(m.stepBatch(), m.batch(), m.context(), recomputing));
   }
 
   /** A new model for one trainer. */
@@ -108,23 +108,22 @@ final class ConfiguredModel {
     return create(on, recompute);
   }
 
-  private Model create(Device on, boolean again) {
-    Model own = own(on, again);
+  private Model create(Device on, boolean recomputing) {
+    Model base = createBase(on, recomputing);
     return frozen == null
-        ? own
-        : new LoraModel(on, (LanguageModel) own, frozen.layout, frozen.weights);
+        ? base
+        : new LoraModel(on, (LanguageModel) base, frozen.layout, frozen.weights);
   }
 
-  private Model own(Device on, boolean again) {
+  private Model createBase(Device on, boolean recomputing) {
     return MethodKind.MODEL.make(
-        config.model().kind(), provider -> provider.create(request(on, provider, again)));
+        config.model().kind(), provider -> provider.create(request(on, provider, recomputing)));
   }
 
   Layout layout() {
     return layout;
   }
 
-  /** A readable description. */
   String describe() {
     RunConfig.ModelChoice m = config.model();
     Object type = transformersConfig().get("model_type");
@@ -132,7 +131,7 @@ final class ConfiguredModel {
     if (m.kind().name().equals(PretrainedProvider.KIND) && type != null) {
       text = new StringBuilder(type + " from " + m.init());
     }
-    text.append(String.format(Locale.ROOT, ", %,d parameters", own));
+    text.append(String.format(Locale.ROOT, ", %,d parameters", baseParameters));
     if (frozen != null) {
       text.append(String.format(Locale.ROOT, " and %,d in adapters", layout.parameters()));
     }
@@ -144,23 +143,23 @@ final class ConfiguredModel {
     return activations(recompute);
   }
 
-  private long activations(boolean again) {
-    try (Model probe = create(device, again)) {
+  private long activations(boolean recomputing) {
+    try (Model probe = create(device, recomputing)) {
       return probe.memory().elements();
     }
   }
 
   /**
-   * Elements that it would need if it computed its activations again; empty if it does already, or
-   * must not or cannot.
+   * Elements needed with activation recomputation; empty if that is already on, disabled or
+   * unsupported.
    */
-  Optional<Long> fewerActivations() {
-    return forTexts && !recompute && config.model().recompute().isEmpty()
+  Optional<Long> activationsIfRecomputed() {
+    return languageModel && !recompute && config.model().recompute().isEmpty()
         ? Optional.of(activations(true))
         : Optional.empty();
   }
 
-  /** Lets all models from now on compute their activations again. */
+  /** Enables activation recomputation for all models created from now on. */
   void recompute() {
     recompute = true;
   }
@@ -169,7 +168,7 @@ final class ConfiguredModel {
   private Map<String, Object> transformersConfig() {
     RunConfig.ModelChoice m = config.model();
     if (m.computedElsewhere()) {
-      return m.init().isEmpty() ? Map.of() : InitialModel.configBeside(Path.of(m.init()));
+      return m.init().isEmpty() ? Map.of() : InitialModel.siblingConfig(Path.of(m.init()));
     }
     ModelProvider provider = MethodKind.MODEL.provider(m.kind());
     return provider.transformersConfig(request(device, provider, false));
@@ -209,7 +208,7 @@ final class ConfiguredModel {
     return initial(layout);
   }
 
-  /** What {@code model.init} names. */
+  /** Reads the parameters from {@code model.init}. */
   private Float32Vector initial(Layout tensors) {
     Float32Vector parameters = Float32Vector.allocate(tensors.length());
     Path init = Path.of(config.model().init());

@@ -24,7 +24,7 @@ import org.estafette.topology.advice.GraphNeeds;
 
 /** Makes the parts of a worker without a server from the configuration. */
 final class ConfiguredPeers {
-  private static final double ASK_AGAIN_SECONDS = 3;
+  private static final double RETRY_SECONDS = 3;
 
   private ConfiguredPeers() {}
 
@@ -64,7 +64,7 @@ final class ConfiguredPeers {
         Long.MAX_VALUE,
         pace,
         config.peers().timeout().toNanos() / 1e9,
-        ASK_AGAIN_SECONDS,
+        RETRY_SECONDS,
         true,
         config.schedule().perShard() ? 1 : config.workers().count());
   }
@@ -91,7 +91,7 @@ final class ConfiguredPeers {
         .graphView(
             request(config, 0),
             ConfiguredGraph.graph(config),
-            rest -> ConfiguredGraph.mixingOfRest(config, rest));
+            rest -> ConfiguredGraph.mixingAfterRepair(config, rest));
   }
 
   /** A worker of run {@code run}. It owns {@code first} from now on. */
@@ -134,7 +134,7 @@ final class ConfiguredPeers {
               section,
               section,
               method,
-              those(config, Pace.OVERLAPPED)));
+              methodsSupporting(config, Pace.OVERLAPPED)));
     }
     if (config.peers().asynchronous() && !provider.paces().contains(Pace.ASYNCHRONOUS)) {
       throw new ConfigException(
@@ -145,7 +145,7 @@ final class ConfiguredPeers {
               method,
               provider.methodInfo().name(),
               section,
-              those(config, Pace.ASYNCHRONOUS)));
+              methodsSupporting(config, Pace.ASYNCHRONOUS)));
     }
     if (config.peers().doubleTrees()) {
       checkDoubleTrees(config);
@@ -153,7 +153,7 @@ final class ConfiguredPeers {
     delivery(config);
   }
 
-  private static String those(RunConfig config, Pace pace) {
+  private static String methodsSupporting(RunConfig config, Pace pace) {
     return kind(config).methods().all().stream()
         .filter(p -> p.paces().contains(pace))
         .map(p -> p.methodInfo().name())

@@ -21,8 +21,8 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the servers of a run whose workers are in several regions, each with a server of its own.
- * To its workers, a region's server does what {@code outer} says.
+ * Makes the servers of a run whose workers are in several regions, each with a server of its own. A
+ * regional server applies the {@code outer} settings to its workers' pushes.
  */
 public final class ConfiguredRegions {
   private final RunFactory factory;
@@ -48,8 +48,8 @@ public final class ConfiguredRegions {
     }
   }
 
-  /** The server above all regions. It owns {@code parameters} from now on. */
-  public Server above(long run, Float32Vector parameters) {
+  /** The global server. It owns {@code parameters} from now on. */
+  public Server globalServer(long run, Float32Vector parameters) {
     int least = config.localSteps().count() * regions.pushes();
     long[] sizes = {1};
     ServerPlan plan =
@@ -73,11 +73,11 @@ public final class ConfiguredRegions {
   }
 
   /**
-   * The server of a region, which is a worker of the one above.
+   * The server of a region, which is a worker of the global server.
    *
    * @param region counted from 0
-   * @param timeout seconds without an answer from above after which it asks again
-   * @param encoder for what it pushes to the server above; null if that is not encoded
+   * @param timeout seconds without an answer from the global server before it retries
+   * @param encoder for its pushes to the global server; null if they are not encoded
    */
   public ServerWorker region(long run, int region, double timeout, @Nullable PushEncoder encoder) {
     int[] shards =

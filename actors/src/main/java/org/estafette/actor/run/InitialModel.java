@@ -20,9 +20,7 @@ import org.estafette.actor.pretrained.ModelFolder;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
-/**
- * The parameters that a run begins with: a file, perhaps with a config.json beside it, or a folder.
- */
+/** A run's initial parameters: a file, optionally with a config.json next to it, or a folder. */
 public final class InitialModel {
   private static final String CONFIG = "config.json";
 
@@ -31,7 +29,7 @@ public final class InitialModel {
   /**
    * Writes {@code model.safetensors}.
    *
-   * @param config contents of the config.json beside it; empty for none
+   * @param config contents of the config.json next to it; empty for none
    * @return the file
    */
   public static Path write(Path folder, Layout layout, Float32Vector parameters, String config)
@@ -73,7 +71,7 @@ public final class InitialModel {
    * Reads the parameters.
    *
    * @param names maps tensor names of the layout to those in the file
-   * @throws UncheckedIOException if the file cannot be read, or is of another model
+   * @throws UncheckedIOException if the file cannot be read, or holds a different model
    */
   static void read(
       Path file, Layout layout, Float32Vector parameters, UnaryOperator<String> names) {
@@ -107,8 +105,8 @@ public final class InitialModel {
     }
   }
 
-  /** The config.json beside a model's file; empty if there is none. */
-  static Map<String, Object> configBeside(Path model) {
+  /** The config.json next to a model's file; empty if there is none. */
+  static Map<String, Object> siblingConfig(Path model) {
     Path config = model.resolveSibling(CONFIG);
     if (!Files.exists(config)) {
       return Map.of();

@@ -12,16 +12,16 @@ import java.util.stream.Stream;
 import org.estafette.device.DeviceUse;
 
 /**
- * What this process uses of its machine. All workers of a node share it, so it is measured at most
+ * The resource usage of this process. All workers of a node share it, so it is measured at most
  * every few seconds. Thread-safe.
  */
 public final class ProcessUsage {
-  private static final Duration EVERY = Duration.ofSeconds(2);
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private final boolean children;
   private final Supplier<List<DeviceUse>> gpus;
 
-  private long measured;
+  private long measuredAt;
   private long processorNanos;
   private Reading newest = new Reading(-1, Double.NaN, List.of());
 
@@ -29,7 +29,7 @@ public final class ProcessUsage {
    * A measurement.
    *
    * @param memoryBytes resident main memory; -1 if unknown
-   * @param processors processor seconds per second since the measurement before; NaN if unknown
+   * @param processors processor seconds per second since the previous measurement; NaN if unknown
    * @param gpus on which the process trains
    */
   public record Reading(long memoryBytes, double processors, List<DeviceUse> gpus) {}
@@ -43,19 +43,19 @@ public final class ProcessUsage {
     this.children = children;
     this.gpus = gpus;
 
-    this.measured = System.nanoTime();
+    this.measuredAt = System.nanoTime();
     this.processorNanos = processorNanos();
   }
 
   /** The newest measurement. */
   public synchronized Reading now() {
-    long since = System.nanoTime() - measured;
-    if (since >= EVERY.toNanos()) {
+    long since = System.nanoTime() - measuredAt;
+    if (since >= INTERVAL.toNanos()) {
       long used = processorNanos();
-      // A child that has ended takes its time along.
+      // The total drops when a child exits.
       double processors = Math.max(0, (double) (used - processorNanos) / since);
       newest = new Reading(memory(), processors, gpus.get());
-      measured += since;
+      measuredAt += since;
       processorNanos = used;
     }
     return newest;
@@ -70,13 +70,13 @@ public final class ProcessUsage {
     return processes()
         .mapToLong(p ->
             p.equals(ProcessHandle.current())
-                ? own()
+                ? ownProcessorNanos()
                 : p.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
         .sum();
   }
 
-  /** More exact than what {@link ProcessHandle} says, which is in hundredths of a second. */
-  private static long own() {
+  /** This process's CPU time; {@link ProcessHandle} reports only hundredths of a second. */
+  private static long ownProcessorNanos() {
     return ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system
         ? Math.max(0, system.getProcessCpuTime())
@@ -88,7 +88,7 @@ public final class ProcessUsage {
     return sum == 0 ? -1 : sum;
   }
 
-  /** 0 where the system does not tell, or the process has just ended. */
+  /** Resident bytes; 0 if the system does not report them, or the process has just ended. */
   private static long resident(long pid) {
     Path status = Path.of("/proc", Long.toString(pid), "status");
     try (Stream<String> lines = Files.lines(status)) {

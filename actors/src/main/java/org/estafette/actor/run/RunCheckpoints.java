@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes a server's or a simulation's state as a checkpoint, and reads it back. */
 public final class RunCheckpoints {
   private static final String STATE = "server.json";
-  private static final String TALLY = "run.json";
+  private static final String COUNTERS = "run.json";
   private static final String SIMULATION = "simulation.json";
   private static final String SIMULATION_VECTOR = "simulation-";
   private static final String LENGTHS = "simulation_lengths";
@@ -48,7 +48,7 @@ public final class RunCheckpoints {
   private final Layout layout;
   private final SavedModel model;
   private final String run;
-  private volatile WriteGuard asked = WriteGuard.NONE;
+  private volatile WriteGuard extraGuard = WriteGuard.NONE;
 
   /** The part of a {@link ServerState} that is not a vector. */
   private record Scalars(
@@ -98,20 +98,20 @@ public final class RunCheckpoints {
    * Writes a state whose vectors do not change meanwhile. If there already is an intact checkpoint
    * of this version, it is kept: no push has arrived since.
    *
-   * @param tally the run's counters at that time
+   * @param counters the run's counters at that time
    * @return the checkpoint's folder
    */
-  public Path write(ServerState state, RunCounters tally) throws IOException {
-    Path there = written(state);
-    return there != null
-        ? there
-        : store.write(builder(state).file(TALLY, JSON.writeValueAsBytes(tally)).build());
+  public Path write(ServerState state, RunCounters counters) throws IOException {
+    Path existing = findExisting(state);
+    return existing != null
+        ? existing
+        : store.write(builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters)).build());
   }
 
   /** The run's counters at that checkpoint; null if an earlier release wrote it. */
   public @Nullable RunCounters tally(StoredCheckpoint checkpoint) throws IOException {
-    return checkpoint.files().contains(TALLY)
-        ? JSON.readValue(checkpoint.file(TALLY), RunCounters.class)
+    return checkpoint.files().contains(COUNTERS)
+        ? JSON.readValue(checkpoint.file(COUNTERS), RunCounters.class)
         : null;
   }
 
@@ -131,17 +131,17 @@ public final class RunCheckpoints {
     }
     FencingEpochs.Claim claim = FencingEpochs.claim(store.folder(), saved + 1, holder, number);
     CrashInjection.reached(CrashInjection.CLAIMED);
-    store.guard(WriteGuard.of(claim).and(asked));
+    store.guard(WriteGuard.of(claim).and(extraGuard));
     return claim;
   }
 
   /** Adds a check that must pass, besides the claim, before anything on disk is changed. */
-  void guard(WriteGuard also) {
-    asked = also;
+  public void guard(WriteGuard also) {
+    extraGuard = also;
     store.guard(also);
   }
 
-  private @Nullable Path written(ServerState state) throws IOException {
+  private @Nullable Path findExisting(ServerState state) throws IOException {
     StoredCheckpoint newest = store.latest().checkpoint();
     if (newest == null || newest.version() != state.version()) {
       return null;
@@ -160,9 +160,9 @@ public final class RunCheckpoints {
 
   /** Writes a whole simulation; the server's parameters are the model. */
   public Path write(SimulationState state) throws IOException {
-    Path there = written(state.server());
-    if (there != null) {
-      return there;
+    Path existing = findExisting(state.server());
+    if (existing != null) {
+      return existing;
     }
     SimulationCodec.Encoded encoded = SimulationCodec.write(state);
     Checkpoint.Builder b = builder(state.server());
@@ -173,11 +173,11 @@ public final class RunCheckpoints {
       b.attribute(LENGTHS, lengths);
     }
     for (int i = 0; i < lengths.size(); i++) {
-      Layout form = form(lengths.get(i));
+      Layout form = layoutOf(lengths.get(i));
       FlatVector vector = encoded.vectors().get(i);
       if (vector.length() != form.length()) {
         FlatVector padded = Float32Vector.allocate(form.length());
-        first(padded, vector.length()).copyFrom(vector);
+        prefix(padded, vector.length()).copyFrom(vector);
         vector = padded;
       }
       b.vector(SIMULATION_VECTOR + i, form, vector);
@@ -186,11 +186,11 @@ public final class RunCheckpoints {
   }
 
   /** Most vectors have the model's tensors; the state of a push codec may have any length. */
-  private Layout form(long length) {
+  private Layout layoutOf(long length) {
     return length == layout.length() ? layout : Layout.of("values", Math.toIntExact(length));
   }
 
-  private static Float32Vector first(FlatVector padded, long length) {
+  private static Float32Vector prefix(FlatVector padded, long length) {
     return Float32Vector.wrap(((Float32Vector) padded).segment().asSlice(0, length * Float.BYTES));
   }
 
@@ -305,7 +305,7 @@ public final class RunCheckpoints {
     if (!checkpoint.files().contains(SIMULATION)) {
       throw new IOException(
           checkpoint.path()
-              + " is of a cluster, not of a simulation; resume it with `estafette train`");
+              + " was written by a cluster, not by a simulation; resume it with `estafette train`");
     }
     int count = (Integer) Objects.requireNonNull(checkpoint.attributes().get("simulation_vectors"));
     @Nullable Object lengths = checkpoint.attributes().get(LENGTHS);
@@ -313,10 +313,10 @@ public final class RunCheckpoints {
     for (int i = 0; i < count; i++) {
       long length =
           lengths instanceof List<?> all ? ((Number) all.get(i)).longValue() : layout.length();
-      Layout form = form(length);
+      Layout form = layoutOf(length);
       FlatVector vector = Float32Vector.allocate(form.length());
       checkpoint.readVector(SIMULATION_VECTOR + i, form, vector);
-      vectors.add(first(vector, length));
+      vectors.add(prefix(vector, length));
     }
     return SimulationCodec.read(checkpoint.file(SIMULATION), vectors, lease);
   }
@@ -326,7 +326,6 @@ public final class RunCheckpoints {
     if (names instanceof List<?> list) {
       return list;
     }
-    throw new IOException(
-        checkpoint.path() + ": the manifest does not say which vectors there are");
+    throw new IOException(checkpoint.path() + ": the manifest does not list the vectors");
   }
 }

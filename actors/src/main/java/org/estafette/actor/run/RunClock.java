@@ -42,8 +42,8 @@ public final class RunClock implements DoubleSupplier {
       return 0;
     }
     stopped = false;
-    long stood = nanos.getAsLong() - stoppedAt;
-    began += stood;
-    return stood / 1e9;
+    long pausedNanos = nanos.getAsLong() - stoppedAt;
+    began += pausedNanos;
+    return pausedNanos / 1e9;
   }
 }

@@ -20,25 +20,25 @@ import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 
-/** Makes what encodes and decodes the tensors of a run with a server. */
+/** Creates the encoders and decoders of a run with a server. */
 final class RunCodecs {
   private final RunConfig config;
   private final Layout layout;
-  private final MethodChoice own;
+  private final MethodChoice choice;
   private final CodecOps kernels;
 
   RunCodecs(RunConfig config, Layout layout, Device device) {
     this.config = config;
     this.layout = layout;
-    this.own = config.exchange().codec();
+    this.choice = config.exchange().codec();
     this.kernels = config.exchange().onDevice() ? device.codecs() : CodecOps.host();
   }
 
-  /** All that this node can decode: the registered codecs, and the configured one. */
+  /** The codecs that this node can decode: the registered codecs, and the configured one. */
   private List<CodecProvider> readable() {
     List<CodecProvider> codecs = new ArrayList<>(MethodKind.CODEC.methods().all());
-    if (MethodKind.CODEC.methods().find(own.name()).isEmpty()) {
-      codecs.add(MethodKind.CODEC.provider(own)); // A user's class.
+    if (MethodKind.CODEC.methods().find(choice.name()).isEmpty()) {
+      codecs.add(MethodKind.CODEC.provider(choice)); // A user's class.
     }
     return codecs;
   }
@@ -50,13 +50,13 @@ final class RunCodecs {
   /**
    * A new encoder for one worker's pushes; empty if they are not encoded.
    *
-   * @param memory for what is left out of them
-   * @throws ConfigException if an option of the codec is out of range, or it cannot be used like
-   *     this
+   * @param memory for the error-feedback residual
+   * @throws ConfigException if an option of the codec is out of range, or it does not support the
+   *     error-feedback setting
    */
   Optional<PushEncoder> pushes(LastingMemory memory) {
     return MethodKind.CODEC.make(
-        own,
+        choice,
         provider ->
             PushEncoder.of(
                 provider,
@@ -73,10 +73,10 @@ final class RunCodecs {
   }
 
   private CodecProvider.Request request(CodecProvider provider) {
-    boolean configured = provider.methodInfo().name().equals(own.name());
+    boolean configured = provider.methodInfo().name().equals(choice.name());
     OptionValues values =
         configured
-            ? MethodKind.CODEC.values(own, provider)
+            ? MethodKind.CODEC.values(choice, provider)
             : OptionValues.of(provider.methodInfo().options(), Map.of());
     return new CodecProvider.Request(layout, config.seed(), values).on(kernels);
   }
@@ -85,21 +85,21 @@ final class RunCodecs {
     FeedbackUse use = provider.feedback();
     RunConfig.ErrorFeedback wanted = config.exchange().feedback();
     if (wanted == RunConfig.ErrorFeedback.OFF && use == FeedbackUse.NEEDED) {
-      throw wrong("off", "what it leaves out of a push would be lost for good");
+      throw invalidFeedback("off", "what it leaves out of a push would be lost for good");
     }
     if (wanted == RunConfig.ErrorFeedback.ON && use == FeedbackUse.OWN) {
-      throw wrong("on", "it leaves nothing out, or remembers that itself");
+      throw invalidFeedback("on", "it leaves nothing out, or remembers that itself");
     }
     return use == FeedbackUse.NEEDED || wanted == RunConfig.ErrorFeedback.ON;
   }
 
-  private ConfigException wrong(String given, String why) {
+  private ConfigException invalidFeedback(String given, String why) {
     return new ConfigException(
         String.format(
             Locale.ROOT,
             "estafette.exchange.error-feedback = %s with codec %s (expected auto): %s",
             given,
-            own.name(),
+            choice.name(),
             why));
   }
 }

@@ -76,7 +76,7 @@ public final class RunFactory implements AutoCloseable {
   private final @Nullable Processes processes;
   private final ProcessUsage usage;
 
-  /** Where processes read the data, 1 until they have reported some. */
+  /** If external processes read the data, 1 until their first report. */
   private volatile double tokensPerStep;
 
   private RunFactory(
@@ -93,7 +93,7 @@ public final class RunFactory implements AutoCloseable {
     this.usage = new ProcessUsage(processes != null, devices::uses);
     this.model = new ConfiguredModel(config, dataset, devices.of(0));
     ConfiguredMethods.checkGradients(config, () -> model.create(devices.of(0)));
-    // Too low an estimate would be corrected, too high a one could end the run before that.
+    // An underestimate is corrected later; an overestimate could end the run before that.
     this.tokensPerStep =
         measuresTokens() ? 1 : dataset.newBatch(config.model().stepBatch()).tokens();
     this.codecs = new RunCodecs(config, layout(), devices.of(0));
@@ -114,18 +114,18 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /**
-   * The same for data that nobody has trained on.
+   * Opens a factory for evaluation.
    *
-   * @param measuring whether all data is for validation
+   * @param validationOnly whether all data is for validation
    */
   public static RunFactory open(
-      RunConfig config, boolean measuring, ReadProgress progress, Consumer<String> notices)
+      RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
-    return open(config, measuring, progress, notices, null);
+    return open(config, validationOnly, progress, notices, null);
   }
 
   /**
-   * The same for workers that may have processes.
+   * Opens a factory whose workers may train in external processes.
    *
    * @param processes that train for the workers of this node; null if they train in this JVM
    */
@@ -140,7 +140,7 @@ public final class RunFactory implements AutoCloseable {
 
   private static RunFactory open(
       RunConfig config,
-      boolean measuring,
+      boolean validationOnly,
       ReadProgress progress,
       Consumer<String> notices,
       @Nullable Processes processes)
@@ -153,7 +153,7 @@ public final class RunFactory implements AutoCloseable {
     }
     ConfiguredMethods.checkRounds(config, processes != null);
     ConfigReader.formerNames(config).forEach(hint -> notices.accept("note      " + hint));
-    UnusedKeys.tell(config, notices);
+    UnusedKeys.report(config, notices);
     ConfigAdvice.advise(config, notices);
     WorkerDevices devices =
         WorkerDevices.open(
@@ -161,7 +161,7 @@ public final class RunFactory implements AutoCloseable {
             notices);
     try {
       return new RunFactory(
-          config, dataset(config, measuring, progress, notices), devices, notices, processes);
+          config, dataset(config, validationOnly, progress, notices), devices, notices, processes);
     } catch (IllegalArgumentException e) {
       devices.close();
       throw new ConfigException(String.valueOf(e.getMessage()));
@@ -172,7 +172,7 @@ public final class RunFactory implements AutoCloseable {
   }
 
   private static Dataset dataset(
-      RunConfig config, boolean measuring, ReadProgress progress, Consumer<String> notices)
+      RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     RunConfig.DataChoice data = config.data();
     Map<String, String> options = new TreeMap<>(data.kind().options());
@@ -193,7 +193,7 @@ public final class RunFactory implements AutoCloseable {
                       MethodKind.DATA.values(data.kind(), provider),
                       progress,
                       notices,
-                      measuring,
+                      validationOnly,
                       config.runFolder())));
     } catch (UncheckedIOException e) {
       if (e.getCause() instanceof UnreadableDataException unreadable) {
@@ -203,7 +203,6 @@ public final class RunFactory implements AutoCloseable {
     }
   }
 
-  /** The configuration. */
   public RunConfig config() {
     return config;
   }
@@ -228,12 +227,12 @@ public final class RunFactory implements AutoCloseable {
     return config.model().computedElsewhere();
   }
 
-  /** Whether only the processes that train know how many tokens a step has. */
+  /** Whether only the external processes know how many tokens a step has. */
   public boolean measuresTokens() {
     return config.data().kind().name().equals(ProcessModel.KIND);
   }
 
-  /** Reports the tokens of some steps, by which budget and schedule are converted. */
+  /** Updates the tokens per step, which convert the budget and the schedule to steps. */
   public void measured(long steps, long tokens) {
     if (measuresTokens() && steps > 0 && tokens > 0) {
       tokensPerStep = (double) tokens / steps;
@@ -263,7 +262,7 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /**
-   * What takes a worker's local steps: a trainer in this JVM, or one of the processes.
+   * The trainer for a worker's local steps, in this JVM or in an external process.
    *
    * @param index of the worker at this node; decides its device or process
    * @param encoder of the worker; null if its pushes are not encoded
@@ -284,12 +283,12 @@ public final class RunFactory implements AutoCloseable {
                 this::measured));
   }
 
-  /** What this node's process, and those that train for it, use of their machine. */
+  /** The resource usage of this JVM and its training processes. */
   public ProcessUsage usage() {
     return usage;
   }
 
-  /** Starts no process any more, because the run is to end. */
+  /** Stops starting training processes, because the run is ending. */
   public void startNoMore() {
     if (processes != null) {
       processes.startNoMore();
@@ -321,7 +320,7 @@ public final class RunFactory implements AutoCloseable {
     try {
       return newTrainer(device, encoder, asyncCopies);
     } catch (DeviceMemoryException e) {
-      if (model.fewerActivations().isEmpty()) {
+      if (model.activationsIfRecomputed().isEmpty()) {
         throw e;
       }
       recompute();
@@ -343,27 +342,27 @@ public final class RunFactory implements AutoCloseable {
   private void recompute() {
     model.recompute();
     notices.accept(
-        "memory    is short: activations are computed again for the gradient (model.recompute)");
+        "memory    is short: activations are recomputed in the backward pass (model.recompute)");
   }
 
   /**
-   * Checks that workers and server will find the memory they need on this machine. If they do so
-   * only where activations are computed again, they will be.
+   * Checks that workers and server fit into this machine's memory. Enables activation recomputation
+   * if they fit only with it.
    *
    * @param workers number of workers that are to start here
-   * @param served whether the server starts here, too
-   * @throws ConfigException if they will not
+   * @param withServer whether the server starts here, too
+   * @throws ConfigException if they do not fit
    */
-  public void checkMemory(int workers, boolean served) {
+  public void checkMemory(int workers, boolean withServer) {
     long available = HostMemory.available();
     MemoryNeed need = memoryNeed(model.activations());
-    boolean fits = need.fits(workers, served, available);
+    boolean fits = need.fits(workers, withServer, available);
     Optional<MemoryNeed> less =
-        fits ? Optional.empty() : model.fewerActivations().map(this::memoryNeed);
-    if (less.isPresent() && less.get().fits(workers, served, available)) {
+        fits ? Optional.empty() : model.activationsIfRecomputed().map(this::memoryNeed);
+    if (less.isPresent() && less.get().fits(workers, withServer, available)) {
       recompute();
     } else {
-      less.orElse(need).check(workers, served, available);
+      less.orElse(need).check(workers, withServer, available);
     }
   }
 
@@ -395,9 +394,9 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /**
-   * The same for a worker whose process may die.
+   * Like {@link #newEncoder()}, for a worker whose process may die.
    *
-   * @param memory for what is left out of its pushes
+   * @param memory for the error-feedback residual
    */
   public @Nullable PushEncoder newEncoder(LastingMemory memory) {
     return codecs.pushes(memory).orElse(null);
@@ -419,7 +418,7 @@ public final class RunFactory implements AutoCloseable {
   /**
    * The model's initial parameters: from {@code model.init}, or determined by the seed.
    *
-   * @throws UncheckedIOException if the file cannot be read, or is of another model
+   * @throws UncheckedIOException if the file cannot be read, or holds a different model
    */
   public Float32Vector initialParameters() {
     return model.initialParameters();
@@ -437,7 +436,8 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /**
-   * A server whose noise for differential privacy is known, for simulations that can be repeated.
+   * A server whose noise for differential privacy is derived from a key, for reproducible
+   * simulations.
    *
    * @param key of {@link KeyedNoise#KEY_BYTES} bytes
    */
@@ -454,7 +454,7 @@ public final class RunFactory implements AutoCloseable {
 
   /**
    * The ε that a number of rounds has used up; null without differential privacy. Its last bits can
-   * differ from those of the server, which has the last word.
+   * differ from those of the server, which is authoritative.
    */
   public @Nullable LongToDoubleFunction privacySpent() {
     if (!config.privacy().promised()) {
@@ -542,7 +542,7 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /**
-   * A worker whose masks are known, for simulations that can be repeated.
+   * A worker whose masks are derived from a given secret, for reproducible simulations.
    *
    * @param secret of {@link KeyedNoise#KEY_BYTES} bytes
    */
@@ -614,7 +614,7 @@ public final class RunFactory implements AutoCloseable {
     ConfiguredPeers.checkMailbox(config, newMailbox());
   }
 
-  /** Whether workers without a server go on without waiting for each other. */
+  /** Whether workers without a server proceed without waiting for each other. */
   public boolean asynchronousPeers() {
     return ConfiguredPeers.plan(config, 0).pace() == PeerPlan.Pace.ASYNCHRONOUS;
   }

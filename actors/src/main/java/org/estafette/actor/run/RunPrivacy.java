@@ -9,12 +9,12 @@ import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
-/** What a run promises to those whose data its workers train on. */
+/** A run's privacy settings: differential privacy, secure aggregation and personal tensors. */
 final class RunPrivacy {
   private RunPrivacy() {}
 
   /**
-   * The promise, with the noise for the whole run if none is set.
+   * The differential privacy plan. Unless set, the noise is calibrated to the whole run.
    *
    * @param budget local steps of the run
    */
@@ -31,9 +31,9 @@ final class RunPrivacy {
   }
 
   /**
-   * Checks that nothing else in the run breaks the promise.
+   * Checks that no other setting breaks the privacy guarantee.
    *
-   * @throws ConfigException if something does
+   * @throws ConfigException if one does
    */
   static void check(RunConfig config) {
     boolean masked = config.privacy().masked();
@@ -45,13 +45,13 @@ final class RunPrivacy {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.privacy.epsilon = %s with delta = %s (expected at least %.3g: no noise is"
-                  + " enough for less)",
+              "estafette.privacy.epsilon = %s with delta = %s (expected at least %.3g: no amount of"
+                  + " noise achieves less)",
               p.epsilon(),
               p.delta(),
               PrivacyAccountant.leastEpsilon(p.delta())));
     }
-    String wrong =
+    String conflict =
         !config.synchronous() || config.ownStrategy().named()
             ? "strategy = "
                 + config.source().getString("estafette.strategy")
@@ -71,14 +71,14 @@ final class RunPrivacy {
                                 + config.source().getString("estafette.outer.averaging")
                                 + " (expected uniform)"
                             : masked && config.workers().count() < 2
-                                ? "workers.count = 1 (expected at least 2, who hide each other)"
+                                ? "workers.count = 1 (expected at least 2, to mask each other)"
                                 : null;
-    if (wrong != null) {
+    if (conflict != null) {
       throw new ConfigException(
           "estafette.privacy."
               + (masked ? "secure-aggregation" : "epsilon")
-              + " does not go with "
-              + wrong);
+              + " is incompatible with "
+              + conflict);
     }
   }
 
@@ -94,8 +94,8 @@ final class RunPrivacy {
         throw new ConfigException(
             String.format(
                 Locale.ROOT,
-                "estafette.privacy.personal has %s, and no tensor begins like that (expected some"
-                    + " of %s)",
+                "estafette.privacy.personal has %s, but no tensor name starts with it (expected"
+                    + " some of %s)",
                 name,
                 layout.tensors().stream().map(TensorSpec::name).toList()));
       }
@@ -106,7 +106,9 @@ final class RunPrivacy {
             .toList();
     if (own.size() == layout.tensors().size()) {
       throw new ConfigException(
-          "estafette.privacy.personal = " + names + " leaves nothing to share (expected a part)");
+          "estafette.privacy.personal = "
+              + names
+              + " leaves nothing to share (expected a subset of the tensors)");
     }
     if (!own.isEmpty() && config.withoutServer()) {
       throw new ConfigException(

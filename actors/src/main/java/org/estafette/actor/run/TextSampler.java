@@ -10,8 +10,8 @@ import org.estafette.algorithm.train.DeviceTrainer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a language model write a short text, so that people see what it has learnt. The same
- * parameters and the same seed give the same text.
+ * Samples a short text from a language model, to show what it has learnt. The same parameters and
+ * the same seed give the same text.
  */
 public final class TextSampler {
   private static final double TEMPERATURE = 0.8;
@@ -20,9 +20,9 @@ public final class TextSampler {
   private TextSampler() {}
 
   /**
-   * Writes with the trainer's current parameters, from the beginning of a text on.
+   * Samples with the trainer's current parameters, without a prompt.
    *
-   * @param trainer is not in a round
+   * @param trainer must not be in a round
    * @param tokens length of the text
    * @return null if the model writes no text
    */
@@ -35,7 +35,7 @@ public final class TextSampler {
     if (before.length == 0) {
       before = tokenizer.encode("\n");
     }
-    // A model over bytes goes on behind a document's end.
+    // A byte-level model continues past the end of a document.
     Set<Integer> stops = tokenizer.files().isEmpty() ? Set.of() : tokenizer.stops();
     StringBuilder text = new StringBuilder();
     // Gives whole characters only: the last one may lack some bytes.

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds configured keys that have no effect in this run, such as {@code outer.rate} for a relay,
- * which has no outer step. Only values that differ from the default are reported, as nobody can
- * tell who wrote a default.
+ * which has no outer step. Only values that differ from the default are reported, as a default may
+ * not have been set by the user.
  */
 final class UnusedKeys {
   /** Keys with this prefix have an effect only if the condition holds. */
@@ -33,7 +33,7 @@ final class UnusedKeys {
           new Rule("outer.", "a server", c -> !c.withoutServer()),
           new Rule("staleness.", "a server", c -> !c.withoutServer()),
           new Rule("grace.", "strategy = async", c -> c.strategyKind() == StrategyKind.ASYNC),
-          new Rule("strategy-options", "a strategy of one's own", c -> c.ownStrategy().named()),
+          new Rule("strategy-options", "a custom strategy", c -> c.ownStrategy().named()),
           new Rule(
               "topology.",
               "a gossip.method that has no graph of its own",
@@ -50,8 +50,8 @@ final class UnusedKeys {
 
   private UnusedKeys() {}
 
-  private static boolean kind(RunConfig config, String begin) {
-    return config.topology().kind().startsWith(begin);
+  private static boolean kind(RunConfig config, String prefix) {
+    return config.topology().kind().startsWith(prefix);
   }
 
   private static boolean weights(RunConfig config, String name) {
@@ -59,10 +59,10 @@ final class UnusedKeys {
   }
 
   /** Reports one line per reason, with the keys concerned. */
-  static void tell(RunConfig config, Consumer<String> notices) {
+  static void report(RunConfig config, Consumer<String> notices) {
     Config given = config.source().getConfig("estafette");
     Config reference = ConfigReader.reference().getConfig("estafette");
-    Map<String, TreeSet<String>> idle = new TreeMap<>();
+    Map<String, TreeSet<String>> unused = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
       String key = e.getKey();
       if (same(e.getValue(), reference.hasPath(key) ? reference.getValue(key) : null)) {
@@ -73,9 +73,9 @@ final class UnusedKeys {
           .map(Rule::needs)
           .findFirst()
           .or(() -> Optional.ofNullable(MethodKind.neededBy(key, given)))
-          .ifPresent(needs -> idle.computeIfAbsent(needs, n -> new TreeSet<>()).add(key));
+          .ifPresent(needs -> unused.computeIfAbsent(needs, n -> new TreeSet<>()).add(key));
     }
-    idle.forEach((needs, keys) ->
+    unused.forEach((needs, keys) ->
         notices.accept(
             "caution   no effect in this run: "
                 + String.join(", ", keys)

@@ -72,7 +72,7 @@ final class WorkerDevices implements AutoCloseable {
     return device;
   }
 
-  /** How much of those is in use that have been opened and can tell. */
+  /** The usage of each open device that reports it. */
   List<DeviceUse> uses() {
     List<DeviceUse> uses = new ArrayList<>();
     for (int i = 0; i < open.length(); i++) {

@@ -14,32 +14,32 @@ import org.estafette.actor.record.Metric;
  * they would mix with those of its successor.
  */
 final class FencedMetrics implements Consumer<Metric> {
-  private static final Duration TRUSTED = Duration.ofMillis(100);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
   private final Path checkpoints;
   private final LongSupplier nanos;
-  private final Consumer<Metric> to;
+  private final Consumer<Metric> sink;
   private long epoch;
-  private long looked;
+  private long checkedAt;
   private boolean superseded;
 
   /**
    * @param checkpoints folder of the run's checkpoints, which also holds the servers' epochs
    * @param nanos a clock
    */
-  FencedMetrics(Path checkpoints, LongSupplier nanos, Consumer<Metric> to) {
+  FencedMetrics(Path checkpoints, LongSupplier nanos, Consumer<Metric> sink) {
     this.checkpoints = checkpoints;
     this.nanos = nanos;
-    this.to = to;
+    this.sink = sink;
   }
 
   @Override
   public synchronized void accept(Metric metric) {
-    if (!superseded && (epoch == 0 || nanos.getAsLong() - looked > TRUSTED.toNanos())) {
+    if (!superseded && (epoch == 0 || nanos.getAsLong() - checkedAt > CHECK_INTERVAL.toNanos())) {
       checkEpoch();
     }
     if (!superseded) {
-      to.accept(metric);
+      sink.accept(metric);
     }
   }
 
@@ -51,7 +51,7 @@ final class FencedMetrics implements Consumer<Metric> {
         epoch = newest;
       }
       superseded = newest > epoch;
-      looked = nanos.getAsLong();
+      checkedAt = nanos.getAsLong();
     } catch (IOException e) {
       // While the folder cannot be read, no other server can claim an epoch either.
     }

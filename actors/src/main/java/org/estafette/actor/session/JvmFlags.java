@@ -24,7 +24,7 @@ public final class JvmFlags {
    */
   public static void check() {
     List<String> missing = new ArrayList<>();
-    // Agrona, below Aeron and Akka's remoting, uses the internal Unsafe.
+    // Agrona, on which Aeron and Akka's remoting depend, uses the internal Unsafe.
     if (!Object.class.getModule().isExported("jdk.internal.misc", JvmFlags.class.getModule())) {
       missing.add("--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED");
     }

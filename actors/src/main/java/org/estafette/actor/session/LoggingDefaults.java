@@ -9,8 +9,8 @@ import java.net.URL;
 import java.util.List;
 
 /**
- * Logback's configuration where nobody has another: a run's log goes to its folder. A file named
- * {@code logback.xml} in this jar would compete with that of the program that uses it.
+ * The fallback configuration of Logback: a run's log goes to its folder. A file named {@code
+ * logback.xml} in this jar would compete with the application's own.
  */
 public final class LoggingDefaults extends ContextAwareBase implements Configurator {
   private static final String OWN = "estafette-logback.xml";

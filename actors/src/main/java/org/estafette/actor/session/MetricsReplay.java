@@ -10,17 +10,17 @@ import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.MetricsLog;
 
 /**
- * Reads the lines up to a checkpoint, without those that earlier resumptions have made void. It
- * reads them one by one, as the log of a long run may not fit into memory.
+ * Reads the lines up to a checkpoint, skipping those that earlier resumes have rolled back. It
+ * streams them, as the log of a long run may not fit into memory.
  */
 final class MetricsReplay implements Consumer<Metric> {
   /**
-   * A line at which time goes back: the run was resumed at that second, and earlier lines from
-   * after it are void.
+   * A line at which time goes back: the run was resumed at that second, so preceding lines with a
+   * later time are obsolete.
    */
-  private record Resumption(long line, double seconds) {}
+  private record Rollback(long line, double seconds) {}
 
-  private final List<Resumption> resumptions = new ArrayList<>();
+  private final List<Rollback> rollbacks = new ArrayList<>();
   private long lines;
   private double newest = Double.NEGATIVE_INFINITY;
 
@@ -38,7 +38,7 @@ final class MetricsReplay implements Consumer<Metric> {
     try {
       MetricsReplay first = new MetricsReplay();
       MetricsLog.read(file, first);
-      List<Resumption> bounds = first.bounds(seconds);
+      List<Rollback> bounds = first.bounds(seconds);
       long[] line = {0};
       int[] next = {0};
       MetricsLog.read(
@@ -60,7 +60,7 @@ final class MetricsReplay implements Consumer<Metric> {
   @Override
   public void accept(Metric metric) {
     if (metric.seconds() < newest) {
-      resumptions.add(new Resumption(lines, metric.seconds()));
+      rollbacks.add(new Rollback(lines, metric.seconds()));
     }
     newest = metric.seconds();
     lines++;
@@ -70,13 +70,13 @@ final class MetricsReplay implements Consumer<Metric> {
    * For each part of the log, the line where it ends and the second up to which its lines are
    * valid.
    */
-  private List<Resumption> bounds(double seconds) {
-    List<Resumption> bounds = new ArrayList<>();
+  private List<Rollback> bounds(double seconds) {
+    List<Rollback> bounds = new ArrayList<>();
     double least = seconds;
-    bounds.add(new Resumption(Long.MAX_VALUE, least));
-    for (Resumption r : resumptions.reversed()) {
+    bounds.add(new Rollback(Long.MAX_VALUE, least));
+    for (Rollback r : rollbacks.reversed()) {
       least = Math.min(least, r.seconds());
-      bounds.addFirst(new Resumption(r.line(), least));
+      bounds.addFirst(new Rollback(r.line(), least));
     }
     return bounds;
   }

@@ -17,28 +17,29 @@ import org.jspecify.annotations.Nullable;
  * @param existing the folder of a resumed run; null for a new run, whose folder is created by
  *     {@link #begin} after data and configuration have been checked
  * @param out where to create the new folder; null for the default, below {@code runs/}
- * @param former the resumed run's configuration until now
- * @param recorded size of its metrics until now
+ * @param previousConfig the configuration before the resume; null for a new run
+ * @param metricsBytes size of the metrics file before the resume
  */
 public record OpenedRun(
     RunConfig config,
     @Nullable RunFolder existing,
     @Nullable Path out,
-    @Nullable String former,
-    long recorded) {
+    @Nullable String previousConfig,
+    long metricsBytes) {
   /** A new run. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out) {
     return new OpenedRun(config, null, out, null, 0);
   }
 
-  /** A run that goes on, with this configuration from now on. */
+  /** A resumed run, which uses {@code config} from now on. */
   public static OpenedRun resumed(RunFolder folder, RunConfig config) throws IOException {
-    return new OpenedRun(config, folder, null, Files.readString(folder.config()), recorded(folder));
+    return new OpenedRun(
+        config, folder, null, Files.readString(folder.config()), metricsBytes(folder));
   }
 
   /** This run with another configuration, in that folder; null if it has none yet. */
   public OpenedRun with(RunConfig other, @Nullable RunFolder folder) {
-    return new OpenedRun(other, folder, out, former, recorded);
+    return new OpenedRun(other, folder, out, previousConfig, metricsBytes);
   }
 
   /** Creates the folder, writes the effective configuration and directs the log there. */
@@ -57,14 +58,14 @@ public record OpenedRun(
 
   /**
    * Undoes {@link #begin} for a run that could not start, unless something was recorded. Otherwise
-   * an empty run would be found to go on with, or one whose new configuration cannot be used.
+   * {@code --resume} would find an empty run, or one whose new configuration cannot be used.
    */
-  public void withdraw(RunFolder folder) throws IOException {
-    if (recorded(folder) > recorded) {
+  public void rollBack(RunFolder folder) throws IOException {
+    if (metricsBytes(folder) > metricsBytes) {
       return;
     }
-    if (former != null) {
-      folder.writeConfig(former);
+    if (previousConfig != null) {
+      folder.writeConfig(previousConfig);
     } else if (!hasCheckpoint(folder)) {
       try (Stream<Path> all = Files.walk(folder.path())) {
         for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -81,7 +82,7 @@ public record OpenedRun(
     }
   }
 
-  private static long recorded(RunFolder folder) throws IOException {
+  private static long metricsBytes(RunFolder folder) throws IOException {
     return Files.exists(folder.metrics()) ? Files.size(folder.metrics()) : 0;
   }
 }

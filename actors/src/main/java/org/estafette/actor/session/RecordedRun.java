@@ -19,7 +19,7 @@ import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
 import org.jspecify.annotations.Nullable;
 
-/** A run whose folder keeps its metrics, and at the end its summary and report. */
+/** Records a run in its folder: metrics while it runs, summary and report at the end. */
 public final class RecordedRun implements AutoCloseable {
   private final RunFolder folder;
   private final RunFactory factory;
@@ -35,7 +35,7 @@ public final class RecordedRun implements AutoCloseable {
       RunCheckpoints checkpoints,
       @Nullable Resumption resumed,
       boolean fenced,
-      Consumer<Metric> shown,
+      Consumer<Metric> listener,
       Consumer<String> messages)
       throws IOException {
     this.folder = folder;
@@ -53,15 +53,15 @@ public final class RecordedRun implements AutoCloseable {
       Consumer<Metric> sink =
           board.after(metric -> {
             metrics.append(metric);
-            shown.accept(metric);
+            listener.accept(metric);
           });
       this.monitor =
           new RunMonitor(
               factory.config().tokens(),
               fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
       monitor.spending(factory.privacySpent());
-      if (resumed != null && resumed.tally() != null) {
-        monitor.before(resumed.tally());
+      if (resumed != null && resumed.counters() != null) {
+        monitor.before(resumed.counters());
       }
     } catch (IOException | RuntimeException e) {
       metrics.close();
@@ -72,9 +72,9 @@ public final class RecordedRun implements AutoCloseable {
   /**
    * Opens the records of a run.
    *
-   * @param resumed what it goes on from; null for a new run
-   * @param shown receives each metric once it is written, on the thread that decides on updates
-   * @param messages receives what concerns the records themselves
+   * @param resumed the state to resume from; null for a new run
+   * @param listener receives each metric once it is written, on the thread that decides on updates
+   * @param messages receives warnings about the recording itself
    * @throws IOException if they cannot be written
    */
   public static RecordedRun open(
@@ -82,10 +82,10 @@ public final class RecordedRun implements AutoCloseable {
       RunFactory factory,
       RunCheckpoints checkpoints,
       @Nullable Resumption resumed,
-      Consumer<Metric> shown,
+      Consumer<Metric> listener,
       Consumer<String> messages)
       throws IOException {
-    return new RecordedRun(folder, factory, checkpoints, resumed, true, shown, messages);
+    return new RecordedRun(folder, factory, checkpoints, resumed, true, listener, messages);
   }
 
   /** Like {@link #open}, for a simulation: no other server can take over, so nothing is fenced. */
@@ -93,10 +93,10 @@ public final class RecordedRun implements AutoCloseable {
       RunFolder folder,
       RunFactory factory,
       RunCheckpoints checkpoints,
-      Consumer<Metric> shown,
+      Consumer<Metric> listener,
       Consumer<String> messages)
       throws IOException {
-    return new RecordedRun(folder, factory, checkpoints, null, false, shown, messages);
+    return new RecordedRun(folder, factory, checkpoints, null, false, listener, messages);
   }
 
   /** The store for the checkpoints of a run. */
@@ -106,13 +106,13 @@ public final class RecordedRun implements AutoCloseable {
     return new RunCheckpoints(folder.checkpoints(), keep, folder.name(), factory);
   }
 
-  /** Follows the run. */
+  /** The monitor whose metrics are recorded. */
   public RunMonitor monitor() {
     return monitor;
   }
 
   /**
-   * What a coordinator needs to start it.
+   * The plan with which a coordinator starts the run.
    *
    * @param here workers in this JVM
    * @param elsewhere workers expected from other JVMs
@@ -178,10 +178,10 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   private static @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
-    RunConfig.Privacy promised = config.privacy();
+    RunConfig.Privacy limits = config.privacy();
     return end.epsilon() == null
         ? null
-        : new PrivacySpent(end.epsilon(), promised.delta(), promised.epsilon(), end.version());
+        : new PrivacySpent(end.epsilon(), limits.delta(), limits.epsilon(), end.version());
   }
 
   private static String relative(RunFolder folder, Path checkpoint) {

@@ -16,17 +16,17 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run goes on from.
+ * The state that a run resumes from.
  *
  * @param from its newest intact checkpoint
- * @param state in there
- * @param tally the run's counters at that time; null if the checkpoint has none
+ * @param state the server's state in that checkpoint
+ * @param counters the run's counters at that time; null if the checkpoint has none
  */
-public record Resumption(StoredCheckpoint from, ServerState state, @Nullable RunCounters tally) {
+public record Resumption(StoredCheckpoint from, ServerState state, @Nullable RunCounters counters) {
   /**
    * Reads the newest intact checkpoint of a run.
    *
-   * @param notices receives what was found damaged
+   * @param notices receives reports on corrupt checkpoints
    * @throws CheckpointException if there is none
    * @throws ConfigException if the run has nothing left to do
    */
@@ -72,12 +72,12 @@ public record Resumption(StoredCheckpoint from, ServerState state, @Nullable Run
 
   /** The run's name and origin, with what was recorded up to the checkpoint. */
   RunContext context(RunFolder folder) {
-    double seconds = tally == null ? 0 : tally.seconds();
+    double seconds = counters == null ? 0 : counters.seconds();
     return new RunContext(
         folder.name(),
         SoftwareVersions.own(),
         to -> {
-          if (tally != null) {
+          if (counters != null) {
             MetricsReplay.read(folder.metrics(), seconds, to);
           }
         },

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 public final class SoftwareVersions {
   private SoftwareVersions() {}
 
-  /** This release, from its jar. Classes that were never packed are of the version in work. */
+  /** The version in the jar's manifest, or the development version outside a jar. */
   public static String own() {
     String version = SoftwareVersions.class.getPackage().getImplementationVersion();
     return version == null ? "0.1.0-SNAPSHOT" : version;

@@ -1,6 +1,6 @@
 /**
- * A run that this process leads, from its folder on: what it goes on from, what it records, and its
- * summary.
+ * The lifecycle of a run that this process coordinates: opening its folder, resuming, recording
+ * metrics and writing the summary.
  */
 @NullMarked
 package org.estafette.actor.session;

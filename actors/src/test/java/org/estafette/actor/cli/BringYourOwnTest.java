@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the classes of docs/bring-your-own.md do, and what is said of classes that are wrong. */
+/** What the classes of docs/bring-your-own.md do, and the errors for invalid classes. */
 final class BringYourOwnTest {
   private static final String WRONG =
       """
@@ -157,7 +157,7 @@ final class BringYourOwnTest {
   }
 
   @Test
-  void shouldTellWhatTheCompilerSaysAndThatNothingWasCompiled() throws Exception {
+  void shouldReportWhatTheCompilerSaysAndThatNothingWasCompiled() throws Exception {
     Path wrong = Files.writeString(dir.resolve("Wrong.java"), "class Wrong { int a = \"b\"; }");
     OwnClasses.Result r =
         OwnClasses.call(dir, "compile", wrong.toString(), "--to", dir.resolve("no").toString());
@@ -231,7 +231,7 @@ final class BringYourOwnTest {
     assertThat(x.get(1)).isEqualTo(0.25);
     assertThat(x.get(2)).isZero();
     assertThat(optimizer.counter()).isEqualTo(1);
-    // m = (1 - β2)·g: the next step follows it where the push says nothing.
+    // m = (1 - β2)·g: the next step follows it where the push is zero.
     push.fill(0);
     optimizer.apply(x, new FlatVector[] {push}, new double[] {0.5}, 1);
     assertThat(x.get(0)).isEqualTo(-0.5);

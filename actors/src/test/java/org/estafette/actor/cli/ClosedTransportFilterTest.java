@@ -17,7 +17,7 @@ final class ClosedTransportFilterTest {
   }
 
   @Test
-  void onlyAConnectionThatCannotBeOpenedAgainAtTheEndShouldBeLeftOut() throws Exception {
+  void shouldSuppressOnlyReconnectErrorsAtShutdown() throws Exception {
     // The exception is Akka's own; this fails if a new version names it otherwise.
     Throwable ending =
         (Throwable)

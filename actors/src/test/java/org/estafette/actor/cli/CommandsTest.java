@@ -1,20 +1,19 @@
 package org.estafette.actor.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.estafette.actor.cli.OwnClasses.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.estafette.actor.cli.OwnClasses.Result;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -28,30 +27,11 @@ final class CommandsTest {
   private static Path run = Path.of("");
   private static Result trained = new Result(-1, "", "");
 
-  private record Result(int status, String out, String err) {}
-
   @BeforeAll
   static void train() throws Exception {
     text = TinyRuns.text(dir);
     run = dir.resolve("run");
     trained = call(tiny("train", "--json", "--plain", "--out", run.toString()));
-  }
-
-  private static Result call(String... args) {
-    PrintStream out = System.out;
-    PrintStream err = System.err;
-    ByteArrayOutputStream o = new ByteArrayOutputStream();
-    ByteArrayOutputStream e = new ByteArrayOutputStream();
-    try {
-      System.setOut(new PrintStream(o, true, StandardCharsets.UTF_8));
-      System.setErr(new PrintStream(e, true, StandardCharsets.UTF_8));
-      int status = Main.execute(args);
-      return new Result(
-          status, o.toString(StandardCharsets.UTF_8), e.toString(StandardCharsets.UTF_8));
-    } finally {
-      System.setOut(out);
-      System.setErr(err);
-    }
   }
 
   private static String[] tiny(String... args) {

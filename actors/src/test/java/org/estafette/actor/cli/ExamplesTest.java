@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What docs/examples shows is compiled by `estafette compile`, and learns something. */
+/** The examples in docs/examples compile with `estafette compile`, and learn. */
 final class ExamplesTest {
   private static final Path EXAMPLES = OwnClasses.ROOT.resolve("docs/examples");
   @TempDir static Path dir;
@@ -116,13 +116,13 @@ final class ExamplesTest {
   }
 
   @Test
-  void elasticAveragingShouldGoOnBitForBitInVirtualTime() throws Exception {
+  void elasticAveragingShouldResumeBitForBitInVirtualTime() throws Exception {
     double whole = OwnClasses.with(classes, () -> elastic(false));
     double resumed = OwnClasses.with(classes, () -> elastic(true));
     assertThat(resumed).isEqualTo(whole);
   }
 
-  /** Σx² at the end of a run, interrupted and taken up again or not. */
+  /** Σx² at the end of a run, with or without an interruption and a resume. */
   private static double elastic(boolean interrupted) throws Exception {
     String[] settings = {
       "strategy", "org.example.ElasticAveraging",
@@ -242,7 +242,7 @@ final class ExamplesTest {
   }
 
   @Test
-  @Tag("nightly") // ND4J's graphs take their time; DocumentedCommandsTest runs it for some steps.
+  @Tag("nightly") // ND4J's graphs are slow; DocumentedCommandsTest runs it for some steps.
   void mixerShouldLearnTextures() throws Exception {
     run("train", "mixer", "--tokens", "12800", "--set", "evaluation.every=0.25");
     double[] losses = validations("mixer-train");

@@ -2,8 +2,6 @@ package org.estafette.actor.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code estafette keys}, and that no command lets a secret out. */
+/** {@code estafette keys}, and that no command leaks a secret. */
 @Timeout(90)
 final class KeysCommandTest {
   @TempDir Path dir;
@@ -35,17 +33,8 @@ final class KeysCommandTest {
   }
 
   private static Result call(String... args) {
-    PrintStream out = System.out;
-    PrintStream err = System.err;
-    ByteArrayOutputStream o = new ByteArrayOutputStream();
-    try (PrintStream both = new PrintStream(o, true, StandardCharsets.UTF_8)) {
-      System.setOut(both);
-      System.setErr(both);
-      return new Result(Main.execute(args), o.toString(StandardCharsets.UTF_8));
-    } finally {
-      System.setOut(out);
-      System.setErr(err);
-    }
+    OwnClasses.Result result = OwnClasses.call(args);
+    return new Result(result.status(), result.out() + result.err());
   }
 
   private List<String> secrets() {
@@ -69,7 +58,7 @@ final class KeysCommandTest {
   }
 
   @Test
-  void shouldShowWhatIsThereAndWhatIsTheMatter() throws Exception {
+  void shouldShowContentsAndProblems() throws Exception {
     Result sound = call("keys", "show", keys.toString());
     assertThat(sound.status()).isZero();
     assertThat(sound.text())
@@ -104,7 +93,7 @@ final class KeysCommandTest {
   }
 
   @Test
-  void shouldRefuseWhatCannotBeMeant() {
+  void shouldRejectInvalidOptions() {
     for (List<String> args :
         List.of(
             List.of("keys", "create", "--out", keys.toString()),

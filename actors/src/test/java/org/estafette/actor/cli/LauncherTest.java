@@ -19,7 +19,7 @@ final class LauncherTest {
 
   @TempDir Path dir;
 
-  /** Calls a program where the environment has nothing but these, as a system service has it. */
+  /** Calls a program with only these environment variables, like a system service. */
   private String call(Path in, Map<String, String> environment, String... command)
       throws Exception {
     ProcessBuilder builder =
@@ -29,10 +29,10 @@ final class LauncherTest {
     builder.environment().put("LC_ALL", "C");
     builder.environment().putAll(environment);
     Process done = builder.start();
-    String said = new String(done.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String printed = new String(done.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(done.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    assertThat(done.exitValue()).as(said).isZero();
-    return said;
+    assertThat(done.exitValue()).as(printed).isZero();
+    return printed;
   }
 
   private String script(Path in, String text) throws Exception {
@@ -43,15 +43,15 @@ final class LauncherTest {
   /** A system service has neither a home nor a locale; with ASCII, Java would lose umlauts. */
   @Test
   void shouldFindJavaAndTakeUtf8WhereTheEnvironmentIsEmpty() throws Exception {
-    String said =
+    String printed =
         script(
             OwnClasses.ROOT,
             ". dev/find-jdk.sh && find_jdk_25 && echo \"$JAVA\" && locale charmap");
-    assertThat(said.lines()).containsExactly(JDK.resolve("bin/java").toString(), "UTF-8");
+    assertThat(printed.lines()).containsExactly(JDK.resolve("bin/java").toString(), "UTF-8");
   }
 
   @Test
-  void shouldPassOverAnotherJdk() throws Exception {
+  void shouldSkipAJdkOfAnotherVersion() throws Exception {
     Path old = jdk("17.0.15+6", "old");
     Path fitting = jdk("25.0.1+8-LTS", "fitting");
     Map<String, String> homes =
@@ -83,7 +83,7 @@ final class LauncherTest {
         .matches("estafette \\d+\\.\\d+\\.\\d+\\S*\nJDK 25\\S*\n");
   }
 
-  /** A release lies anywhere and belongs to somebody else; links lead to it. */
+  /** A release may be anywhere, owned by another user and reached through symlinks. */
   @Test
   void shouldHandEverythingToTheJavaOfARelease() throws Exception {
     Path home = Files.createDirectories(dir.resolve("my programs/estafette-1.2.3"));
@@ -118,9 +118,9 @@ final class LauncherTest {
             "two words");
   }
 
-  /** The times of a copy are new, and its contents are not. */
+  /** A copy has new timestamps but the same contents. */
   @Test
-  void shouldTakeACopiedOrMovedCheckoutForBuiltAndAChangedOneNot() throws Exception {
+  void shouldRebuildAChangedCheckoutButNotACopiedOrMovedOne() throws Exception {
     Path checkout = Files.createDirectories(dir.resolve("check out"));
     for (String file :
         List.of("pom.xml", "conf/jvm.options", "topology/pom.xml", "topology/src/main/A.java")) {

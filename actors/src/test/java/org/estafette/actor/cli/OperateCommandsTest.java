@@ -1,11 +1,10 @@
 package org.estafette.actor.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.estafette.actor.cli.OwnClasses.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
+import org.estafette.actor.cli.OwnClasses.Result;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.manage.FakeNode;
@@ -27,13 +27,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that ask a running cluster, over real HTTP. */
+/** Commands to a running cluster, over real HTTP. */
 final class OperateCommandsTest {
   @TempDir static Path folder;
   private static final FakeRun RUN = new FakeRun();
   private static FakeNode node;
-
-  private record Result(int status, String out, String err) {}
 
   @BeforeAll
   static void start() throws Exception {
@@ -55,7 +53,7 @@ final class OperateCommandsTest {
   }
 
   @Test
-  void shouldShowWhereTheRunStandsToPeopleAndToPrograms() throws Exception {
+  void shouldShowTheStatusAsTextAndJson() throws Exception {
     Result text = call("status", "--run", folder.toString());
     assertThat(text.status()).as(text.err()).isZero();
     assertThat(text.out())
@@ -114,7 +112,7 @@ final class OperateCommandsTest {
         .isEqualTo("estafette: no worker is called worker-9 (expected worker-0)\n");
     Result none = call("release", "--run", folder.toString(), "worker 9/../x");
     assertThat(none.status()).isEqualTo(ExitStatus.USAGE.code());
-    assertThat(none.err()).contains("expected a worker, as worker-3");
+    assertThat(none.err()).contains("expected a worker, such as worker-3");
   }
 
   @Test
@@ -147,7 +145,7 @@ final class OperateCommandsTest {
     Result nobody = call("status", "--run", killed.toString());
     assertThat(nobody.status()).isEqualTo(ExitStatus.UNREACHABLE.code());
     assertThat(nobody.err())
-        .contains("nobody answers at http://127.0.0.1:" + free)
+        .contains("nothing is listening at http://127.0.0.1:" + free)
         .contains("killed/management.json; its process 999999999 is gone");
     Result none = call("status", "--run", folder.resolve("nowhere").toString());
     assertThat(none.status()).isEqualTo(ExitStatus.USAGE.code());
@@ -202,7 +200,7 @@ final class OperateCommandsTest {
           List.of(List.of("status"), List.of("workers"), List.of("pause"))) {
         Result answer = call(command.getFirst(), "--url", url);
         assertThat(answer.status()).isEqualTo(ExitStatus.UNREACHABLE.code());
-        assertThat(answer.err()).contains("is it the management of an Estafette node?");
+        assertThat(answer.err()).contains("is it the management endpoint of an Estafette node?");
       }
     } finally {
       other.stop(0);
@@ -210,7 +208,7 @@ final class OperateCommandsTest {
   }
 
   @Test
-  void shouldRefuseWhatIsNoEventAndNoKey() {
+  void shouldRejectInvalidEventIdsAndKeys() {
     assertThat(call("events", "--after", "-1").status()).isEqualTo(ExitStatus.USAGE.code());
     Result change = call("change", "--run", folder.toString(), "foo");
     assertThat(change.status()).isEqualTo(ExitStatus.USAGE.code());
@@ -235,7 +233,7 @@ final class OperateCommandsTest {
       assertThat(untrusted.err()).contains("--keys DIR");
       Result foreign = call("status", "--url", url, "--keys", others.toString());
       assertThat(foreign.status()).isEqualTo(ExitStatus.UNREACHABLE.code());
-      assertThat(foreign.err()).contains("did not make");
+      assertThat(foreign.err()).contains("did not issue");
       Path wrong = Files.writeString(folder.resolve("wrong"), "wrong\n");
       Result refused =
           call(
@@ -311,22 +309,5 @@ final class OperateCommandsTest {
             "     3.0 s  worker-1  round 1 refused (too-stale), 10 steps in 1.5 s, staleness 9,"
                 + " loss 2.7500")
         .contains("     4.0 s  run  checkpoint: version 7");
-  }
-
-  private static Result call(String... args) {
-    PrintStream out = System.out;
-    PrintStream err = System.err;
-    ByteArrayOutputStream o = new ByteArrayOutputStream();
-    ByteArrayOutputStream e = new ByteArrayOutputStream();
-    try {
-      System.setOut(new PrintStream(o, true, StandardCharsets.UTF_8));
-      System.setErr(new PrintStream(e, true, StandardCharsets.UTF_8));
-      int status = Main.execute(args);
-      return new Result(
-          status, o.toString(StandardCharsets.UTF_8), e.toString(StandardCharsets.UTF_8));
-    } finally {
-      System.setOut(out);
-      System.setErr(err);
-    }
   }
 }

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
-/** Commands in this JVM, with classes of a user's own before their eyes. */
+/** Runs commands in this JVM and captures their output. */
 final class OwnClasses {
   static final Path ROOT = Path.of(System.getProperty("estafette.root", "..")).toAbsolutePath();
 
@@ -18,6 +18,10 @@ final class OwnClasses {
 
   /** As {@code ESTAFETTE_CLASSPATH=folder ./estafette …}. */
   static Result call(Path folder, String... command) throws Exception {
+    return with(folder, () -> call(command));
+  }
+
+  static Result call(String... command) {
     PrintStream out = System.out;
     PrintStream err = System.err;
     ByteArrayOutputStream o = new ByteArrayOutputStream();
@@ -25,7 +29,7 @@ final class OwnClasses {
     try {
       System.setOut(new PrintStream(o, true, StandardCharsets.UTF_8));
       System.setErr(new PrintStream(e, true, StandardCharsets.UTF_8));
-      int status = with(folder, () -> Main.execute(command));
+      int status = Main.execute(command);
       return new Result(
           status, o.toString(StandardCharsets.UTF_8), e.toString(StandardCharsets.UTF_8));
     } finally {
@@ -34,7 +38,7 @@ final class OwnClasses {
     }
   }
 
-  /** Does something where the folder's classes are seen. */
+  /** Calls {@code what} with the folder on the context class loader. */
   static <T> T with(Path folder, Callable<T> what) throws Exception {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way of a model that somebody has: trained on, sampled from, measured and taken away. */
+/** A pretrained model is fine-tuned, sampled, evaluated and exported. */
 final class PretrainedCommandsTest {
   private static final Path MODEL = PretrainedModelsTest.folder("stories260K");
 
   @TempDir static Path dir;
   private static Path text = Path.of("");
 
-  /** The same under another name: of data that a run has seen, only a part is measured. */
+  /** A copy of the text: of a run's own data, only the validation part is evaluated. */
   private static Path measured = Path.of("");
 
   private static double before;
@@ -47,7 +47,7 @@ final class PretrainedCommandsTest {
 
   /** Loss on the whole text. */
   private static double loss(String model) throws Exception {
-    OwnClasses.Result said =
+    OwnClasses.Result result =
         call(
             "evaluate",
             model,
@@ -60,7 +60,7 @@ final class PretrainedCommandsTest {
             "model.context=64",
             "--set",
             "model.batch=4");
-    return new ObjectMapper().readTree(said.out()).get("validation_loss").asDouble();
+    return new ObjectMapper().readTree(result.out()).get("validation_loss").asDouble();
   }
 
   private static Path train(String name, String... more) throws Exception {
@@ -93,7 +93,7 @@ final class PretrainedCommandsTest {
   }
 
   @Test
-  void trainingOnShouldLowerTheLossAndLeaveACompleteFolder() throws Exception {
+  void fineTuningShouldLowerTheLossAndLeaveACompleteFolder() throws Exception {
     Path checkpoint = newest(train("whole"));
     assertThat(loss(checkpoint.toString())).isLessThan(before - 0.3);
     for (String name :
@@ -108,9 +108,9 @@ final class PretrainedCommandsTest {
     }
     assertThat(Files.readAllBytes(checkpoint.resolve("tokenizer.json")))
         .isEqualTo(Files.readAllBytes(MODEL.resolve("tokenizer.json")));
-    String said =
+    String result =
         call("generate", checkpoint.toString(), "--prompt", "Once", "--tokens", "30").out();
-    assertThat(said).startsWith("Once").hasSizeGreaterThan(40);
+    assertThat(result).startsWith("Once").hasSizeGreaterThan(40);
 
     Path halves = dir.resolve("halves");
     call("checkpoint", "export", checkpoint.toString(), halves.toString(), "--dtype", "bfloat16");
@@ -121,7 +121,7 @@ final class PretrainedCommandsTest {
   }
 
   @Test
-  void adaptersShouldBeAllThatIsSavedAndBecomePartOfTheModelOnWish() throws Exception {
+  void shouldSaveOnlyAdaptersAndMergeThemOnExport() throws Exception {
     String[] settings = {
       "--set", "model.lora.rank=4", "--set", "inner.rate=0.01", "--set", "tuning=on"
     };
@@ -142,14 +142,14 @@ final class PretrainedCommandsTest {
   void whatCannotBeTrainedShouldBeNamed() throws Exception {
     Path odd = Files.createDirectory(dir.resolve("odd"));
     Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"mamba\"}");
-    OwnClasses.Result said = OwnClasses.call(dir, "train", "--model", odd.toString());
-    assertThat(said.status()).isEqualTo(ExitStatus.CHECKPOINT.code());
-    assertThat(said.err())
+    OwnClasses.Result result = OwnClasses.call(dir, "train", "--model", odd.toString());
+    assertThat(result.status()).isEqualTo(ExitStatus.CHECKPOINT.code());
+    assertThat(result.err())
         .contains(
             "config.json: model_type=\"mamba\" (expected gpt2, llama, mistral, qwen2, qwen3)");
     Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"gpt2\"}");
     Files.writeString(odd.resolve("pytorch_model.bin"), "");
-    said = OwnClasses.call(dir, "generate", odd.toString());
-    assertThat(said.err()).contains("pytorch_model.bin: a pickle").contains("save_pretrained");
+    result = OwnClasses.call(dir, "generate", odd.toString());
+    assertThat(result.err()).contains("pytorch_model.bin: a pickle").contains("save_pretrained");
   }
 }

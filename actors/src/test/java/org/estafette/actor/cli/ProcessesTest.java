@@ -103,7 +103,7 @@ final class ProcessesTest {
   @Test
   @Tag("nightly")
   @Timeout(300)
-  void shouldBringAPlansFaultsAboutInTheWorkersProcesses() throws Exception {
+  void shouldInjectPlannedFaultsIntoWorkerProcesses() throws Exception {
     Path plan =
         Files.writeString(
             dir.resolve("plan.conf"),
@@ -144,7 +144,7 @@ final class ProcessesTest {
 
   @Test
   @Tag("nightly")
-  void shouldGiveTheKeysOnToTheWorkersProcesses() throws Exception {
+  void shouldPassTheKeysToWorkerProcesses() throws Exception {
     Path keys = dir.resolve("keys");
     org.estafette.actor.security.KeyFolderGenerator.create(keys, List.of(), 9, false);
     Process p = start(train(TinyRuns.text(dir), "60000", "--processes", "--keys", keys.toString()));
@@ -191,14 +191,14 @@ final class ProcessesTest {
   }
 
   /** The worker's process whose log says that. */
-  private ProcessHandle process(Process parent, String said) throws IOException {
+  private ProcessHandle process(Process parent, String printed) throws IOException {
     for (int i = 0; i < 3; i++) {
       Path log = run().resolve("logs").resolve("process-" + i + ".log");
-      if (Files.readString(log).contains(said)) {
+      if (Files.readString(log).contains(printed)) {
         return process(parent, i);
       }
     }
-    throw new AssertionError("no log says: " + said);
+    throw new AssertionError("no log says: " + printed);
   }
 
   private static ProcessHandle process(Process parent, int index) throws IOException {

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The command line in processes of its own, which end with the test whatever it left running. */
+/** Runs the command line in child processes, and kills those left at the end of the test. */
 final class Programs implements AutoCloseable {
   private static final Pattern SHARED = Pattern.compile("/dev/shm/estafette-[^/\\s]+");
 
@@ -17,16 +17,16 @@ final class Programs implements AutoCloseable {
   private final List<Process> started = new ArrayList<>();
 
   /**
-   * @param dir takes what they print
+   * @param dir folder for their output
    */
   Programs(Path dir) {
     this.dir = dir;
   }
 
   /**
-   * One that is not started yet: what it prints goes on at the end of NAME.out.
+   * Prepares a process whose output is appended to NAME.out.
    *
-   * @param jvm flags beside those of every process
+   * @param jvm additional JVM flags
    */
   ProcessBuilder prepare(String name, List<String> jvm, List<String> args) {
     String root = System.getProperty("estafette.root", "..");
@@ -57,7 +57,7 @@ final class Programs implements AutoCloseable {
     return p;
   }
 
-  /** The folders of ours in shared memory that a process has mapped. */
+  /** Estafette's folders in shared memory that a process has mapped. */
   static Set<Path> shared(Process p) throws IOException {
     String maps = Files.readString(Path.of("/proc", Long.toString(p.pid()), "maps"));
     return SHARED
@@ -67,7 +67,7 @@ final class Programs implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  /** Where what it prints is. */
+  /** The output file of a process. */
   Path printed(String name) {
     return dir.resolve(name + ".out");
   }

@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What classes of a user's own can name: the types of {@link #SEEDS}, and whatever their public and
+ * The API visible to users' classes: the types of {@link #SEEDS}, and whatever their public and
  * protected members lead to. A type is a line, and below it each member with its descriptor:
  *
  * <pre>
@@ -31,11 +31,11 @@ import java.util.stream.Stream;
  *   abstract keepsBuffer()Z
  * </pre>
  *
- * <p>{@link #main} prints the list of the class path that it is called with, when there is a new
- * release to be held to.
+ * <p>{@link #main} prints the list of the class path that it is called with, to record a new
+ * release.
  */
 final class PublicApi {
-  /** What docs/bring-your-own.md has users implement, so that nothing may be missing in theirs. */
+  /** Types that users implement (docs/bring-your-own.md); they must gain no abstract methods. */
   static final List<String> IMPLEMENTED =
       List.of(
           "org.estafette.actor.run.ModelProvider",
@@ -52,7 +52,7 @@ final class PublicApi {
           "org.estafette.algorithm.server.Server",
           "org.estafette.algorithm.server.ServerWorker");
 
-  /** What its examples use besides, and the mailbox policies that configurations name. */
+  /** Other types that the examples use, and the mailbox policies that configurations name. */
   private static final List<String> SEEDS =
       List.of(
           "org.estafette.algorithm.Effects",
@@ -118,7 +118,7 @@ final class PublicApi {
       found.put(head(type), members);
       Matcher names = NAMED.matcher(leadsTo);
       while (names.find()) {
-        // A method is printed with its name behind the type's.
+        // A method is printed with its name after the type's.
         for (String n = names.group(); n.contains("."); n = n.substring(0, n.lastIndexOf('.'))) {
           if (exists(n) && seen.add(n)) {
             open.add(n);
@@ -152,7 +152,7 @@ final class PublicApi {
     return true;
   }
 
-  /** Its line: kind, name, and what it is besides. */
+  /** A type's line: kind, name and supertypes. */
   static String head(Class<?> type) {
     return kind(type) + " " + type.getName() + supertypes(type);
   }
@@ -166,7 +166,7 @@ final class PublicApi {
     return open ? "open " + kind : kind;
   }
 
-  /** Those that others can name, with their own. */
+  /** The visible supertypes, transitively. */
   private static String supertypes(Class<?> type) {
     Set<String> names = new TreeSet<>();
     Deque<Class<?>> open = new ArrayDeque<>(List.of(type));
@@ -186,7 +186,7 @@ final class PublicApi {
     return names.isEmpty() ? "" : " : " + String.join(", ", names);
   }
 
-  /** Its public and protected members, with those that it has from types of ours above it. */
+  /** Its public and protected members, including those inherited from our types. */
   static List<Member> members(Class<?> type) {
     List<Member> all = new ArrayList<>();
     for (Constructor<?> c : type.getDeclaredConstructors()) {
@@ -210,7 +210,7 @@ final class PublicApi {
     return all;
   }
 
-  /** A member without the type that has it: inherited ones count. */
+  /** A member without its declaring type, so that inherited ones count. */
   static String line(Class<?> type, Member m) {
     String fixed = Modifier.isStatic(m.getModifiers()) ? "static " : "";
     return switch (m) {
@@ -229,7 +229,7 @@ final class PublicApi {
     return type.describeConstable().map(ClassDesc::descriptorString).orElseThrow();
   }
 
-  /** Whether the type has a body for a method that one above it declares. */
+  /** Whether the type has a body for a method that a supertype declares. */
   private static boolean implemented(Class<?> type, Method m) {
     return members(type).stream()
         .anyMatch(o ->

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Range;
 
-/** Scripts that call commands of commit d8cf15c go on working. */
+/** Scripts that call commands of commit d8cf15c keep working. */
 final class ReleasedCommandLineTest {
   private static List<String> released(String file) throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/released/d8cf15c", file));
@@ -40,7 +40,7 @@ final class ReleasedCommandLineTest {
     assertThat(refused).isEmpty();
   }
 
-  /** Each line is a command, an option or "…" for what stands without one, and how many values. */
+  /** Each line is a command, an option or "…" for positional parameters, and how many values. */
   @Test
   void everyOptionShouldTakeAsManyValuesAsItDid() throws IOException {
     List<String> missing = new ArrayList<>();

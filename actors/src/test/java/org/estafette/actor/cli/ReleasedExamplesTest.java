@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Classes that users have written for commit d8cf15c, for which its own examples stand, compile
- * unchanged. Those that were compiled then run as they are, and bring a run where they brought it.
+ * Classes that users have written for commit d8cf15c, represented by its examples, compile
+ * unchanged. Those that were compiled then run as they are, and give the same results.
  */
 final class ReleasedExamplesTest {
   private static final Path EXAMPLES =
@@ -49,7 +49,7 @@ final class ReleasedExamplesTest {
     assertThat(r.status()).as(r.err()).isZero();
     JsonNode summary = new ObjectMapper().readTree(r.out());
     assertThat(summary.get("model_version").asLong()).isEqualTo(pushes);
-    // Other processors round otherwise, and Lion moves by signs.
+    // Other processors round differently, and Lion moves by signs.
     assertThat(summary.get("validation_loss").asDouble()).isCloseTo(loss, withinPercentage(10));
   }
 
@@ -71,7 +71,7 @@ final class ReleasedExamplesTest {
     run(example, more, pushes, loss);
   }
 
-  /** A graph of ND4J, which takes its time. */
+  /** An ND4J graph, which is slow. */
   @Tag("nightly")
   @Test
   void aGraphShouldRunAsCompiledThen() throws Exception {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Run folders that commit d8cf15c has written open and go on. */
+/** Run folders written by commit d8cf15c can be opened and resumed. */
 final class ReleasedRunsTest {
   private static final Path RUNS = Path.of("src/test/resources/released/d8cf15c/run-folders");
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -56,7 +56,7 @@ final class ReleasedRunsTest {
     return JSON.readTree(call(all.toArray(String[]::new)).out());
   }
 
-  /** The likeliest text is what the release itself said. */
+  /** Greedy decoding gives the same text as in the release. */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -68,7 +68,7 @@ final class ReleasedRunsTest {
         "quantized | line 7: the quick brown fox⏎line fowne⎵⎵⎵⎵⎵⎵⎵⎵",
         "simulated | line 7owne 7: the qine brown the qine brown th",
       })
-  void shouldSayWhatItSaidToTheRelease(String run, String text) throws Exception {
+  void shouldGenerateTheSameTextAsTheRelease(String run, String text) throws Exception {
     assertThat(call("checkpoint", "verify", RUNS.resolve(run).toString()).out()).contains(": ok, ");
     OwnClasses.Result said =
         call(
@@ -85,7 +85,7 @@ final class ReleasedRunsTest {
 
   @ParameterizedTest
   @CsvSource({"async, 27", "sync, 12", "relay, 24", "gossip, 24", "quantized, 37"})
-  void shouldGoOnWhereTheReleaseStopped(String run, long version) throws Exception {
+  void shouldContinueWhereTheReleaseStopped(String run, long version) throws Exception {
     JsonNode before = JSON.readTree(dir.resolve(run).resolve("summary.json").toFile());
     assertThat(before.get("model_version").asLong()).isEqualTo(version);
     JsonNode after = resume("train", run, "--tokens", "71680");
@@ -94,7 +94,7 @@ final class ReleasedRunsTest {
     assertThat(after.get("strategy")).isEqualTo(before.get("strategy"));
     assertThat(after.fieldNames()).toIterable().containsAll(before::fieldNames);
     assertThat(after.at("/pushes/refused")).isEmpty();
-    // A model that begins anew has a loss of 5.5.
+    // An untrained model has a loss of 5.5.
     assertThat(after.get("validation_loss").asDouble())
         .isCloseTo(before.get("validation_loss").asDouble(), within(0.25));
     assertThat(call("checkpoint", "verify", folder(run)).out()).contains(": ok, ");
@@ -106,14 +106,14 @@ final class ReleasedRunsTest {
     }
   }
 
-  /** In virtual time it is the same run, whoever simulates its second half. */
+  /** In virtual time it is the same run, whichever release simulates its second half. */
   @Test
   void aSimulatedRunShouldEndAsInTheRelease() throws Exception {
     JsonNode end = resume("simulate", "simulated");
     assertThat(end.get("model_version").asLong()).isEqualTo(112);
     assertThat(end.get("tokens").asLong()).isEqualTo(200_064);
     assertThat(end.get("seconds").asDouble()).isEqualTo(700);
-    // Other processors round otherwise.
+    // Other processors round differently.
     assertThat(end.get("validation_loss").asDouble()).isCloseTo(0.22547664, within(0.005));
   }
 }

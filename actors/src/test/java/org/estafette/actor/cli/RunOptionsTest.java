@@ -10,30 +10,30 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code --model} proposes holds only where the user has said nothing, by whichever name. */
+/** The defaults of {@code --model} apply only to keys that the user has not set under any alias. */
 final class RunOptionsTest {
   private final RunOptions options = new RunOptions();
 
   @BeforeEach
   void propose() {
-    options.usual = Map.of("model.context", "512", "inner.rate", "0.25");
+    options.defaults = Map.of("model.context", "512", "inner.rate", "0.25");
   }
 
   @Test
-  void whatIsProposedShouldHoldWhereNothingIsSet() {
+  void defaultsShouldApplyIfNothingIsSet() {
     assertThat(options.read(null).model().context()).isEqualTo(512);
     assertThat(options.read(null).inner().rate()).isEqualTo(0.25);
   }
 
   @Test
-  void whatIsSetShouldHold() {
+  void optionsShouldOverrideDefaults() {
     options.set = List.of("model.gpt.context=64", "estafette.inner.rate=0.5");
     assertThat(options.read(null).model().context()).isEqualTo(64);
     assertThat(options.read(null).inner().rate()).isEqualTo(0.5);
   }
 
   @Test
-  void whatAFileSetsShouldHold(@TempDir Path dir) throws Exception {
+  void aFileShouldOverrideDefaults(@TempDir Path dir) throws Exception {
     options.conf =
         Files.writeString(
             dir.resolve("run.conf"), "estafette { model.gpt.context = 64, inner.rate = 0.5 }");

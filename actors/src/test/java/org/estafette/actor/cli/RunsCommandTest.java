@@ -4,10 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -45,15 +42,9 @@ final class RunsCommandTest {
   }
 
   private static String call(String... args) {
-    PrintStream out = System.out;
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    try {
-      System.setOut(new PrintStream(said, true, StandardCharsets.UTF_8));
-      assertThat(Main.execute(args)).isZero();
-      return said.toString(StandardCharsets.UTF_8);
-    } finally {
-      System.setOut(out);
-    }
+    OwnClasses.Result result = OwnClasses.call(args);
+    assertThat(result.status()).isZero();
+    return result.out();
   }
 
   private List<String> names(String... more) {
@@ -82,7 +73,7 @@ final class RunsCommandTest {
   }
 
   @Test
-  void shouldListARunWhateverOfItIsBroken() throws IOException {
+  void shouldListRunsWithCorruptFiles() throws IOException {
     Files.writeString(runs.resolve("async/summary.json"), "{\"tok");
     Files.writeString(runs.resolve("sync/config.conf"), "x = {");
     Files.delete(runs.resolve("gossip/summary.json"));
@@ -113,14 +104,14 @@ final class RunsCommandTest {
   }
 
   @Test
-  void shouldTellWhichRunGoesOn() throws IOException {
+  void shouldMarkTheActiveRun() throws IOException {
     new ManagementFile("1", "http://127.0.0.1:1", ProcessHandle.current().pid(), null, "u", null)
         .write(runs.resolve("sync"));
     assertThat(call("runs", runs.toString())).containsPattern("sync +running at 100 %");
   }
 
   @Test
-  void shouldSayWhereThereAreNone() throws IOException {
+  void shouldReportThatThereAreNoRuns() throws IOException {
     Path none = Files.createDirectory(runs.resolve("none"));
     assertThat(call("runs", none.toString())).startsWith("no runs in " + none);
     assertThat(call("runs", "--json", none.toString()).strip()).isEqualTo("[ ]");

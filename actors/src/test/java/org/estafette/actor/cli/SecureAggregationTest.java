@@ -34,7 +34,7 @@ class SecureAggregationTest {
     assertThat(result.status()).as(result.err()).isZero();
     Summary summary = Summary.read(dir.resolve("run/summary.json"));
     assertThat(summary.pushes().refused()).isEmpty();
-    // A uniform guess has 5.55 nats; the rest of a mask would give far more.
+    // A uniform guess has 5.55 nats; a leftover mask would give far more.
     assertThat(summary.validationLoss()).isLessThan(4.5);
     assertThat(Objects.requireNonNull(summary.workerLosses()).each()).hasSize(3);
   }

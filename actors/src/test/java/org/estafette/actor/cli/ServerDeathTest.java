@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The process that has the server dies, as by kill -9, and another goes on. */
+/** The server's process dies, as with kill -9, and another takes over. */
 @Tag("process")
 @Timeout(300)
 final class ServerDeathTest {
@@ -49,9 +49,9 @@ final class ServerDeathTest {
   }
 
   /**
-   * @param halts where the processes with the server die, one after the other
+   * @param crashPoints crash points of the successive server processes
    */
-  private Process train(String halts, String tokens, String... more) throws IOException {
+  private Process train(String crashPoints, String tokens, String... more) throws IOException {
     budget = Long.parseLong(tokens);
     List<String> all = new ArrayList<>(List.of(more));
     TinyRuns.settings(
@@ -71,16 +71,16 @@ final class ServerDeathTest {
             "cluster.failure-detection",
             "quick")
         .forEach((k, v) -> all.addAll(List.of("--set", k + "=" + v)));
-    return trainAsIs(halts, all);
+    return trainAsIs(crashPoints, all);
   }
 
-  /** Without settings of a run of its own. What is for people and what is not go to two files. */
-  private Process trainAsIs(String halts, List<String> more) throws IOException {
+  /** Adds no run settings. Standard output and standard error go to separate files. */
+  private Process trainAsIs(String crashPoints, List<String> more) throws IOException {
     List<String> args =
         new ArrayList<>(List.of("train", "--plain", "--out", run().toString(), "--processes"));
     args.addAll(more);
     ProcessBuilder train =
-        programs.prepare("all", List.of("-D" + CrashInjection.PROPERTY + "=" + halts), args);
+        programs.prepare("all", List.of("-D" + CrashInjection.PROPERTY + "=" + crashPoints), args);
     if (more.contains("--json")) {
       train.redirectErrorStream(false).redirectError(train.redirectOutput());
       train.redirectOutput(json().toFile());
@@ -106,7 +106,7 @@ final class ServerDeathTest {
     return programs.output("all");
   }
 
-  /** The media driver's directory, which the processes with the server are told of. */
+  /** The media driver's directory, as passed to the server processes. */
   private static Path driver(Process p) throws IOException {
     for (ProcessHandle child : p.descendants().toList()) {
       Path cmdline = Path.of("/proc", Long.toString(child.pid()), "cmdline");
@@ -144,8 +144,8 @@ final class ServerDeathTest {
         .toList();
   }
 
-  /** What successors said they went on with, by epoch, held to the manifests. */
-  private Map<Long, Long> assertTakenUpAsSaved() throws IOException {
+  /** Compares the state that each successor logged with the checkpoint's manifest. */
+  private Map<Long, Long> assertRestoredAsSaved() throws IOException {
     Map<Long, Long> versions = new TreeMap<>();
     for (Metric metric : MetricsLog.read(run().resolve("metrics.jsonl"))) {
       Matcher m = GOES_ON.matcher(metric instanceof Metric.RunEvent e ? e.text() : "");
@@ -168,7 +168,7 @@ final class ServerDeathTest {
     return versions;
   }
 
-  /** From where the last server went on, each accepted push made one version: none was lost. */
+  /** Since the last takeover, each accepted push made one version: none was lost. */
   private void assertEachPushMadeAVersion() throws IOException {
     long version = 0;
     for (Metric metric : MetricsLog.read(run().resolve("metrics.jsonl"))) {
@@ -185,11 +185,11 @@ final class ServerDeathTest {
 
   @Test
   @Tag("nightly")
-  void shouldGoOnWithTheServerOfAnotherProcessWhenOneIsKilledWithinAnApply() throws Exception {
+  void shouldContinueWithTheServerOfAnotherProcessWhenOneIsKilledWithinAnApply() throws Exception {
     Process p = train("applied:20", "40000", "--standby");
     finishes(p);
     assertThat(output()).contains("server-0").contains("ended with status 137");
-    assertThat(assertTakenUpAsSaved()).as(output()).containsOnlyKeys(2L);
+    assertThat(assertRestoredAsSaved()).as(output()).containsOnlyKeys(2L);
     assertEachPushMadeAVersion();
   }
 
@@ -210,24 +210,24 @@ final class ServerDeathTest {
         "claimed",
       })
   @Tag("nightly")
-  void shouldGoOnWhereverTheServerIsKilled(String place) throws Exception {
+  void shouldContinueWhereverTheServerIsKilled(String place) throws Exception {
     finishes(train(place, "80000", "--standby"));
     assertThat(output()).as("halted").contains("halted at " + place.replaceFirst(":.*", ""));
-    assertTakenUpAsSaved();
+    assertRestoredAsSaved();
     assertEachPushMadeAVersion();
   }
 
   @Test
   @Tag("nightly")
-  void shouldGoOnWhenSuccessorsAreKilledTooAndNobodyStandsBy() throws Exception {
+  void shouldContinueWhenSuccessorsAreKilledTooAndNobodyStandsBy() throws Exception {
     finishes(train("applied:20,restored,claimed,applied:15", "80000", "--standby", "0"));
-    assertThat(assertTakenUpAsSaved()).as(output()).containsKeys(2L, 4L, 5L);
+    assertThat(assertRestoredAsSaved()).as(output()).containsKeys(2L, 4L, 5L);
     assertEachPushMadeAVersion();
   }
 
   @Test
   @Tag("nightly")
-  void shouldGoOnWhenTheMediaDriverIsTakenAway() throws Exception {
+  void shouldContinueWhenTheMediaDriverIsTakenAway() throws Exception {
     Process p = train("", "300000", "--standby");
     await()
         .atMost(Duration.ofSeconds(90))
@@ -237,12 +237,12 @@ final class ServerDeathTest {
     Path driver = driver(p);
     IoUtil.delete(driver.toFile(), false);
     finishes(p, driver);
-    assertThat(output()).contains("is gone; it starts anew");
-    assertTakenUpAsSaved();
+    assertThat(output()).contains("is gone; restarting it");
+    assertRestoredAsSaved();
     assertEachPushMadeAVersion();
   }
 
-  /** Of the child with that role; null while there is none. */
+  /** The child with that role; null while there is none. */
   private static @Nullable ProcessHandle host(Process p, String role) throws IOException {
     for (ProcessHandle child : p.descendants().toList()) {
       Path cmdline = Path.of("/proc", Long.toString(child.pid()), "cmdline");
@@ -265,7 +265,7 @@ final class ServerDeathTest {
   @Test
   @Tag("nightly")
   void shouldEndAServerThatWasFrozenWhileAnotherTookOver() throws Exception {
-    // Enough of them that the run goes on until the one that was frozen has ended.
+    // Enough for the run to outlast the frozen server.
     Process p = train("", "600000", "--standby", "--set", "workers.speeds=[0.1]");
     await()
         .atMost(Duration.ofSeconds(120))
@@ -278,17 +278,17 @@ final class ServerDeathTest {
     assertThat(output())
         .contains("epoch=1 (expected 2): another server has taken this run over")
         .contains("server-0 (pid " + frozen.pid() + ") ended with status 7");
-    assertThat(assertTakenUpAsSaved()).containsOnlyKeys(2L);
+    assertThat(assertRestoredAsSaved()).containsOnlyKeys(2L);
     assertEachPushMadeAVersion();
   }
 
   @Test
   @Tag("nightly")
-  void shouldGoOnAmongProcessesWithKeys() throws Exception {
+  void shouldContinueAmongProcessesWithKeys() throws Exception {
     Path keys = dir.resolve("keys");
     KeyFolderGenerator.create(keys, List.of(), 9, false);
     finishes(train("applied:20", "80000", "--standby", "--keys", keys.toString()));
-    assertThat(assertTakenUpAsSaved()).as(output()).containsOnlyKeys(2L);
+    assertThat(assertRestoredAsSaved()).as(output()).containsOnlyKeys(2L);
     assertEachPushMadeAVersion();
   }
 
@@ -305,19 +305,19 @@ final class ServerDeathTest {
         .as("what is for people goes elsewhere")
         .noneMatch(line -> line.contains("goes on from") || line.contains("ended with status"));
     assertThat(output()).contains("epoch 2 goes on from").contains("ended with status 137");
-    assertThat(assertTakenUpAsSaved()).as(output()).containsOnlyKeys(2L);
+    assertThat(assertRestoredAsSaved()).as(output()).containsOnlyKeys(2L);
   }
 
   @Test
   @Tag("nightly")
-  void shouldResumeARunThatWasInterruptedAndGoOnWhenItsServerDiesAgain() throws Exception {
+  void shouldResumeARunThatWasInterruptedAndContinueWhenItsServerDiesAgain() throws Exception {
     Process p = train("applied:10", "80000", "--standby", "--set", "workers.speeds=[0.2]");
     await().atMost(Duration.ofSeconds(120)).until(() -> recorded("server of epoch 2 goes on"));
     signal("-TERM", p.toHandle());
     assertThat(p.waitFor(90, TimeUnit.SECONDS)).as(output()).isTrue();
     assertThat(p.exitValue()).as(output()).isEqualTo(130);
     finishes(trainAsIs("applied:3", List.of("--standby", "--resume")));
-    assertThat(assertTakenUpAsSaved()).as(output()).containsOnlyKeys(2L, 3L, 4L);
+    assertThat(assertRestoredAsSaved()).as(output()).containsOnlyKeys(2L, 3L, 4L);
     assertEachPushMadeAVersion();
   }
 }

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A plain {@code train}, which nobody starts again, is killed, and a node that was started with
- * {@code --standby} goes on: the way over machines, here on one.
+ * An unsupervised {@code train} is killed, and a node that was started with {@code --standby} takes
+ * over: failover across machines, tested on one.
  */
 @Tag("process")
 @Tag("nightly")
@@ -84,11 +84,11 @@ final class StandbyNodeTest {
     return p.exitValue();
   }
 
-  private void goesOnAfterTheDeath(List<String> coordinators, String... more) throws Exception {
+  private void assertFailover(List<String> coordinators, String... more) throws Exception {
     int here = freePort();
     int there = freePort();
     List<String> quick = new ArrayList<>(List.of(more));
-    // Busy cores are no death.
+    // Busy cores must not look like a failure.
     quick.addAll(
         List.of(
             "--set",
@@ -182,7 +182,7 @@ final class StandbyNodeTest {
     }
   }
 
-  /** From where the successor went on, each accepted push made one version: none was lost. */
+  /** Since the takeover, each accepted push made one version: none was lost. */
   private void assertEachPushMadeAVersion() throws IOException {
     long version = 0;
     for (String line : metrics()) {
@@ -202,24 +202,24 @@ final class StandbyNodeTest {
   }
 
   @Test
-  void shouldGoOnWhenAPlainTrainIsKilled() throws Exception {
-    goesOnAfterTheDeath(List.of());
+  void shouldContinueWhenAPlainTrainIsKilled() throws Exception {
+    assertFailover(List.of());
   }
 
   /**
-   * As when the whole machine dies: with the launcher go its server and the one beside it. The
-   * cluster ends with its oldest node, and the standby node begins another.
+   * As when the whole machine dies: the launcher, its server and its standby process die together.
+   * The cluster ends with its oldest node, and the standby node begins another.
    */
   @Test
-  void shouldGoOnWhenALauncherWithItsServersIsKilled() throws Exception {
-    goesOnAfterTheDeath(List.of("--processes", "--standby"));
-    assertThat(output("standby")).contains("no sign of life for ", "the run goes on here");
+  void shouldContinueWhenALauncherWithItsServersIsKilled() throws Exception {
+    assertFailover(List.of("--processes", "--standby"));
+    assertThat(output("standby")).contains("no heartbeat for ", "the run continues here");
   }
 
   @Test
-  void shouldGoOnAmongNodesWithKeys() throws Exception {
+  void shouldContinueAmongNodesWithKeys() throws Exception {
     Path keys = dir.resolve("keys");
     KeyFolderGenerator.create(keys, List.of(), 9, false);
-    goesOnAfterTheDeath(List.of(), "--keys", keys.toString());
+    assertFailover(List.of(), "--keys", keys.toString());
   }
 }

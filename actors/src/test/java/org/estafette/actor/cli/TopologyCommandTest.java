@@ -4,41 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.estafette.actor.cli.OwnClasses.Result;
 import org.estafette.actor.cli.topology.GraphRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code estafette topology} prints, writes and returns. */
 final class TopologyCommandTest {
-  private record Result(int status, String out, String err) {}
 
   private static Result call(String... args) {
-    PrintStream out = System.out;
-    PrintStream err = System.err;
-    ByteArrayOutputStream o = new ByteArrayOutputStream();
-    ByteArrayOutputStream e = new ByteArrayOutputStream();
-    try {
-      System.setOut(new PrintStream(o, true, StandardCharsets.UTF_8));
-      System.setErr(new PrintStream(e, true, StandardCharsets.UTF_8));
-      String[] all = new String[args.length + 1];
-      all[0] = "topology";
-      System.arraycopy(args, 0, all, 1, args.length);
-      int status = Main.execute(all);
-      return new Result(
-          status, o.toString(StandardCharsets.UTF_8), e.toString(StandardCharsets.UTF_8));
-    } finally {
-      System.setOut(out);
-      System.setErr(err);
-    }
+    return OwnClasses.call(
+        Stream.concat(Stream.of("topology"), Stream.of(args)).toArray(String[]::new));
   }
 
   @Test
-  void shouldTellWhatARingDoesAndDrawIt() {
+  void shouldReportWhatARingDoesAndDrawIt() {
     Result r = call("ring", "--n", "8");
     assertThat(r.status()).as(r.err()).isZero();
     assertThat(r.out())
@@ -53,7 +36,7 @@ final class TopologyCommandTest {
   }
 
   @Test
-  void shouldTellTheDelaysOfATree() {
+  void shouldReportTheDelaysOfATree() {
     Result r = call("chain", "--n", "8");
     assertThat(r.out())
         .containsPattern("τ_max +6 .*overlapped 7")
@@ -124,7 +107,7 @@ final class TopologyCommandTest {
   }
 
   @Test
-  void shouldReturnTwoForWhatCannotBe() {
+  void shouldReturnTwoForAnImpossibleGraph() {
     assertThat(call("rinng").status()).isEqualTo(ExitStatus.USAGE.code()).isEqualTo(2);
     assertThat(call("rinng").err()).contains("estafette:").contains("did you mean ring?");
     assertThat(call("hypercube", "--n", "12").err()).contains("power of two");
@@ -135,7 +118,7 @@ final class TopologyCommandTest {
   }
 
   @Test
-  void shouldNameTheLineOfAnEdgeThatIsNone(@TempDir Path dir) throws Exception {
+  void shouldNameTheLineOfAnInvalidEdge(@TempDir Path dir) throws Exception {
     Path edges = Files.writeString(dir.resolve("links.txt"), "0 1\nnonsense\n");
     Result r = call("edges", "--edges", edges.toString());
     assertThat(r.status()).isEqualTo(2);

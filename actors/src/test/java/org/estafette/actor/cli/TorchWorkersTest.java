@@ -120,7 +120,7 @@ final class TorchWorkersTest {
   }
 
   @Test
-  void aCheckpointShouldBeWorthTheSameInANewProcess() throws Exception {
+  void aCheckpointShouldScoreTheSameInANewProcess() throws Exception {
     Path text = TinyRuns.text(dir);
     List<String> options = new ArrayList<>(SMALL);
     options.addAll(List.of("--data", text.toString()));
@@ -145,7 +145,7 @@ final class TorchWorkersTest {
   }
 
   @Test
-  void anAdapterShouldTravelAlone() throws Exception {
+  void onlyTheAdapterShouldBeExchanged() throws Exception {
     String run = dir.resolve("run").toString();
     finish(
         "train",

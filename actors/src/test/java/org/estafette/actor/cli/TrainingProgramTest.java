@@ -86,7 +86,7 @@ final class TrainingProgramTest {
   }
 
   @Test
-  void shouldTrainWhatTheFirstProcessBringsAndGoOnFromThere() throws Exception {
+  void shouldTrainAndResumeTheModelOfTheFirstProcess() throws Exception {
     List<String> program = Python.example("protocol.py");
     String out = run().toString();
     OwnClasses.Result first = call(program, "train", "--plain", "--out", out, "--tokens", "4000");
@@ -99,7 +99,7 @@ final class TrainingProgramTest {
     assertThat(saved().get(0)).isCloseTo(3, offset(0.05));
     assertThat(saved().get(Layout.ALIGNMENT)).isCloseTo(1, offset(0.05));
 
-    // Without its program the run has nobody who can train.
+    // Without its program the run cannot train.
     assertThat(OwnClasses.call(dir, "train", "--resume", "--out", out).status())
         .isEqualTo(ExitStatus.USAGE.code());
 

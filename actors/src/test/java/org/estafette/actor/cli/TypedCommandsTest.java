@@ -110,7 +110,7 @@ final class TypedCommandsTest {
   }
 
   @Test
-  void aRunShouldGoOnWithOtherWorkersAndAFailedStartShouldChangeNothing() throws Exception {
+  void aRunShouldContinueWithOtherWorkersAndAFailedStartShouldChangeNothing() throws Exception {
     Path config = run.resolve("config.conf");
     String before = Files.readString(config);
     String[] resume = {"train", "--plain", "--resume", "--out", run.toString(), "--tokens", "3e3"};
@@ -127,7 +127,7 @@ final class TypedCommandsTest {
   }
 
   @Test
-  void aRunWithoutACheckpointShouldSayHowToGoOn() throws Exception {
+  void aRunWithoutACheckpointShouldSayHowToContinue() throws Exception {
     Path empty = Files.createDirectories(dir.resolve("empty"));
     Files.copy(run.resolve("config.conf"), empty.resolve("config.conf"));
     OwnClasses.Result r = call("train", "--resume", "--out", empty.toString());
@@ -137,7 +137,7 @@ final class TypedCommandsTest {
         .contains("estafette train " + empty.resolve("config.conf"));
   }
 
-  /** It would go on for ever: no push is accepted, and only those count. */
+  /** It would run forever: no push is accepted, and only accepted ones use up the budget. */
   @ParameterizedTest
   @ValueSource(strings = {"train", "simulate"})
   void aRunWhoseWorkersAllDivergeShouldEndAndSayWhy(String command) throws Exception {

@@ -16,15 +16,15 @@ import org.estafette.memory.Layout;
 
 /**
  * A tiny GPT whose steps are counted under the option {@code counter}. The thread that the option
- * {@code fails} names cannot take its tenth. Steps of threads whose names begin with the option
- * {@code holds} wait from their number {@code hold-from} of all on, until {@link #release}.
+ * {@code fails} names fails at its tenth step. Steps of threads whose names begin with the option
+ * {@code holds} block once the total reaches {@code hold-from}, until {@link #release}.
  */
 public final class CountingModel implements ModelProvider {
   private static final Map<String, AtomicLong> STEPS = new ConcurrentHashMap<>();
 
   private static final Map<String, CountDownLatch> HELD = new ConcurrentHashMap<>();
 
-  /** Steps wait no more. */
+  /** Unblocks the steps. */
   public static void release(String counter) {
     held(counter).countDown();
   }

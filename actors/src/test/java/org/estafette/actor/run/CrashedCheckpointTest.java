@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A simulation whose process dies before some step of its second checkpoint goes on, from the one
- * that a restart finds, to the same end, bit for bit: parameters, momentum and buffer, counter, and
- * which pushes were applied.
+ * A simulation whose process dies before some step of its second checkpoint resumes from the
+ * checkpoint that a restart finds and reaches the same result, bit for bit: parameters, momentum
+ * and buffer, counter, and which pushes were applied.
  */
 @Tag("nightly")
 @Timeout(600)
@@ -33,7 +33,7 @@ final class CrashedCheckpointTest {
     private static final long serialVersionUID = 1;
   }
 
-  /** All of a server that must be the same at the end. */
+  /** The server state that must be the same at the end. */
   private record End(
       Map<String, String> vectors,
       long version,

@@ -11,10 +11,7 @@ import org.estafette.actor.record.Metric;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What a run under faults promises, whatever carries it out: the simulator and the actors have one
- * subclass each.
- */
+/** The guarantees of a run under faults. The simulator and the actors have one subclass each. */
 public abstract class FaultyRuns {
   private static final int STEPS = 400;
 
@@ -25,7 +22,7 @@ public abstract class FaultyRuns {
    * A run that has ended.
    *
    * @param metrics all lines
-   * @param now where it stood
+   * @param now the final snapshot
    * @param finished whether it used up its budget
    */
   public record Ended(List<Metric> metrics, RunMonitor.Snapshot now, boolean finished) {
@@ -90,7 +87,7 @@ public abstract class FaultyRuns {
             "20");
     assertThat(ended.faults("began").map(Metric.FaultRecord::kind))
         .containsExactlyInAnyOrder("lose", "duplicate", "reorder", "delay", "corrupt");
-    // Where a fault outlives its run, what it did is told when the run ends.
+    // If a fault outlives its run, its effect is reported when the run ends.
     assertThat(ended.faults("ended").filter(f -> f.met() > 0).map(Metric.FaultRecord::kind))
         .containsExactlyInAnyOrder("lose", "duplicate", "reorder", "delay", "corrupt");
     assertThat(
@@ -102,7 +99,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldCountEachRoundOnceWhereWorkersGoOnWhileTheirPushesTravel() throws Exception {
+  void shouldCountEachRoundOnceWhereWorkersContinueWhileTheirPushesTravel() throws Exception {
     Ended ended =
         run(
             """
@@ -124,7 +121,7 @@ public abstract class FaultyRuns {
                 .filter(p -> p.outcome() == Metric.Outcome.REFUSED)
                 .map(Metric.PushRecord::reason))
         .anyMatch(reason -> reason.contains("not_finite"));
-    // What followed a push that could not be used was for nothing, and is told.
+    // Steps taken after an unusable push are reported as wasted.
     assertThat(ended.metrics())
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e
@@ -134,7 +131,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldGoOnWithAnotherWorkerWhereOneIsKilledAtAVersion() throws Exception {
+  void shouldContinueWithAnotherWorkerWhereOneIsKilledAtAVersion() throws Exception {
     Ended ended = run("list = [{ kind = kill, who = worker-1, at-version = 5, downtime = 20ms }]");
     assertThat(ended.faults("began"))
         .singleElement()
@@ -150,7 +147,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldRefuseWhatIsNoNumberAndGoOnWithTheOthers() throws Exception {
+  void shouldRefuseNanPushesAndContinueWithTheOthers() throws Exception {
     Ended ended =
         run(
             "list = [{ kind = poison, who = worker-0, venom = nan, at-version = 1, seconds = 1s"
@@ -166,7 +163,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldGoOnWhereOneWorkerIsFrozenAndOneIsSlowAndAPartitionHeals() throws Exception {
+  void shouldContinueWhereOneWorkerIsFrozenAndOneIsSlowAndAPartitionHeals() throws Exception {
     Ended ended =
         run(
             """
@@ -183,7 +180,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldSayPlainlyWhatItCannotBringAbout() throws Exception {
+  void shouldReportFaultsThatCannotBeInjected() throws Exception {
     Ended ended =
         run(
             """

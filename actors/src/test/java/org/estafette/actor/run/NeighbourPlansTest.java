@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs without a server: what is refused before anything is started, and what is said. */
+/** Runs without a server: errors and warnings at startup. */
 final class NeighbourPlansTest {
   @TempDir Path dir;
 
@@ -169,10 +169,10 @@ final class NeighbourPlansTest {
         "gossip | relay.mix=0.3 | relay.mix | strategy = relay",
         "gossip | gossip.averagings=3 | gossip.averagings | gossip.method = sgp",
         "async | topology.kind=ring | topology.kind | strategy = relay or gossip",
-        "async | strategy-options.a=1 | strategy-options.a | of one's own",
+        "async | strategy-options.a=1 | strategy-options.a | a custom strategy",
         "sync | grace.window=1s | grace.window | strategy = async",
       })
-  void shouldTellOfKeysThatDoNothing(String strategy, String set, String key, String needs)
+  void shouldWarnOfUnusedKeys(String strategy, String set, String key, String needs)
       throws Exception {
     List<String> settings = new ArrayList<>(List.of("strategy", strategy, "workers.count", "4"));
     for (String setting : set.split(" ")) {

@@ -178,7 +178,7 @@ final class RunFactoryTest {
     "model.gpt.heads, 3, heads",
     "device, gpu7, estafette.device",
   })
-  void shouldSayWhatTheConfigurationNamesThatThereIsNot(String key, String value, String message) {
+  void shouldReportUnknownNamesInTheConfiguration(String key, String value, String message) {
     String kind = key.startsWith("data.images") ? "images" : "text";
     String section = key.replaceFirst("^(model|data).*", "$1.kind");
     assertThatThrownBy(() ->

@@ -23,7 +23,7 @@ public final class TinyRuns {
     return Files.writeString(dir.resolve("tiny.txt"), text);
   }
 
-  /** What makes the model tiny and the mailboxes, channels and checkpoints quick. */
+  /** Settings that make the model tiny and the mailboxes, channels and checkpoints quick. */
   public static Map<String, String> settings(Path text, String... more) {
     Map<String, String> s = new LinkedHashMap<>();
     s.put("data.path", text.toString());
@@ -39,7 +39,7 @@ public final class TinyRuns {
     s.put("evaluation.batches", "4");
     s.put("channel.term", "512KiB");
     s.put("akka.loglevel", "WARNING");
-    // A cluster of one node asks nobody to take its server over; it need not wait a second for it.
+    // A one-node cluster has no singleton hand-over to wait for at shutdown.
     s.put("akka.cluster.singleton.hand-over-retry-interval", "200ms");
     for (int i = 0; i < more.length; i += 2) {
       s.put(more[i], more[i + 1]);

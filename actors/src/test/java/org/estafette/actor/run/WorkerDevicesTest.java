@@ -33,7 +33,7 @@ class WorkerDevicesTest {
   }
 
   @Test
-  void aDeviceThatIsNotThereShouldBeAConfigurationsError() {
+  void aMissingDeviceShouldBeAConfigurationError() {
     assertThatThrownBy(() -> open("cuda:999", ComputePrecision.FLOAT32))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith("estafette.device: device=cuda:999: ");

@@ -20,7 +20,7 @@ final class FencedMetricsTest {
   }
 
   @Test
-  void shouldHandOnNothingOnceAnotherHasTakenOverWhileThisProcessStoodStill() throws Exception {
+  void shouldDropMetricsAfterATakeoverDuringAFreeze() throws Exception {
     List<Metric> lines = new ArrayList<>();
     FencedMetrics own = new FencedMetrics(dir, () -> nanos, lines::add);
     FencingEpochs.claim(dir, 1, "this one", 9);
@@ -35,7 +35,7 @@ final class FencedMetricsTest {
   }
 
   @Test
-  void shouldWriteBehindWhatASuccessorHasWrittenNeverOverIt() throws Exception {
+  void shouldNeverOverwriteTheLinesOfASuccessor() throws Exception {
     Path file = dir.resolve("metrics.jsonl");
     try (MetricsLog former = MetricsLog.open(file)) {
       former.append(note("former"));

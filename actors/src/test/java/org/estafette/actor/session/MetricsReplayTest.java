@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class MetricsReplayTest {
   @Test
-  void shouldGiveWhatTheLogGivesAtOnce(@TempDir Path dir) throws Exception {
+  void shouldMatchTheInMemoryReference(@TempDir Path dir) throws Exception {
     for (int seed = 0; seed < 30; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       Path file = dir.resolve(seed + ".jsonl");

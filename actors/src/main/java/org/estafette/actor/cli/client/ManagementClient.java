@@ -30,29 +30,31 @@ import org.jspecify.annotations.Nullable;
 public final class ManagementClient implements AutoCloseable {
   private static final String RUN = "/estafette/run";
 
-  /** The server answers commands within a minute, possibly only to say that the work goes on. */
+  /**
+   * The server answers commands within a minute, possibly only to say that they are still running.
+   */
   private static final Duration TIMEOUT = Duration.ofSeconds(75);
 
   /** The server sends a heartbeat every ten seconds. */
-  private static final Duration SILENCE = Duration.ofSeconds(30);
+  private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
   private final ManagementTarget target;
-  private final Duration silence;
+  private final Duration idleTimeout;
   private final HttpClient http;
-  private boolean known;
+  private boolean identified;
 
   /** A client of {@code target}. */
   public ManagementClient(ManagementTarget target) {
-    this(target, SILENCE);
+    this(target, IDLE_TIMEOUT);
   }
 
   /**
-   * @param silence after which a stream of events counts as broken
+   * @param idleTimeout after which an event stream is considered dead
    */
-  ManagementClient(ManagementTarget target, Duration silence) {
+  ManagementClient(ManagementTarget target, Duration idleTimeout) {
     this.target = target;
-    this.silence = silence;
-    this.known = target.run() == null;
+    this.idleTimeout = idleTimeout;
+    this.identified = target.run() == null;
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .connectTimeout(Duration.ofSeconds(5))
@@ -108,28 +110,29 @@ public final class ManagementClient implements AutoCloseable {
       // Reported below.
     }
     throw new UnreachableException(
-        where() + " answers what cannot be read; is it the management of an Estafette node?");
+        where()
+            + " sent an unreadable response; is it the management endpoint of an Estafette node?");
   }
 
   /** Checks that the expected run answers: another process may use the port by now. */
   private void identify() throws InterruptedException {
-    if (known) {
+    if (identified) {
       return;
     }
-    String there =
+    String actualRun =
         read(send(request(RUN).timeout(TIMEOUT).GET().build()), JsonNode.class)
             .path("run")
             .asText();
-    if (!there.equals(target.run())) {
+    if (!actualRun.equals(target.run())) {
       throw new UnreachableException(
           where()
               + " has "
-              + (there.isEmpty() ? "no run" : "run " + there)
+              + (actualRun.isEmpty() ? "no run" : "run " + actualRun)
               + " (expected "
               + target.run()
-              + ", which is over then); name a run that goes on with --run DIR or --url URL");
+              + ", which must have ended); select an active run with --run DIR or --url URL");
     }
-    known = true;
+    identified = true;
   }
 
   /**
@@ -152,8 +155,8 @@ public final class ManagementClient implements AutoCloseable {
       throw new UnreachableException(
           "the stream of events was cut off by "
               + where()
-              + " while the run goes on: this reader was too slow; --after ID goes on after an"
-              + " event");
+              + " while the run is still active: this reader was too slow; --after ID continues"
+              + " after an event");
     }
   }
 
@@ -169,7 +172,7 @@ public final class ManagementClient implements AutoCloseable {
           throw refusal(
               answer.statusCode(), in.lines().reduce("", (a, b) -> a + b), request.uri().getPath());
         }
-        pass(
+        forwardLines(
             in,
             l -> {
               begun.set(true);
@@ -185,16 +188,19 @@ public final class ManagementClient implements AutoCloseable {
   }
 
   /** Reads on a separate thread, because a read from a lost peer would block for ever. */
-  private void pass(BufferedReader in, Consumer<String> line)
+  private void forwardLines(BufferedReader in, Consumer<String> line)
       throws IOException, InterruptedException {
     BlockingQueue<Read> lines = new ArrayBlockingQueue<>(256);
     Thread reader = Thread.ofVirtual().start(() -> readInto(in, lines));
     try {
       while (true) {
-        Read next = lines.poll(silence.toMillis(), TimeUnit.MILLISECONDS);
+        Read next = lines.poll(idleTimeout.toMillis(), TimeUnit.MILLISECONDS);
         if (next == null) {
           throw new UnreachableException(
-              where() + " is silent for " + silence.toSeconds() + " s; is its machine gone?");
+              where()
+                  + " has been silent for "
+                  + idleTimeout.toSeconds()
+                  + " s; is its machine gone?");
         }
         if (next.failure() != null) {
           throw next.failure();
@@ -263,7 +269,7 @@ public final class ManagementClient implements AutoCloseable {
                   + " asks for a password: name the cluster's keys with --keys DIR, or a file with"
                   + " --password-file, or set ESTAFETTE_PASSWORD or ESTAFETTE_PASSWORD_FILE"
               : where()
-                  + " does not know user "
+                  + " rejected user "
                   + target.user()
                   + " with this password (expected those of estafette.management, or of the keys"
                   + " that the node has)");
@@ -280,7 +286,11 @@ public final class ManagementClient implements AutoCloseable {
       // Not the JSON of an Estafette node; reported below.
     }
     return new RefusedException(
-        where() + path + " answers " + status + "; is it the management of an Estafette node?");
+        where()
+            + path
+            + " answers "
+            + status
+            + "; is it the management endpoint of an Estafette node?");
   }
 
   private UnreachableException unreachable(IOException e) {
@@ -291,7 +301,7 @@ public final class ManagementClient implements AutoCloseable {
     }
     if (e instanceof ConnectException || e.getCause() instanceof ConnectException) {
       return new UnreachableException(
-          "nobody answers at "
+          "nothing is listening at "
               + where()
               + "; is the run over? `estafette train` prints where its dashboard is");
     }
@@ -299,30 +309,32 @@ public final class ManagementClient implements AutoCloseable {
       return new UnreachableException("no answer from " + where() + " in time");
     }
     return new UnreachableException(
-        "the talk with "
+        "the connection to "
             + where()
-            + " broke off: "
+            + " failed: "
             + e.getMessage()
-            + ("http".equals(target.url().getScheme()) ? " (a node with keys wants https)" : ""));
+            + ("http".equals(target.url().getScheme())
+                ? " (a node with keys requires https)"
+                : ""));
   }
 
   private String untrusted(Throwable t) {
     if (String.valueOf(t.getMessage()).contains("Unsupported or unrecognized SSL message")) {
-      return where() + " speaks no TLS (expected http:// there)";
+      return where() + " does not use TLS (expected http:// there)";
     }
     return target.keys() == null
         ? where()
-            + " shows a certificate that this machine does not trust, as one made by `estafette"
-            + " keys create` is: name the cluster's keys with --keys DIR"
+            + " presents a certificate that this machine does not trust, such as one from"
+            + " `estafette keys create`: name the cluster's keys with --keys DIR"
         : where()
-            + " shows a certificate that the authority in "
+            + " presents a certificate that the authority in "
             + target.keys().path()
-            + " did not make, or made for another host: "
+            + " did not issue, or issued for another host: "
             + t.getMessage();
   }
 
   private String where() {
-    return target.url() + target.found();
+    return target.url() + target.origin();
   }
 
   @Override

@@ -65,13 +65,13 @@ public record ManagementFile(
           in(folder)
               + " is not what `estafette train` writes: "
               + e.getOriginalMessage()
-              + " (remove it, and name the management with --url URL)");
+              + " (remove it, and give the endpoint with --url URL)");
     }
     if (file == null || file.url() == null || file.user() == null) {
       throw new ConfigException(
           in(folder)
-              + " names no url and user (expected what `estafette train` writes; remove it, and"
-              + " name the management with --url URL)");
+              + " lacks url or user (expected what `estafette train` writes; remove it, and"
+              + " give the endpoint with --url URL)");
     }
     return file;
   }
@@ -89,8 +89,8 @@ public record ManagementFile(
   }
 
   /**
-   * Whether a process of this machine goes on with the run in that folder. A file that cannot be
-   * read is skipped, as another run may be going on.
+   * Whether a process of this machine is running the run in that folder. An unreadable file counts
+   * as no, so that other runs can still be found.
    */
   public static boolean isRunning(Path folder) {
     try {

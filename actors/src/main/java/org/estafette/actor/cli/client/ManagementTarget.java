@@ -13,10 +13,10 @@ import org.estafette.algorithm.data.UnicodeText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The management to which requests are sent.
+ * The management endpoint to which requests are sent.
  *
  * @param url without a trailing slash
- * @param found where the URL comes from, for messages; empty if the user gave it
+ * @param origin where the URL comes from, for messages; empty if the user gave it
  * @param user name for the login
  * @param password empty for none
  * @param run the expected run, in hexadecimal; null for any
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ManagementTarget(
     URI url,
-    String found,
+    String origin,
     String user,
     String password,
     @Nullable KeyFolder keys,
@@ -32,7 +32,7 @@ public record ManagementTarget(
   /** Omits the password, as records may be logged. */
   @Override
   public String toString() {
-    return "Target[url=" + url + found + ", user=" + user + "]";
+    return "Target[url=" + url + origin + ", user=" + user + "]";
   }
 
   /**
@@ -61,17 +61,17 @@ public record ManagementTarget(
   public static ManagementTarget find(
       Given given, Path runs, UnaryOperator<@Nullable String> environment) throws IOException {
     ManagementFile file = null;
-    String found = "";
+    String origin = "";
     if (given.url() == null) {
       Path folder = given.run() != null ? given.run() : newest(runs);
       if (!Files.isRegularFile(ManagementFile.in(folder))) {
         throw new ConfigException(
             folder
-                + " has no management.json (expected a run that goes on, with"
-                + " management.enabled); name its management with --url URL");
+                + " has no management.json (expected an active run, with"
+                + " management.enabled); give its endpoint with --url URL");
       }
       file = ManagementFile.read(folder);
-      found =
+      origin =
           " (from "
               + ManagementFile.in(folder)
               + (file.alive() ? "" : "; its process " + file.pid() + " is gone")
@@ -85,18 +85,18 @@ public record ManagementTarget(
     URI url =
         file == null
             ? uri("--url", Objects.requireNonNull(given.url()))
-            : uri("url" + found, file.url());
+            : uri("url" + origin, file.url());
     String password = password(given, file, folder, environment);
     if (!password.isEmpty() && url.getScheme().equals("http") && !loopback(url.getHost())) {
       throw new ConfigException(
           url
-              + found
-              + " would get the password in clear (expected https://, or a loopback address); a"
-              + " node with keys speaks https");
+              + origin
+              + " would receive the password in clear text (expected https://, or a loopback"
+              + " address); a node with keys speaks https");
     }
     return new ManagementTarget(
         url,
-        found,
+        origin,
         given.user() != null ? given.user() : file != null ? file.user() : "estafette",
         password,
         folder,
@@ -114,7 +114,7 @@ public record ManagementTarget(
     return ManagementFile.newest(runs)
         .orElseThrow(() ->
             new ConfigException(
-                "no run goes on in "
+                "no active run in "
                     + runs
                     + " (expected `estafette train`, which writes management.json into its"
                     + " folder); name another with --run DIR or --url URL"));

@@ -10,10 +10,10 @@ public final class TextTable {
   /**
    * The lines of a table.
    *
-   * @param rows of equal length, the first with the heads
-   * @param texts so many first columns are aligned to the left, numbers after them to the right
+   * @param rows of equal length, starting with the header
+   * @param textColumns number of leading columns to align left; the others are aligned right
    */
-  public static List<String> aligned(List<List<String>> rows, int texts) {
+  public static List<String> aligned(List<List<String>> rows, int textColumns) {
     int[] widths = new int[rows.getFirst().size()];
     rows.forEach(row -> {
       for (int i = 0; i < widths.length; i++) {
@@ -24,7 +24,7 @@ public final class TextTable {
         .map(row -> {
           StringBuilder line = new StringBuilder();
           for (int i = 0; i < widths.length; i++) {
-            String format = i < texts ? "%-" + widths[i] + "s" : "%" + widths[i] + "s";
+            String format = i < textColumns ? "%-" + widths[i] + "s" : "%" + widths[i] + "s";
             line.append(i == 0 ? "" : "  ").append(String.format(Locale.ROOT, format, row.get(i)));
           }
           return line.toString().stripTrailing();

@@ -25,7 +25,7 @@ final class PlainProgress implements ProgressDisplay {
   @Override
   public synchronized void update(Metric.ProgressPoint point) {
     if (point.version() == 0) {
-      return; // A log needs no line for nothing.
+      return; // There is no progress to log yet.
     }
     ProgressView view = state.next(point);
     pending = view;

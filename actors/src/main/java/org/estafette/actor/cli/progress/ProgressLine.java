@@ -41,7 +41,7 @@ final class ProgressLine {
   /** The line for a terminal with that many columns. */
   static String terminal(ProgressView view, int columns, Style style) {
     List<Piece> pieces = pieces(view);
-    boolean bar = !Double.isNaN(view.part());
+    boolean bar = !Double.isNaN(view.fraction());
     while (pieces.size() > 1) {
       Piece least = pieces.stream().min(Comparator.comparingInt(Piece::rank)).orElseThrow();
       int needed = bar && least.rank() < BAR_RANK ? SHORTEST_BAR + GAP.length() : 0;
@@ -53,7 +53,7 @@ final class ProgressLine {
     int free = Math.min(LONGEST_BAR, columns - width(pieces) - GAP.length());
     StringBuilder line = new StringBuilder();
     if (bar && free >= SHORTEST_BAR) {
-      line.append(drawBar(view.part(), free, style)).append(GAP);
+      line.append(drawBar(view.fraction(), free, style)).append(GAP);
     }
     for (int i = 0; i < pieces.size(); i++) {
       line.append(i == 0 ? "" : GAP).append(coloured(pieces.get(i), style));
@@ -66,8 +66,8 @@ final class ProgressLine {
     var point = view.point();
     StringBuilder line = new StringBuilder();
     line.append(String.format(Locale.ROOT, "%9s", NumberFormats.duration(point.seconds())));
-    if (!Double.isNaN(view.part())) {
-      line.append(String.format(Locale.ROOT, "  %5.1f %%", 100 * view.part()));
+    if (!Double.isNaN(view.fraction())) {
+      line.append(String.format(Locale.ROOT, "  %5.1f %%", 100 * view.fraction()));
     }
     line.append("  tokens ").append(NumberFormats.count(point.tokens()));
     line.append("  loss ").append(NumberFormats.loss(point.trainLoss()));
@@ -113,8 +113,8 @@ final class ProgressLine {
   private static List<Piece> pieces(ProgressView view) {
     var point = view.point();
     List<Piece> pieces = new ArrayList<>();
-    if (!Double.isNaN(view.part())) {
-      pieces.add(new Piece(String.format(Locale.ROOT, "%3.0f %%", 100 * view.part()), 7, ""));
+    if (!Double.isNaN(view.fraction())) {
+      pieces.add(new Piece(String.format(Locale.ROOT, "%3.0f %%", 100 * view.fraction()), 7, ""));
     }
     String of = view.targetTokens() > 0 ? "/" + NumberFormats.count(view.targetTokens()) : "";
     pieces.add(new Piece(NumberFormats.count(point.tokens()) + of + " tokens", 3, ""));
@@ -170,10 +170,10 @@ final class ProgressLine {
         : applied + " (" + NumberFormats.count(pushes.refusals()) + " refused)";
   }
 
-  private static String drawBar(double part, int width, Style style) {
+  private static String drawBar(double fraction, int width, Style style) {
     StringBuilder bar = new StringBuilder();
     if (style.unicode()) {
-      int eighths = (int) Math.round(part * width * 8);
+      int eighths = (int) Math.round(fraction * width * 8);
       int full = eighths / 8;
       bar.append("█".repeat(full));
       if (eighths % 8 > 0) {
@@ -181,7 +181,7 @@ final class ProgressLine {
       }
       bar.append("░".repeat(width - bar.length()));
     } else {
-      int full = (int) Math.round(part * width);
+      int full = (int) Math.round(fraction * width);
       bar.append("#".repeat(full)).append(".".repeat(width - full));
     }
     return style.colour() ? "\u001b[34m" + bar + "\u001b[0m" : bar.toString();

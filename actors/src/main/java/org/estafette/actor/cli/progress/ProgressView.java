@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param point the run's progress
  * @param validationLoss the last one measured; null before the first
  * @param validationAccuracy the last one measured, 0 … 1; null before the first, and if the model
- *     is no classifier
+ *     is not a classifier
  * @param targetTokens tokens at which the run ends; 0 if it has no end
  * @param etaSeconds estimated remaining time; NaN if unknown
  */
@@ -20,7 +20,7 @@ record ProgressView(
     long targetTokens,
     double etaSeconds) {
   /** Completed share of the run, 0 … 1; NaN if it has no end. */
-  double part() {
+  double fraction() {
     return targetTokens > 0 ? Math.min(1, (double) point.tokens() / targetTokens) : Double.NaN;
   }
 }

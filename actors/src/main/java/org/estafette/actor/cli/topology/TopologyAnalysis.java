@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 /** Computes the properties of a graph that matter for averaging. */
 public final class TopologyAnalysis {
   /** Eigenvalues take O(n³) operations: some seconds for this size. */
-  private static final int MOST_FOR_SPECTRUM = 1_000;
+  private static final int MAX_SPECTRUM_NODES = 1_000;
 
-  private static final int MOST_FOR_MIXING = 64;
+  private static final int MAX_MIXING_NODES = 64;
   private static final double[] GAMMAS = {0.9, 0.99};
 
   /** Methods whose name in this report differs from that in the configuration. */
@@ -59,7 +59,7 @@ public final class TopologyAnalysis {
     this.graph = request.graph();
     this.mixing = request.mixing(graph);
     this.spectrum =
-        graph.size() > MOST_FOR_SPECTRUM || request.isOnePeer() ? null : Spectrum.of(mixing);
+        graph.size() > MAX_SPECTRUM_NODES || request.isOnePeer() ? null : Spectrum.of(mixing);
   }
 
   /**
@@ -170,7 +170,7 @@ public final class TopologyAnalysis {
 
   private static Relay relay(String over, RelayTree tree) {
     Mixing mixing = null;
-    if (tree.size() > 1 && tree.size() <= MOST_FOR_MIXING) {
+    if (tree.size() > 1 && tree.size() <= MAX_MIXING_NODES) {
       DelayMatrix.Mixing found = DelayMatrix.of(tree).mixing();
       mixing = new Mixing(found.m(), found.p(), found.ratio());
     }

@@ -99,12 +99,12 @@ public final class TopologyFormatter {
 
   /** Methods with the same judgement share a line. */
   private void advice(Map<String, Judgement> advice) {
-    Map<Judgement, List<String>> said = new LinkedHashMap<>();
-    advice.forEach((method, j) -> said.computeIfAbsent(j, k -> new ArrayList<>()).add(method));
-    if (!said.isEmpty()) {
+    Map<Judgement, List<String>> grouped = new LinkedHashMap<>();
+    advice.forEach((method, j) -> grouped.computeIfAbsent(j, k -> new ArrayList<>()).add(method));
+    if (!grouped.isEmpty()) {
       lines.add("advice");
     }
-    said.forEach((j, methods) -> {
+    grouped.forEach((j, methods) -> {
       String who = String.join(", ", methods);
       lines.add(f("  %-8s %s%s", j.verdict(), who, j.reason() == null ? "" : ": " + j.reason()));
       if (j.remedy() != null) {

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** How long one worker alone needs for a loss, from runs of several lengths. */
+/** The time that a single worker needs to reach a loss, from runs of several lengths. */
 final class Baseline {
   /** The best run of each duration. */
   private final NavigableMap<Double, VirtualRun> best = new TreeMap<>();

@@ -19,9 +19,9 @@ import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.simulation.experiment.compression.CompressionClaims;
 
 /**
- * What codecs cost and save: the same GPT, trained by four workers over slow links. The small form
- * has every codec, and then the claims of the methods on problems of their own; the large form has
- * the strongest codec, and the project's goals.
+ * What codecs cost and save: the same GPT, trained by four workers over slow links. The small
+ * variant runs every codec and checks each method's claims on a problem of its own; the large
+ * variant checks the strongest codec against the project's goals.
  */
 final class Compression implements Experiment {
   private static final int WORKERS = 4;
@@ -73,7 +73,7 @@ final class Compression implements Experiment {
     List<VirtualRun> runs =
         new ArrayList<>(
             train(Stream.concat(Stream.of(NONE), codecs).distinct().toList(), 1, effort, progress));
-    if (large && Double.isNaN(sooner(runs.getLast(), runs.getFirst()))) {
+    if (large && Double.isNaN(speedup(runs.getLast(), runs.getFirst()))) {
       runs.addAll(train(List.of(STRONGEST), LONGER, effort, progress));
     }
     List<Table> tables = new ArrayList<>(List.of(table(runs, effort)));
@@ -96,43 +96,43 @@ final class Compression implements Experiment {
     return new ExperimentResult(methods.claims(), tables, figures);
   }
 
-  private static List<Claim> goals(VirtualRun whole, VirtualRun compressed, VirtualRun longest) {
-    double bytes = compressed.bytesPerToken() / whole.bytesPerToken();
-    double above = percentAbove(compressed, whole);
-    double sooner = sooner(longest, whole);
+  private static List<Claim> goals(VirtualRun baseline, VirtualRun compressed, VirtualRun longest) {
+    double bytes = compressed.bytesPerToken() / baseline.bytesPerToken();
+    double above = percentAbove(compressed, baseline);
+    double speedup = speedup(longest, baseline);
     return List.of(
         Claim.of("at most 0.01 of float32's bytes, both ways", bytes <= 0.01, "%.4f", bytes),
         Claim.of(
             "a validation loss at most 1 % higher after the same tokens",
-            above <= 1, "%.3f against %.3f: %+.1f %%", compressed.loss(), whole.loss(), above),
+            above <= 1, "%.3f against %.3f: %+.1f %%", compressed.loss(), baseline.loss(), above),
         Claim.of(
             "float32's final loss at least 20 times as soon",
-            sooner >= 20,
-            Double.isNaN(sooner) ? "not reached" : "%.1f times",
-            sooner));
+            speedup >= 20,
+            Double.isNaN(speedup) ? "not reached" : "%.1f times",
+            speedup));
   }
 
-  private static double percentAbove(VirtualRun run, VirtualRun whole) {
-    return 100 * (run.loss() / whole.loss() - 1);
+  private static double percentAbove(VirtualRun run, VirtualRun baseline) {
+    return 100 * (run.loss() / baseline.loss() - 1);
   }
 
-  private static double sooner(VirtualRun run, VirtualRun whole) {
-    return whole.secondsTo(whole.loss()) / run.secondsTo(whole.loss());
+  private static double speedup(VirtualRun run, VirtualRun baseline) {
+    return baseline.secondsTo(baseline.loss()) / run.secondsTo(baseline.loss());
   }
 
   private Table table(List<VirtualRun> runs, Effort effort) {
-    VirtualRun whole = runs.getFirst();
+    VirtualRun baseline = runs.getFirst();
     List<List<Object>> rows = new ArrayList<>();
     for (VirtualRun run : runs) {
       rows.add(
           List.of(
               run.curve().name(),
               run.bytesPerToken(),
-              whole.bytesPerToken() / run.bytesPerToken(),
+              baseline.bytesPerToken() / run.bytesPerToken(),
               run.loss(),
-              percentAbove(run, whole),
+              percentAbove(run, baseline),
               run.seconds(),
-              sooner(run, whole)));
+              speedup(run, baseline)));
     }
     GptTask task = task(effort);
     return new Table(
@@ -180,7 +180,7 @@ final class Compression implements Experiment {
   private VirtualRun train(String codec, double length, Effort effort)
       throws UnreadableDataException {
     // The same rounds for all, so that only the codec differs: tuning would lengthen and overlap
-    // them where an exchange costs much.
+    // them when exchanges are expensive.
     Map<String, String> settings =
         Map.of(
             "local-steps.schedule",

@@ -83,7 +83,7 @@ public final class Experiments {
         new Compression(text, true));
   }
 
-  /** {@code speedup}, with all runs repeated for so many seeds. */
+  /** {@code speedup}, with all runs repeated for that many seeds. */
   public static Experiment speedup(String text, int seeds) {
     return new Speedup(GptTask.small(600, text), false, seeds);
   }

@@ -75,9 +75,9 @@ final class FiguresPage {
     return page.append(" Drag on a chart to zoom, double-click to go back.</footer>").toString();
   }
 
-  private static void table(StringBuilder page, List<String> heads, List<List<String>> rows) {
+  private static void table(StringBuilder page, List<String> headers, List<List<String>> rows) {
     page.append("<div class=scroll><table><thead><tr>");
-    heads.forEach(h -> page.append("<th>").append(escape(h)).append("</th>"));
+    headers.forEach(h -> page.append("<th>").append(escape(h)).append("</th>"));
     page.append("</tr></thead><tbody>");
     for (List<String> row : rows) {
       page.append("<tr>");
@@ -140,8 +140,8 @@ final class FiguresPage {
         .replace("'", "&#39;");
   }
 
-  private static String resource(Class<?> beside, String name) {
-    try (InputStream in = beside.getResourceAsStream(name)) {
+  private static String resource(Class<?> owner, String name) {
+    try (InputStream in = owner.getResourceAsStream(name)) {
       if (in == null) {
         throw new IllegalStateException("the resource " + name + " is missing from the class path");
       }

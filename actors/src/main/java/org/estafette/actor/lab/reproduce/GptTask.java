@@ -15,7 +15,7 @@ record GptTask(int layers, int heads, int width, int context, int steps, String 
   /** Sequences of a worker's batch. */
   static final int BATCH = 4;
 
-  private static final int VALIDATED = 256;
+  private static final int VALIDATION_SEQUENCES = 256;
 
   /** A run of four workers takes seconds. */
   static GptTask small(int steps, String text) {
@@ -49,8 +49,8 @@ record GptTask(int layers, int heads, int width, int context, int steps, String 
     all.put("workers.count", Integer.toString(workers));
     all.putAll(settings);
     long batch = Long.parseLong(all.get("model.batch"));
-    // The same validation texts, whatever the batch.
-    all.put("evaluation.batches", Long.toString(VALIDATED / batch));
+    // Validate on the same sequences for every batch size.
+    all.put("evaluation.batches", Long.toString(VALIDATION_SEQUENCES / batch));
     all.put("tokens", Long.toString(Math.round(work * steps) * batch * context));
     return VirtualRun.of(name, all);
   }

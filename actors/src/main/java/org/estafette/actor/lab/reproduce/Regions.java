@@ -15,8 +15,8 @@ import org.estafette.simulation.experiment.ExperimentResult.Series;
 import org.estafette.simulation.experiment.ExperimentResult.Table;
 
 /**
- * Servers that bear slow links and slow workers: HALoS, ACPD and Decoupled DiLoCo, each as a
- * configured run beside the plain ones. A step of a worker takes a second of virtual time.
+ * Servers that tolerate slow links and slow workers: HALoS, ACPD and Decoupled DiLoCo, each as a
+ * configured run compared with baselines. A step of a worker takes a second of virtual time.
  */
 final class Regions implements Experiment {
   /** Steps of a worker, in every run. */
@@ -27,7 +27,7 @@ final class Regions implements Experiment {
   /** Rows of a worker's batch. */
   private static final int BATCH = 32;
 
-  /** A perceptron that tells clusters apart. */
+  /** A perceptron that classifies clusters. */
   private static final Map<String, String> TASK =
       Map.of(
           "device", "cpu",
@@ -40,7 +40,7 @@ final class Regions implements Experiment {
           "evaluation.every", "0.02",
           "evaluation.batches", "60");
 
-  /** A server that moves by the pushes of those that are there. */
+  /** A server that applies the available pushes with plain SGD. */
   private static final Map<String, String> PLAIN = Map.of("outer.rule", "sgd", "outer.rate", "1");
 
   private static final Map<String, String> SYNC =
@@ -66,7 +66,7 @@ final class Regions implements Experiment {
     return new Comparison(effort, progress).result();
   }
 
-  /** One call of the experiment. */
+  /** One execution of the experiment. */
   private static final class Comparison {
     private final Effort effort;
     private final Progress progress;
@@ -82,7 +82,7 @@ final class Regions implements Experiment {
       List<Series> curves = regions();
       stragglers();
       quorum();
-      lengths();
+      radialMean();
       return new ExperimentResult(
           claims,
           List.of(
@@ -170,13 +170,13 @@ final class Regions implements Experiment {
     }
 
     private void claim(
-        String text, VirtualRun method, VirtualRun other, double mostLoss, double mostTime) {
+        String text, VirtualRun method, VirtualRun other, double maxLoss, double maxTime) {
       double loss = method.loss() / other.loss();
       double time = method.seconds() / other.seconds();
       claims.add(
           Claim.of(
               text,
-              loss <= mostLoss && time <= mostTime,
+              loss <= maxLoss && time <= maxTime,
               "%.3f of the loss, %.2f of the time",
               loss,
               time));
@@ -217,20 +217,21 @@ final class Regions implements Experiment {
               "grace.quorum", "4",
               "grace.window", "2s",
               "exchange.codec", "fragments");
-      Map<String, String> troubled =
+      Map<String, String> faulty =
           Map.of(
               "workers.speeds", "[1, 1, 1, 1, 1, 1, 1, 0.1]",
               "simulation.deaths", "[{ at = 200, slot = 2 }]");
-      VirtualRun calm = run("equal workers", "fragments from a quorum", 8, List.of(PLAIN, merging));
+      VirtualRun healthy =
+          run("equal workers", "fragments from a quorum", 8, List.of(PLAIN, merging));
       String setting = "one of 8 slow, one dead";
       VirtualRun decoupled =
-          run(setting, "fragments from a quorum", 8, List.of(troubled, PLAIN, merging));
-      VirtualRun rounds = run(setting, "synchronous rounds", 8, List.of(troubled, SYNC));
+          run(setting, "fragments from a quorum", 8, List.of(faulty, PLAIN, merging));
+      VirtualRun rounds = run(setting, "synchronous rounds", 8, List.of(faulty, SYNC));
       claim(
           "Decoupled DiLoCo: a dead worker and one of a tenth of the speed cost no more than their"
               + " work, a third of the time",
           decoupled,
-          calm,
+          healthy,
           1.03,
           1.4);
       claims.add(
@@ -241,7 +242,7 @@ final class Regions implements Experiment {
     }
 
     /** The radial-directional mean of the same paper. */
-    private void lengths() {
+    private void radialMean() {
       Map<String, Double> losses = new LinkedHashMap<>();
       for (String rule : List.of("mean", "radial-mean")) {
         for (int workers : new int[] {2, 16}) {

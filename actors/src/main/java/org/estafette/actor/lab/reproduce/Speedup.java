@@ -24,14 +24,14 @@ import org.estafette.simulation.experiment.ExperimentResult.Series;
 import org.estafette.simulation.experiment.ExperimentResult.Table;
 
 /**
- * How much sooner several workers are done. What K workers are worth is the time that one worker
- * alone needs for the validation loss that they end with, divided by theirs. Runs use the defaults;
- * the worker alone has the best of several learning rates.
+ * The speedup from several workers ("worth" in the tables): the time that a single worker needs to
+ * reach their final validation loss, divided by their time. Runs use the defaults; the single
+ * worker uses the best of several learning rates.
  */
 final class Speedup implements Experiment {
   private static final double[] ADAM_RATES = {0.0015, 0.003, 0.006};
 
-  /** The least that these cases should be worth. */
+  /** The minimum speedup expected in these cases. */
   private static final Map<String, Double> GOALS =
       Map.of(
           "async, 2 workers, equal", 1.7,
@@ -47,7 +47,7 @@ final class Speedup implements Experiment {
 
   /**
    * @param large whether runs take so long that only four asynchronous workers are compared
-   * @param seeds how often all runs are repeated, unless it should be quick
+   * @param seeds how often all runs are repeated, except with {@code --quick}
    */
   Speedup(GptTask task, boolean large, int seeds) {
     this.task = task;
@@ -96,7 +96,7 @@ final class Speedup implements Experiment {
       return Objects.requireNonNull(runs.get(of));
     }
 
-    double worth(VirtualRun run) {
+    double speedup(VirtualRun run) {
       return alone.secondsTo(run.loss()) / run.seconds();
     }
   }
@@ -154,7 +154,7 @@ final class Speedup implements Experiment {
     started.forEach((c, future) -> {
       VirtualRun run = VirtualRun.await(future);
       trial.runs().put(c, run);
-      progress.line(String.format(Locale.ROOT, "%s: %s, worth %.2f", c, run, trial.worth(run)));
+      progress.line(String.format(Locale.ROOT, "%s: %s, worth %.2f", c, run, trial.speedup(run)));
     });
     return trial;
   }
@@ -177,7 +177,7 @@ final class Speedup implements Experiment {
     return task.train("1 worker, " + optimizer + " at " + rate, 1, length, seed, all);
   }
 
-  /** The worker alone, for as long as the others train. */
+  /** The single-worker run that is closest in duration to the others. */
   private VirtualRun equallyLong(Trial trial) {
     return Collections.min(
         trial.alone().runs(),
@@ -191,7 +191,7 @@ final class Speedup implements Experiment {
   private Table table(List<SpeedupCase> cases, List<Trial> trials) {
     List<List<Object>> rows = new ArrayList<>();
     for (SpeedupCase c : cases) {
-      DoubleSummaryStatistics worth = over(trials, t -> t.worth(t.run(c)));
+      DoubleSummaryStatistics speedup = over(trials, t -> t.speedup(t.run(c)));
       rows.add(
           List.of(
               c.name(),
@@ -201,9 +201,9 @@ final class Speedup implements Experiment {
               over(trials, t -> t.run(c).seconds()).getAverage(),
               over(trials, t -> t.run(c).secondsTo(t.adam().loss())).getAverage(),
               over(trials, t -> t.run(c).secondsTo(equallyLong(t).loss())).getAverage(),
-              worth.getAverage(),
-              worth.getMin(),
-              worth.getMax()));
+              speedup.getAverage(),
+              speedup.getMin(),
+              speedup.getMax()));
     }
     return new Table(
         "speedup",
@@ -262,27 +262,28 @@ final class Speedup implements Experiment {
 
   private static List<Claim> claims(List<SpeedupCase> cases, List<Trial> trials) {
     List<Claim> claims = new ArrayList<>();
-    double muon = over(trials, t -> t.worth(t.adam())).getAverage();
+    double muon = over(trials, t -> t.speedup(t.adam())).getAverage();
     claims.add(
         Claim.of(
             "Muon reaches the loss of AdamW at its best rate in at most 0.75 of its steps",
             muon <= 0.75,
             "%.2f",
             muon));
-    ToDoubleFunction<SpeedupCase> worths = c -> over(trials, t -> t.worth(t.run(c))).getAverage();
+    ToDoubleFunction<SpeedupCase> speedups =
+        c -> over(trials, t -> t.speedup(t.run(c))).getAverage();
     for (SpeedupCase c : cases) {
       Double goal = GOALS.get(c.toString());
       if (goal != null) {
-        double worth = worths.applyAsDouble(c);
-        claims.add(Claim.of(c + ": worth at least " + goal, worth >= goal, "%.2f", worth));
+        double speedup = speedups.applyAsDouble(c);
+        claims.add(Claim.of(c + ": worth at least " + goal, speedup >= goal, "%.2f", speedup));
       }
     }
     SpeedupCase worst =
         cases.stream()
             .filter(c -> !c.name().equals(SpeedupCase.RELEASED))
-            .min(Comparator.comparingDouble(worths))
+            .min(Comparator.comparingDouble(speedups))
             .orElseThrow();
-    double least = worths.applyAsDouble(worst);
+    double least = speedups.applyAsDouble(worst);
     claims.add(
         Claim.of(
             "no strategy is slower with several workers than with the fastest alone",

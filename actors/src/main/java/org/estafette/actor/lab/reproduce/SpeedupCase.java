@@ -54,7 +54,7 @@ record SpeedupCase(String name, int workers, Machines machines, Map<String, Stri
     return new SpeedupCase(RELEASED, workers, machines, Map.of("tuning", "off"));
   }
 
-  /** Data parallelism without any cost: each step has all that the workers process meanwhile. */
+  /** Ideal data parallelism: one optimizer with the combined batch of all workers. */
   static SpeedupCase bound(int workers, Machines machines) {
     return new SpeedupCase(BOUND, workers, machines, Map.of());
   }

@@ -19,19 +19,19 @@ import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.simulation.experiment.ExperimentResult.Series;
 
 /**
- * How a configured run got on in virtual time.
+ * The result of a configured run in virtual time.
  *
  * @param loss on validation data at the end
  * @param seconds it took
- * @param bytesPerToken between workers and server, both ways; NaN where there is none
+ * @param bytesPerToken between workers and server, both ways; NaN without a server
  * @param curve loss by time
  */
 record VirtualRun(double loss, double seconds, double bytesPerToken, Series curve) {
   /**
-   * Trains.
+   * Simulates a run.
    *
    * @param name of the curve
-   * @param settings without a file
+   * @param settings overrides of the default configuration
    */
   static VirtualRun of(String name, Map<String, String> settings) throws UnreadableDataException {
     RunConfig config = ConfigReader.read(null, settings);
@@ -73,7 +73,7 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
     }
   }
 
-  /** When the loss was first as low as that, between two validations; NaN if never. */
+  /** When the loss first reached that value, interpolated between validations; NaN if never. */
   double secondsTo(double wanted) {
     double before = Double.NaN;
     for (int i = 0; i < curve.x().size(); i++) {

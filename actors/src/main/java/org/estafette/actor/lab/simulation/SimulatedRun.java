@@ -57,7 +57,7 @@ public final class SimulatedRun implements AutoCloseable {
   private static final long RUN = 1;
 
   /** Training tokens per token of sample text. */
-  private static final long TRAINED_PER_WRITTEN = 100;
+  private static final long TOKENS_PER_SAMPLED_TOKEN = 100;
 
   private final RunConfig config;
   private final RunFactory factory;
@@ -82,7 +82,7 @@ public final class SimulatedRun implements AutoCloseable {
   private long graph;
   private long nextValidation;
 
-  /** A worker has trained on while its push was under way. */
+  /** Whether a worker has kept training while its push was in flight. */
   private boolean overlapped;
 
   /**
@@ -110,17 +110,17 @@ public final class SimulatedRun implements AutoCloseable {
     this.encoders = new PushEncoder[servers + config.workers().count()];
     this.nextValidation = validationTokens();
     this.paces = factory.newPaces();
-    this.simulator = config.withoutServer() ? peers() : served();
+    this.simulator = config.withoutServer() ? peerSimulator() : serverSimulator();
   }
 
-  private ServerSimulator served() {
+  private ServerSimulator serverSimulator() {
     return new ServerSimulator(
         plan(),
         new ServerSetup(
             () ->
                 regions == null
                     ? factory.newServer(RUN, factory.initialParameters(), key(-1, 0))
-                    : regions.above(RUN, factory.initialParameters()),
+                    : regions.globalServer(RUN, factory.initialParameters()),
             factory.newMailbox(),
             config.simulation().serverSeconds(),
             faults.isEmpty()
@@ -141,7 +141,7 @@ public final class SimulatedRun implements AutoCloseable {
         monitor::fault);
   }
 
-  /** Secrets of server and workers that follow from the seed, so that runs can be repeated. */
+  /** Secrets of server and workers are derived from the seed, so that runs are reproducible. */
   private byte[] key(int slot, int incarnation) {
     long seed = CounterRandom.key(config.seed(), slot, incarnation);
     byte[] key = new byte[KeyedNoise.KEY_BYTES];
@@ -155,7 +155,7 @@ public final class SimulatedRun implements AutoCloseable {
     monitor.exchanged(simulator.pushBytes(), simulator.answerBytes());
   }
 
-  private PeerSimulator peers() {
+  private PeerSimulator peerSimulator() {
     return new PeerSimulator(
         plan(), this::peer, pool::lease, this::decided, HistoryListener.NONE, monitor::fault);
   }
@@ -180,7 +180,7 @@ public final class SimulatedRun implements AutoCloseable {
         faults);
   }
 
-  /** Where a slot is; the run's server is in the first region. */
+  /** The region of a slot; the run's server is in the first region. */
   private int region(int slot) {
     return slot < servers
         ? Math.max(0, slot)
@@ -200,7 +200,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
     return new WorkerSetup<>(
         regions.region(RUN, slot, Double.POSITIVE_INFINITY, encoder(slot)),
-        evaluator, // Its own workers train.
+        evaluator, // Unused: the region's workers do the training.
         StepTime.constant(1));
   }
 
@@ -343,32 +343,31 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * Whether a validation that is under way should have the model write a text, which takes time
-   * from the simulation. It follows from the tokens alone, so that runs can be repeated and
-   * resumed.
+   * Whether this validation should also sample a text, which slows the simulation. It depends on
+   * the tokens alone, so that runs can be repeated and resumed.
    */
   private boolean textIsDue() {
     long tokens = monitor.now().tokens();
-    long period = TRAINED_PER_WRITTEN * config.evaluation().sample();
+    long period = TOKENS_PER_SAMPLED_TOKEN * config.evaluation().sample();
     return period > 0 && tokens / period > (tokens - validationTokens()) / period;
   }
 
   /**
-   * Validates the current parameters, and has a language model write a text. Without a server,
+   * Validates the current parameters, and samples a text from a language model. Without a server,
    * validates the workers' mean and also measures Ξ.
    */
   public void validate() {
     validate(true);
   }
 
-  private void validate(boolean writes) {
+  private void validate(boolean sample) {
     if (simulator instanceof PeerSimulator p) {
       monitor.consensus(p.now(), Math.sqrt(p.consensusDistance2()));
     }
     evaluator.load(parameters());
     Score score = evaluator.score(config.evaluation().batches());
     String text =
-        writes
+        sample
             ? TextSampler.write(
                 evaluator,
                 factory.dataset().tokenizer(),
@@ -396,9 +395,9 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   /**
-   * Whether the simulation cannot be saved and resumed. That is so with faults, without a server,
-   * with overlapped exchange or servers of regions (the workers are never at rest), and with secure
-   * aggregation (which keeps secrets).
+   * Whether the simulation cannot be saved and resumed. This is the case with faults, without a
+   * server, with overlapped exchange or servers of regions (the workers are never at rest), and
+   * with secure aggregation (which keeps secrets).
    */
   public boolean inOneGo() {
     return !faults.isEmpty()

@@ -2,7 +2,7 @@ package org.estafette.actor.lab.soak;
 
 import java.util.Locale;
 
-/** A disturbance of a running run from outside. */
+/** A fault applied to an active run from outside. */
 sealed interface Disturbance {
   /** Short name of its kind, for tables. */
   String kind();
@@ -42,7 +42,7 @@ sealed interface Disturbance {
 
     @Override
     public String toString() {
-      return "SIGKILL to a process that stands by";
+      return "SIGKILL to a standby process";
     }
   }
 
@@ -64,7 +64,7 @@ sealed interface Disturbance {
   }
 
   /** A fault that is injected through the run's management. */
-  record Asked(String kind, String json) implements Disturbance {
+  record Injected(String kind, String json) implements Disturbance {
     @Override
     public String toString() {
       return json;

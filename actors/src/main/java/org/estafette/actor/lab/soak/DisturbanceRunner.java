@@ -29,7 +29,7 @@ final class DisturbanceRunner {
   private String id = "";
 
   /** The last death of the server, until a successor has taken over. */
-  private @Nullable Death open;
+  private @Nullable Death pendingDeath;
 
   private record Death(long nanos, long pid) {}
 
@@ -58,7 +58,7 @@ final class DisturbanceRunner {
   }
 
   /** Applies the plan; returns early if the run ends. */
-  void carryOut(List<RandomDisturbances.Timed> plan) throws IOException, InterruptedException {
+  void apply(List<RandomDisturbances.Timed> plan) throws IOException, InterruptedException {
     long began = System.nanoTime();
     for (RandomDisturbances.Timed next : plan) {
       while (run.alive() && (System.nanoTime() - began) / 1e9 < next.at()) {
@@ -68,7 +68,7 @@ final class DisturbanceRunner {
       if (!run.alive()) {
         return;
       }
-      String missing = carryOut(next.what());
+      String missing = apply(next.what());
       if (missing == null) {
         done.merge(next.what().kind(), 1, Integer::sum);
         message.accept(String.format(Locale.ROOT, "  %6.1f s  %s", next.at(), next.what()));
@@ -82,30 +82,30 @@ final class DisturbanceRunner {
   }
 
   /** Waits for a successor of a dead server; returns whether there is a server again. */
-  boolean settle(long seconds) throws InterruptedException {
+  boolean awaitRecovery(long seconds) throws InterruptedException {
     long until = System.nanoTime() + seconds * 1_000_000_000L;
-    while (run.alive() && open != null && System.nanoTime() - until < 0) {
+    while (run.alive() && pendingDeath != null && System.nanoTime() - until < 0) {
       poll();
       Thread.sleep(50);
     }
-    return open == null;
+    return pendingDeath == null;
   }
 
   /** Null if the disturbance was applied, otherwise the reason why not. */
-  private @Nullable String carryOut(Disturbance what) throws IOException, InterruptedException {
+  private @Nullable String apply(Disturbance what) throws IOException, InterruptedException {
     return switch (what) {
       case Disturbance.KillWorker k -> {
         Optional<ProcessHandle> worker = processes.worker(k.worker());
         worker.ifPresent(RunProcesses::kill);
         worker.ifPresent(w -> workerDeaths.merge(k.worker(), 1, Integer::sum));
-        yield worker.isPresent() ? null : "its replacement is not there yet";
+        yield worker.isPresent() ? null : "its replacement has not started yet";
       }
       case Disturbance.KillServer k -> {
         Optional<ProcessHandle> server = server();
-        if (server.isEmpty() || open != null) {
+        if (server.isEmpty() || pendingDeath != null) {
           yield "there is no server just now";
         }
-        open = new Death(System.nanoTime(), server.get().pid());
+        pendingDeath = new Death(System.nanoTime(), server.get().pid());
         RunProcesses.kill(server.get());
         serverDeaths++;
         yield null;
@@ -115,19 +115,19 @@ final class DisturbanceRunner {
         Optional<ProcessHandle> other =
             processes.hosts().stream().filter(h -> pid >= 0 && h.pid() != pid).findFirst();
         other.ifPresent(RunProcesses::kill);
-        yield other.isPresent() ? null : "nobody stands by just now";
+        yield other.isPresent() ? null : "there is no standby just now";
       }
       case Disturbance.Stop s -> {
         Optional<ProcessHandle> process = s.worker() < 0 ? server() : processes.worker(s.worker());
         if (process.isEmpty()) {
-          yield "it is not there just now";
+          yield "the process is not running";
         }
         RunProcesses.signal(process.get(), "STOP");
         Thread.sleep((long) (1000 * s.seconds()));
         RunProcesses.signal(process.get(), "CONT");
         yield null;
       }
-      case Disturbance.Asked a -> {
+      case Disturbance.Injected a -> {
         ManagementProbe.Answer answer = probe.post("/estafette/faults", a.json());
         yield answer.done() ? null : answer.text();
       }
@@ -135,25 +135,25 @@ final class DisturbanceRunner {
   }
 
   private Optional<ProcessHandle> server() {
-    return probe.place().flatMap(p -> ProcessHandle.of(p.pid())).filter(ProcessHandle::isAlive);
+    return probe.location().flatMap(p -> ProcessHandle.of(p.pid())).filter(ProcessHandle::isAlive);
   }
 
   /** Records the run's processes, and notices when a dead server's successor has taken over. */
   private void poll() throws InterruptedException {
     run.handle().descendants().forEach(seen::add);
-    Death death = open;
+    Death death = pendingDeath;
     if (death == null) {
       return;
     }
-    Optional<ManagementProbe.Location> place = probe.place();
-    if (place.isPresent() && place.get().pid() != death.pid()) {
+    Optional<ManagementProbe.Location> location = probe.location();
+    if (location.isPresent() && location.get().pid() != death.pid()) {
       Optional<JsonNode> status = probe.status();
       if (status.isPresent() && status.get().path("state").asText().equals("training")) {
         double seconds = (System.nanoTime() - death.nanos()) / 1e9;
         recoveries.add(seconds);
-        open = null;
+        pendingDeath = null;
         message.accept(
-            String.format(Locale.ROOT, "            a server again after %.1f s", seconds));
+            String.format(Locale.ROOT, "            server recovered after %.1f s", seconds));
       }
     }
   }

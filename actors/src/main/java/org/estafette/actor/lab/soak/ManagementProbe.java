@@ -42,7 +42,7 @@ final class ManagementProbe implements AutoCloseable {
     this.file = folder.resolve("management.json");
   }
 
-  Optional<Location> place() {
+  Optional<Location> location() {
     try {
       if (!Files.isRegularFile(file)) {
         return Optional.empty();
@@ -58,7 +58,7 @@ final class ManagementProbe implements AutoCloseable {
 
   /** The run's status; empty if there is no answer. */
   Optional<JsonNode> status() throws InterruptedException {
-    Optional<Location> at = place();
+    Optional<Location> at = location();
     if (at.isEmpty()) {
       return Optional.empty();
     }
@@ -68,7 +68,7 @@ final class ManagementProbe implements AutoCloseable {
 
   /** Sends a command; the result has the answer, or the reason why there is none. */
   Answer post(String path, String body) throws InterruptedException {
-    Optional<Location> at = place();
+    Optional<Location> at = location();
     if (at.isEmpty()) {
       return new Answer(false, "no server just now");
     }

@@ -84,7 +84,7 @@ public final class ProcessSoak {
                 plan.command(), options(null), disturbed, folder.resolve("disturbed.out"))) {
       runner = new DisturbanceRunner(run, probe, message);
       if (runner.awaitProgress(START_SECONDS)) {
-        runner.carryOut(
+        runner.apply(
             new RandomDisturbances(plan.seed(), plan.workers(), plan.meanBetween())
                 .plan(60 * plan.minutes(), DEATHS));
         summary = finish(run, probe, runner, failures);
@@ -97,22 +97,25 @@ public final class ProcessSoak {
     }
     failures.addAll(
         leftovers.now(runner.seen(), runner.id()).stream().map(l -> "left behind: " + l).toList());
-    deaths(runner, failures);
+    checkDeaths(runner, failures);
     if (summary != null) {
-      history(disturbed, failures);
+      checkHistory(disturbed, failures);
     }
     Double loss = summary == null ? null : loss(summary);
-    Double control = summary == null || loss == null ? null : control(folder, summary, failures);
-    if (loss != null && control != null && Math.abs(loss - control) > plan.tolerance() * control) {
+    Double baseline =
+        summary == null || loss == null ? null : runBaseline(folder, summary, failures);
+    if (loss != null
+        && baseline != null
+        && Math.abs(loss - baseline) > plan.tolerance() * baseline) {
       failures.add(
           String.format(
               Locale.ROOT,
               "validation loss %.4f (expected within %.0f %% of the undisturbed run's %.4f)",
               loss,
               100 * plan.tolerance(),
-              control));
+              baseline));
     }
-    return SoakVerdict.of(plan, runner, summary, control, failures);
+    return SoakVerdict.of(plan, runner, summary, baseline, failures);
   }
 
   private List<String> options(@Nullable Long tokens) {
@@ -144,20 +147,20 @@ public final class ProcessSoak {
   private @Nullable JsonNode finish(
       LaunchedRun run, ManagementProbe probe, DisturbanceRunner runner, List<String> failures)
       throws IOException, InterruptedException {
-    if (!runner.settle(60)) {
+    if (!runner.awaitRecovery(60)) {
       failures.add("no server within 60 s of the last death");
     }
     Integer status = null;
     long until = System.nanoTime() + END_SECONDS * 1_000_000_000L;
-    boolean told = false;
+    boolean requested = false;
     while (status == null && System.nanoTime() - until < 0) {
-      if (!told) {
-        told = tell(probe);
+      if (!requested) {
+        requested = reduceBudget(probe);
       }
       status = run.await(1);
     }
     if (status == null) {
-      failures.add("the run did not end within " + END_SECONDS + " s of being told to");
+      failures.add("the run did not end within " + END_SECONDS + " s of the request");
       return null;
     }
     if (status != 0) {
@@ -171,7 +174,7 @@ public final class ProcessSoak {
     }
   }
 
-  private boolean tell(ManagementProbe probe) throws InterruptedException {
+  private boolean reduceBudget(ManagementProbe probe) throws InterruptedException {
     JsonNode now = probe.status().orElse(null);
     if (now == null) {
       return false;
@@ -181,11 +184,11 @@ public final class ProcessSoak {
         probe.post(
             "/estafette/run/config",
             "{\"tokens\": " + (tokens + Math.max(20_000, tokens / 50)) + "}");
-    message.accept("  the run is to end soon: " + answer.text());
+    message.accept("  asking the run to finish: " + answer.text());
     return answer.done();
   }
 
-  private void deaths(DisturbanceRunner runner, List<String> failures) {
+  private void checkDeaths(DisturbanceRunner runner, List<String> failures) {
     for (int worker = 0; worker < plan.workers(); worker++) {
       int deaths = runner.workerDeaths().getOrDefault(worker, 0);
       if (deaths < DEATHS) {
@@ -199,13 +202,14 @@ public final class ProcessSoak {
       failures.add(
           String.format(
               Locale.ROOT,
-              "after %d of %d deaths of the server nobody took updates again",
+              "after %d of %d deaths of the server no successor accepted updates",
               runner.serverDeaths() - runner.recoveries().size(),
               runner.serverDeaths()));
     }
   }
 
-  private void history(Path run, List<String> failures) throws IOException, InterruptedException {
+  private void checkHistory(Path run, List<String> failures)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(plan.command());
     command.addAll(List.of("history", "check", run.toString()));
     Path output = run.resolveSibling("history.out");
@@ -219,17 +223,17 @@ public final class ProcessSoak {
       lines.forEach(line -> message.accept("  history   " + line.strip()));
     }
     if (status != 0) {
-      failures.add("its history breaks a promise; see " + output);
+      failures.add("its history violates an invariant; see " + output);
     }
   }
 
-  private @Nullable Double control(Path folder, JsonNode summary, List<String> failures)
+  private @Nullable Double runBaseline(Path folder, JsonNode summary, List<String> failures)
       throws IOException, InterruptedException {
     long tokens = summary.path("tokens").asLong();
-    message.accept(String.format(Locale.ROOT, "  the same without faults, %,d tokens", tokens));
-    Path control = folder.resolve("control");
+    message.accept(String.format(Locale.ROOT, "  baseline without faults, %,d tokens", tokens));
+    Path baseline = folder.resolve("control");
     try (LaunchedRun run =
-        new LaunchedRun(plan.command(), options(tokens), control, folder.resolve("control.out"))) {
+        new LaunchedRun(plan.command(), options(tokens), baseline, folder.resolve("control.out"))) {
       Integer status = run.await((long) (60 * plan.minutes()) + END_SECONDS);
       if (status == null || status != 0) {
         failures.add(

@@ -48,27 +48,27 @@ final class RandomDisturbances {
       }
       times.add(at);
     }
-    List<Disturbance> musts = musts(deaths);
+    List<Disturbance> required = required(deaths);
     List<Timed> plan = new ArrayList<>();
     // Required deaths are spread evenly, so that the run can recover in between.
-    int every = Math.max(1, times.size() / Math.max(1, musts.size()));
+    int every = Math.max(1, times.size() / Math.max(1, required.size()));
     for (int i = 0; i < times.size(); i++) {
-      boolean must = i % every == every / 2 && i / every < musts.size();
+      boolean must = i % every == every / 2 && i / every < required.size();
       plan.add(
-          new Timed(times.get(i), must ? musts.get(i / every) : any(CounterRandom.key(key, i))));
+          new Timed(times.get(i), must ? required.get(i / every) : any(CounterRandom.key(key, i))));
     }
     return plan;
   }
 
-  private List<Disturbance> musts(int deaths) {
-    List<Disturbance> musts = new ArrayList<>();
+  private List<Disturbance> required(int deaths) {
+    List<Disturbance> required = new ArrayList<>();
     for (int round = 0; round < deaths; round++) {
       for (int worker = 0; worker < workers; worker++) {
-        musts.add(new Disturbance.KillWorker(worker));
+        required.add(new Disturbance.KillWorker(worker));
       }
-      musts.add(new Disturbance.KillServer());
+      required.add(new Disturbance.KillServer());
     }
-    return musts;
+    return required;
   }
 
   private Disturbance any(long k) {
@@ -87,30 +87,31 @@ final class RandomDisturbances {
       case 6, 7 -> chance("lose", probability, seconds);
       case 8 -> chance("duplicate", probability, seconds);
       case 9 -> chance("corrupt", probability, seconds);
-      case 10 -> asked("delay", "\"most\": %.2f, \"seconds\": %.1f", seconds / 4, seconds);
+      case 10 -> injected("delay", "\"most\": %.2f, \"seconds\": %.1f", seconds / 4, seconds);
       case 11 ->
-          asked("cut", "\"from\": \"%s\", \"to\": \"server\", \"seconds\": %.1f", who, seconds);
+          injected("cut", "\"from\": \"%s\", \"to\": \"server\", \"seconds\": %.1f", who, seconds);
       case 12 ->
-          asked("cut", "\"from\": \"server\", \"to\": \"%s\", \"seconds\": %.1f", who, seconds);
+          injected("cut", "\"from\": \"server\", \"to\": \"%s\", \"seconds\": %.1f", who, seconds);
       case 13 ->
-          asked(
+          injected(
               "slow",
               "\"who\": \"%s\", \"factor\": %.1f, \"seconds\": %.1f",
               who,
               2 + 6 * CounterRandom.uniform(k, 6),
               seconds);
-      case 14 -> asked("freeze", "\"who\": \"%s\", \"seconds\": %.1f", who, seconds);
+      case 14 -> injected("freeze", "\"who\": \"%s\", \"seconds\": %.1f", who, seconds);
       default ->
-          asked("poison", "\"who\": \"%s\", \"venom\": \"nan\", \"seconds\": %.1f", who, seconds);
+          injected(
+              "poison", "\"who\": \"%s\", \"venom\": \"nan\", \"seconds\": %.1f", who, seconds);
     };
   }
 
   private static Disturbance chance(String kind, double probability, double seconds) {
-    return asked(kind, "\"probability\": %.3f, \"seconds\": %.1f", probability, seconds);
+    return injected(kind, "\"probability\": %.3f, \"seconds\": %.1f", probability, seconds);
   }
 
-  private static Disturbance asked(String kind, String rest, Object... values) {
+  private static Disturbance injected(String kind, String rest, Object... values) {
     String body = String.format(Locale.ROOT, rest, values);
-    return new Disturbance.Asked(kind, "{\"kind\": \"" + kind + "\", " + body + "}");
+    return new Disturbance.Injected(kind, "{\"kind\": \"" + kind + "\", " + body + "}");
   }
 }

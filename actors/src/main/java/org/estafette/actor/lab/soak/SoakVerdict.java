@@ -46,7 +46,7 @@ public record SoakVerdict(
       ProcessSoak.Plan plan,
       DisturbanceRunner runner,
       @Nullable JsonNode summary,
-      @Nullable Double control,
+      @Nullable Double baseline,
       List<String> failures) {
 
     return new SoakVerdict(
@@ -60,7 +60,7 @@ public record SoakVerdict(
         List.copyOf(runner.recoveries()),
         summary == null ? null : (Long) summary.path("tokens").asLong(),
         summary == null ? null : ProcessSoak.loss(summary),
-        control,
+        baseline,
         List.copyOf(failures));
   }
 
@@ -75,7 +75,7 @@ public record SoakVerdict(
     lines.add(
         String.format(
             Locale.ROOT,
-            "  faults     %d in %.1f min, %d more met nobody; %s",
+            "  faults     %d in %.1f min, %d more had no target; %s",
             faults,
             minutes,
             metNobody,

@@ -18,11 +18,11 @@ import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Streams that do not end well. */
+/** Event streams that end abnormally. */
 final class ManagementClientTest {
   @Test
   @Timeout(60)
-  void shouldTakeAStreamForDeadThatNotEvenAHeartbeatComesOn() throws Exception {
+  void shouldTimeOutAStreamWithoutHeartbeats() throws Exception {
     List<String> lines = new CopyOnWriteArrayList<>();
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       Thread.ofVirtual()
@@ -41,14 +41,14 @@ final class ManagementClientTest {
       try (ManagementClient client = client(server.getLocalPort(), Duration.ofSeconds(1))) {
         assertThatThrownBy(() -> client.follow("/estafette/events", lines::add))
             .isInstanceOf(UnreachableException.class)
-            .hasMessageContaining("is silent for 1 s");
+            .hasMessageContaining("has been silent for 1 s");
       }
     }
     assertThat(lines).containsExactly("id: 1");
   }
 
   @Test
-  void shouldSayThatAStreamWasCutOffWhileTheRunGoesOn() throws Exception {
+  void shouldSayThatAStreamWasCutOffWhileTheRunContinues() throws Exception {
     HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     answer(server, "/estafette/events", "id: 1\n");
     answer(server, "/estafette/run", Json.LINES.writeValueAsString(new FakeRun().status()));

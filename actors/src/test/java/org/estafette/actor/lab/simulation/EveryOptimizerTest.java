@@ -71,7 +71,7 @@ final class EveryOptimizerTest {
 
   @ParameterizedTest
   @MethodSource("settings")
-  void shouldLearnAndGoOnBitForBit(String setting) throws Exception {
+  void shouldLearnAndResumeBitForBit(String setting) throws Exception {
     List<Double> losses = new ArrayList<>();
     Float32Vector whole;
     try (RunFactory factory = factory(setting)) {

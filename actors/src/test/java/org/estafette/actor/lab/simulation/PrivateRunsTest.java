@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs that keep their promises to the workers. */
+/** Runs with differential privacy, secure aggregation or personal tensors. */
 class PrivateRunsTest {
   private static final int TOKENS = 16_000;
 
@@ -77,9 +77,7 @@ class PrivateRunsTest {
     }
   }
 
-  /**
-   * Workers come and go at the worst moments; the masks of those that are missing are taken off.
-   */
+  /** Workers die and rejoin at the worst moments; the masks of missing workers are removed. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -87,7 +85,7 @@ class PrivateRunsTest {
         "[{ at = 4.5, slot = 1, downtime = 9 }, { at = 17, slot = 2, downtime = 3 }]",
         "[{ at = 5, slot = 1, downtime = 7 }, { at = 5.0001, slot = 2, downtime = 7 }]"
       })
-  void hiddenPushesShouldTrainAsWell(String deaths) throws Exception {
+  void maskedPushesShouldTrainAsWell(String deaths) throws Exception {
     try (RunFactory open = factory("workers.count", "5", "simulation.deaths", deaths);
         RunFactory hidden =
             factory(
@@ -100,14 +98,14 @@ class PrivateRunsTest {
   }
 
   @Test
-  void withoutAPromiseThereShouldBeNoEpsilon() throws Exception {
+  void shouldReportNoEpsilonWithoutDifferentialPrivacy() throws Exception {
     try (RunFactory factory = factory()) {
       assertThat(run(factory).now().epsilon()).isNull();
     }
   }
 
   @Test
-  void whatBreaksThePromiseShouldBeRefused() {
+  void shouldRejectSettingsThatBreakPrivacy() {
     assertThatThrownBy(() -> factory("privacy.epsilon", "0.05"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("privacy.epsilon = 0.05 with delta = 1.0E-5 (expected at least 0.1");

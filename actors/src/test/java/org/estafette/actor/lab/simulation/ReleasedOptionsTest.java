@@ -43,7 +43,7 @@ final class ReleasedOptionsTest {
   private static Map<String, String> settings(String line) throws IOException {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("data.path", RELEASED.resolve("run-folders/text.txt").toString());
-    settings.put("data.rules", "1"); // As its runs, and those of its coordinators, go on.
+    settings.put("data.rules", "1"); // As when a run of that release is resumed or joined.
     for (String pair : (lines().getFirst() + " " + line).split(" ")) {
       int at = pair.indexOf('=');
       settings.put(pair.substring(0, at), pair.substring(at + 1));

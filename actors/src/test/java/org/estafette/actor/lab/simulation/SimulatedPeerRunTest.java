@@ -85,7 +85,7 @@ final class SimulatedPeerRunTest {
   }
 
   @Test
-  void shouldGoOnWithoutAWorkerThatDies() throws Exception {
+  void shouldContinueWithoutAWorkerThatDies() throws Exception {
     Outcome run =
         run(
             "strategy", "relay",
@@ -102,7 +102,7 @@ final class SimulatedPeerRunTest {
   }
 
   @Test
-  void shouldCarryOutAFaultPlanAndGoOn() throws Exception {
+  void shouldCarryOutAFaultPlanAndContinue() throws Exception {
     String[] settings = {
       "strategy", "relay", "workers.count", "3", "relay.patience", "100ms",
     };

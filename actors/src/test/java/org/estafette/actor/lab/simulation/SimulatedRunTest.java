@@ -60,7 +60,7 @@ final class SimulatedRunTest {
     "sync, fragments",
     "async, auto"
   })
-  void shouldGoOnBitForBitFromACheckpoint(String strategy, String codec) throws Exception {
+  void shouldResumeBitForBitFromACheckpoint(String strategy, String codec) throws Exception {
     try (RunFactory factory = factory(strategy, codec)) {
       Float32Vector whole;
       double ended;

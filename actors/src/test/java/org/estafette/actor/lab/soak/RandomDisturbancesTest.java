@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 import org.estafette.actor.config.FaultPlanReader;
 import org.junit.jupiter.api.Test;
 
-/** What is done to a run is decided by the seed, and covers what a soak has to cover. */
+/** The seed determines the plan, which contains all required faults. */
 class RandomDisturbancesTest {
   private static List<RandomDisturbances.Timed> plan(long seed) {
     return new RandomDisturbances(seed, 3, 4.5).plan(600, 2);
@@ -43,13 +43,13 @@ class RandomDisturbancesTest {
   }
 
   @Test
-  void whatIsAskedForShouldBeFaultsThatAreKnown() {
+  void injectedFaultsShouldBeValid() {
     IntStream.range(0, 50)
         .mapToObj(RandomDisturbancesTest::plan)
         .flatMap(List::stream)
         .map(RandomDisturbances.Timed::what)
-        .filter(Disturbance.Asked.class::isInstance)
-        .map(Disturbance.Asked.class::cast)
+        .filter(Disturbance.Injected.class::isInstance)
+        .map(Disturbance.Injected.class::cast)
         .distinct()
         .forEach(a -> assertThat(FaultPlanReader.one(a.json(), 0, 3)).as(a.json()).isNotNull());
   }
