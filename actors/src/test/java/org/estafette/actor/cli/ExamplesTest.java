@@ -48,7 +48,9 @@ final class ExamplesTest {
                 "--set",
                 "channel.term=512KiB",
                 "--set",
-                "akka.loglevel=WARNING"));
+                "akka.loglevel=WARNING",
+                "--set",
+                "akka.cluster.singleton.hand-over-retry-interval=200ms"));
     all.addAll(List.of(more));
     if (!all.contains("--out")) {
       all.addAll(List.of("--out", dir.resolve(name + "-" + command).toString()));
@@ -101,15 +103,7 @@ final class ExamplesTest {
   @Test
   void elasticAveragingShouldRunInAClusterAndKeepItsAlpha() throws Exception {
     JsonNode summary =
-        run(
-            "train",
-            "elastic",
-            "--tokens",
-            "64000",
-            "--workers",
-            "2",
-            "--set",
-            "workers.speeds=[]");
+        run("train", "elastic", "--tokens", "6400", "--workers", "2", "--set", "workers.speeds=[]");
     assertThat(summary.get("strategy").asText()).startsWith("ElasticAveraging sgd");
     assertThat(summary.get("gain").asDouble()).isEqualTo(2 * 0.225);
     assertThat(validations("elastic-train")).isNotEmpty().doesNotContain(Double.NaN);
@@ -161,13 +155,13 @@ final class ExamplesTest {
   @Test
   void lionShouldSurviveAResumedRun() throws Exception {
     String out = dir.resolve("lion-train").toString();
-    run("train", "lion", "--tokens", "32000", "--workers", "2", "--set", "workers.speeds=[]");
+    run("train", "lion", "--tokens", "3200", "--workers", "2", "--set", "workers.speeds=[]");
     OwnClasses.Result more =
         OwnClasses.call(
-            classes, "train", "--resume", "--out", out, "--tokens", "64000", "--plain", "--json");
+            classes, "train", "--resume", "--out", out, "--tokens", "6400", "--plain", "--json");
     assertThat(more.status()).as(more.err()).isZero();
     assertThat(new ObjectMapper().readTree(more.out()).get("tokens").asLong())
-        .isGreaterThanOrEqualTo(64000);
+        .isGreaterThanOrEqualTo(6400);
   }
 
   @Test

@@ -69,6 +69,24 @@ final class ProcessesTest {
     }
   }
 
+  private boolean bothPushedAfterARestart() throws IOException {
+    List<String> pushes =
+        Files.readAllLines(run().resolve("metrics.jsonl")).stream()
+            .dropWhile(l -> !l.contains("\"restarted\""))
+            .filter(l -> l.contains("\"push\""))
+            .toList();
+    return Stream.of("worker-0", "worker-1")
+        .allMatch(worker -> pushes.stream().anyMatch(l -> l.contains(worker)));
+  }
+
+  /** Lowers the budget to a few more rounds; false if the run had already passed that. */
+  private boolean finishSoon() throws IOException {
+    String folder = run().toString();
+    String status = OwnClasses.call("status", "--run", folder, "--json").out();
+    long tokens = new ObjectMapper().readTree(status).path("tokens").asLong() + 1600;
+    return OwnClasses.call("change", "--run", folder, "tokens=" + tokens).status() == 0;
+  }
+
   private int status(Process p) throws Exception {
     assertThat(p.waitFor(100, TimeUnit.SECONDS)).as(output()).isTrue();
     return p.exitValue();
@@ -77,22 +95,32 @@ final class ProcessesTest {
   @Test
   void shouldReplaceAWorkerThatIsKilledAndEndWell() throws Exception {
     Path text = TinyRuns.text(dir);
-    // The survivor is so slow that the run cannot end before the other's replacement has joined.
+    // The budget is out of reach until the replacement has pushed. Both workers are slowed down, so
+    // that they leave the processors to the JVM that is starting.
     Process p =
         start(
             train(
                 text,
-                "40000",
+                "100000000",
                 "--processes",
                 "--set",
-                "workers.speeds=[1,0.02]",
+                "workers.speeds=[0.3,0.3]",
                 "--set",
-                "local-steps.count=10"));
-    await().atMost(Duration.ofSeconds(60)).until(() -> pushes("worker-") > 2);
+                "local-steps.count=5",
+                "--set",
+                "evaluation.sample=4",
+                "--set",
+                "management.writes=true",
+                "--set",
+                "management.port=0"));
+    Duration timeout = Duration.ofSeconds(60);
+    await().atMost(timeout).until(() -> pushes("worker-0") > 0 && pushes("worker-1") > 0);
     Set<Path> shared = Programs.shared(p);
     List<ProcessHandle> children = p.descendants().toList();
     assertThat(children).hasSize(2);
     assertThat(process(p, 0).destroyForcibly()).isTrue();
+    await().atMost(timeout).until(this::bothPushedAfterARestart);
+    await().atMost(timeout).until(this::finishSoon);
     assertThat(status(p)).as(output()).isZero();
     JsonNode summary = new ObjectMapper().readTree(run().resolve("summary.json").toFile());
     assertThat(summary.get("worker_restarts").asInt()).as(summary.toString()).isEqualTo(1);

@@ -32,6 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class TrainingProgramTest {
   private static final Layout LINE = Layout.builder().add("slope", 1).add("offset", 1).build();
 
+  /** Intervals that a cluster waits for when nodes join and leave. */
+  private static final List<String> QUICK =
+      List.of(
+          "gossip-interval",
+          "leader-actions-interval",
+          "singleton.hand-over-retry-interval",
+          "singleton-proxy.singleton-identification-interval");
+
   @TempDir Path dir;
   private final String log = System.getProperty("estafette.log", "");
   private Programs programs;
@@ -57,7 +65,9 @@ final class TrainingProgramTest {
   }
 
   private static String[] with(List<String> program, String... args) {
-    return Stream.of(Stream.of(args), Stream.of("--"), program.stream())
+    Stream<String> quick =
+        QUICK.stream().flatMap(key -> Stream.of("--set", "akka.cluster." + key + "=200ms"));
+    return Stream.of(Stream.of(args), quick, Stream.of("--"), program.stream())
         .flatMap(part -> part)
         .toArray(String[]::new);
   }

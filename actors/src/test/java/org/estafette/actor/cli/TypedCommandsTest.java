@@ -141,8 +141,19 @@ final class TypedCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"train", "simulate"})
   void aRunWhoseWorkersAllDivergeShouldEndAndSayWhy(String command) throws Exception {
+    // The run gives up after ten seconds; slow workers leave that time to other tests.
     OwnClasses.Result r =
-        call(tiny(command, "--set", "inner.rate=1e9", "--set", "inner.clip=0", "--tokens", "1M"));
+        call(
+            tiny(
+                command,
+                "--set",
+                "workers.speeds=[0.2,0.2]",
+                "--set",
+                "inner.rate=1e9",
+                "--set",
+                "inner.clip=0",
+                "--tokens",
+                "1M"));
     assertThat(r.status()).as(r.err()).isEqualTo(7);
     assertThat(r.err()).contains("rounds of all workers diverged").contains("lower inner.rate");
   }

@@ -86,13 +86,20 @@ class PrivateRunsTest {
         "[{ at = 5, slot = 1, downtime = 7 }, { at = 5.0001, slot = 2, downtime = 7 }]"
       })
   void maskedPushesShouldTrainAsWell(String deaths) throws Exception {
-    try (RunFactory open = factory("workers.count", "5", "simulation.deaths", deaths);
+    try (RunFactory open =
+            factory("workers.count", "5", "tokens", "4000", "simulation.deaths", deaths);
         RunFactory hidden =
             factory(
-                "workers.count", "5",
-                "simulation.deaths", deaths,
-                "simulation.latency", "1ms",
-                "privacy.secure-aggregation", "true")) {
+                "workers.count",
+                "5",
+                "tokens",
+                "4000",
+                "simulation.deaths",
+                deaths,
+                "simulation.latency",
+                "1ms",
+                "privacy.secure-aggregation",
+                "true")) {
       assertThat(loss(hidden)).isCloseTo(loss(open), within(0.01));
     }
   }
