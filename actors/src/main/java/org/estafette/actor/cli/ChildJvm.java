@@ -4,12 +4,11 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 
-/**
- * The command line for child processes: the same java, JVM options and class path as this process.
- */
+/** Child processes, which use the same java, JVM options and class path as this process. */
 final class ChildJvm {
   /** Names the file of flags with which the launcher has started this JVM. */
   private static final String OPTIONS = "estafette.options";
@@ -37,7 +36,7 @@ final class ChildJvm {
     }
     command.add("-Destafette.log=" + log);
     command.addAll(archive());
-    command.addAll(own());
+    command.addAll(userFlags());
     command.addAll(flags);
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
@@ -45,7 +44,7 @@ final class ChildJvm {
     return command;
   }
 
-  /** This JVM's archive of loaded classes, with which a start takes half the processor time. */
+  /** This JVM's class data sharing archive, which halves the CPU time of startup. */
   private static List<String> archive() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(f -> f.startsWith("-XX:SharedArchiveFile=") || f.startsWith("-Xlog:cds"))
@@ -63,7 +62,7 @@ final class ChildJvm {
    * The -X options that were given to this JVM: a smaller heap, for example, is meant for all
    * processes.
    */
-  private static List<String> own() {
+  private static List<String> userFlags() {
     String given = System.getenv("ESTAFETTE_OPTS");
     return given == null
         ? List.of()
@@ -73,7 +72,7 @@ final class ChildJvm {
   /**
    * Options that all nodes of a cluster must share before a joining node gets the configuration.
    */
-  static List<String> agreed(RunConfig config) {
+  static List<String> clusterOptions(RunConfig config) {
     List<String> options = new ArrayList<>();
     if (!config.security().keys().isEmpty()) {
       options.add("--keys");
@@ -88,5 +87,17 @@ final class ChildJvm {
       options.add("cluster.survivors=oldest");
     }
     return options;
+  }
+
+  /** Waits for a process to exit, and kills it after the timeout. */
+  static void awaitOrKill(Process process, long timeoutNanos) {
+    try {
+      if (!process.waitFor(timeoutNanos, TimeUnit.NANOSECONDS)) {
+        process.destroyForcibly();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      process.destroyForcibly();
+    }
   }
 }

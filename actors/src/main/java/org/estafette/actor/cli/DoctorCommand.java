@@ -45,22 +45,22 @@ import picocli.CommandLine.Parameters;
       "  estafette doctor --join 192.168.1.10:25520     why a node cannot join"
     })
 final class DoctorCommand implements Callable<Integer> {
-  @Parameters(arity = "0..1", paramLabel = "CONF", description = "Configuration to look at.")
+  @Parameters(arity = "0..1", paramLabel = "CONF", description = "Configuration to check.")
   @Nullable Path conf;
 
   @Option(
       names = "--port",
       paramLabel = "N",
-      description = "A port to look at as well; may be repeated.")
+      description = "A port to check as well; may be repeated.")
   List<Integer> ports = new ArrayList<>();
 
-  @Option(names = "--keys", paramLabel = "DIR", description = "A folder of keys to look at.")
+  @Option(names = "--keys", paramLabel = "DIR", description = "A folder of keys to check.")
   @Nullable Path keys;
 
   @Option(
       names = "--join",
       paramLabel = "WHERE",
-      description = "A cluster to look at from here, as `node --join` takes it.")
+      description = "A cluster to check from here, as `node --join` takes it.")
   @Nullable String join;
 
   @Option(
@@ -78,7 +78,7 @@ final class DoctorCommand implements Callable<Integer> {
   List<String> set = new ArrayList<>();
 
   // Enough for the sockets, log buffers and checkpoints of a node with a few dozen peers.
-  private static final long FEWEST_FILES = 1024;
+  private static final long MIN_OPEN_FILES = 1024;
 
   private int problems;
 
@@ -86,7 +86,7 @@ final class DoctorCommand implements Callable<Integer> {
   public Integer call() {
     Map<String, String> settings = RunOptions.parse(set);
     if (keys != null) {
-      settings.put("security.keys", RunOptions.quoted(keys.toAbsolutePath().normalize()));
+      settings.put("security.keys", RunOptions.absolute(keys));
     }
     RunConfig config = ConfigReader.read(conf, settings);
     jdk();
@@ -95,7 +95,7 @@ final class DoctorCommand implements Callable<Integer> {
     sharedMemory(config);
     ports(config);
     keys(config);
-    products();
+    gemmProviders();
     gpu();
     data();
     files();
@@ -108,8 +108,12 @@ final class DoctorCommand implements Callable<Integer> {
   }
 
   private void report(boolean ok, String what, String found) {
-    System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", ok ? "ok" : "BAD", what, found);
+    print(ok ? "ok" : "BAD", what, found);
     problems += ok ? 0 : 1;
+  }
+
+  private static void print(String verdict, String what, @Nullable String found) {
+    System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", verdict, what, found);
   }
 
   private void jdk() {
@@ -131,7 +135,7 @@ final class DoctorCommand implements Callable<Integer> {
         vector,
         "vector flag",
         vector
-            ? "jdk.incubator.vector is there"
+            ? "jdk.incubator.vector is loaded"
             : "missing: add --add-modules=jdk.incubator.vector, or start with ./estafette");
     report(
         exported,
@@ -204,7 +208,7 @@ final class DoctorCommand implements Callable<Integer> {
       }
     }
     if (all.isEmpty()) {
-      report(true, "ports", "any free one is taken (estafette.cluster.port = 0)");
+      report(true, "ports", "any free port will be used (estafette.cluster.port = 0)");
     }
   }
 
@@ -215,10 +219,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
     KeyInspection found = KeyFolder.inspect(Path.of(config.security().keys()));
     found.problems().forEach(problem -> report(false, "keys", problem));
-    found
-        .warnings()
-        .forEach(warning ->
-            System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", "note", "keys", warning));
+    found.warnings().forEach(warning -> print("note", "keys", warning));
     if (found.problems().isEmpty()) {
       found
           .certificates()
@@ -234,7 +235,7 @@ final class DoctorCommand implements Callable<Integer> {
     }
   }
 
-  private void products() {
+  private void gemmProviders() {
     for (GemmProvider p : GemmProviders.all()) {
       report(p.available() || !p.name().equals("java"), p.name(), p.reason());
       Optional.ofNullable(p.gemm())
@@ -247,8 +248,7 @@ final class DoctorCommand implements Callable<Integer> {
   private void gpu() {
     for (DeviceProvider provider : Devices.providers()) {
       for (DeviceProvider.Finding f : provider.findings()) {
-        System.out.printf(
-            Locale.ROOT, "  %-4s %-14s %s%n", f.there() ? "ok" : "note", f.what(), f.found());
+        print(f.there() ? "ok" : "note", f.what(), f.found());
       }
     }
     report(true, "device", Devices.autoReason());
@@ -258,7 +258,7 @@ final class DoctorCommand implements Callable<Integer> {
     try {
       report(true, "JDK sources", CorpusReader.jdkSources().toString());
     } catch (UnreadableDataException e) {
-      System.out.printf(Locale.ROOT, "  %-4s %-14s %s%n", "note", "JDK sources", e.getMessage());
+      print("note", "JDK sources", e.getMessage());
     }
   }
 
@@ -266,14 +266,14 @@ final class DoctorCommand implements Callable<Integer> {
     long limit = openFiles();
     if (limit >= 0) {
       report(
-          limit >= FEWEST_FILES,
+          limit >= MIN_OPEN_FILES,
           "open files",
-          limit >= FEWEST_FILES
+          limit >= MIN_OPEN_FILES
               ? "at most " + limit
               : "at most "
                   + limit
                   + " (expected >= "
-                  + FEWEST_FILES
+                  + MIN_OPEN_FILES
                   + "): ulimit -n 4096, or LimitNOFILE= of the service");
     }
   }

@@ -2,9 +2,11 @@ package org.estafette.actor.cli;
 
 import java.util.List;
 import org.estafette.actor.config.WholeNumber;
+import org.estafette.actor.session.SoftwareVersions;
 import org.estafette.kernel.VectorModule;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
 
 /** The command {@code estafette}. */
 @Command(
@@ -12,7 +14,7 @@ import picocli.CommandLine.Command;
     description = "Trains one model on many workers of unequal speed, without waiting.",
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
+    versionProvider = Main.Version.class,
     footer = {
       "",
       "Examples:",
@@ -20,9 +22,9 @@ import picocli.CommandLine.Command;
       "  estafette train --data book.txt --workers 4 --tokens 6000000",
       "  estafette simulate conf/sim/mixture.conf",
       "  estafette topology ring --n 16           what a graph does to averaging",
-      "  estafette status                         progress of the run that goes on",
+      "  estafette status                         progress of the active run",
       "  estafette runs                           all runs with their results",
-      "  estafette COMMAND --help                 more of each command",
+      "  estafette COMMAND --help                 details of a command",
     })
 public final class Main {
   private static final List<Class<?>> COMMANDS =
@@ -69,8 +71,8 @@ public final class Main {
   }
 
   /**
-   * Runs a command and returns its status. Only that command's options are loaded, which starts it
-   * sooner.
+   * Runs a command and returns its status. Only that command's options are loaded, which speeds up
+   * startup.
    */
   static int execute(String... args) {
     List<Class<?>> named =
@@ -103,6 +105,14 @@ public final class Main {
       return WholeNumber.parse(text);
     } catch (NumberFormatException e) {
       throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** What {@code --version} prints. */
+  static final class Version implements IVersionProvider {
+    @Override
+    public String[] getVersion() {
+      return new String[] {"estafette " + SoftwareVersions.own(), "JDK " + Runtime.version()};
     }
   }
 }

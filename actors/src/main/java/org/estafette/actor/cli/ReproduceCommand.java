@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.lab.reproduce.Experiments;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Parameters;
     name = "reproduce",
     description =
         "Repeats a published experiment and compares its claims with what is measured: tables,"
-            + " curves and a verdict. Ends with status 0 only where every claim holds.",
+            + " curves and a verdict. Exits with status 0 only if every claim holds.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -33,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "  estafette reproduce relay-cifar --data cifar-10-batches-bin",
     })
 final class ReproduceCommand implements Callable<Integer> {
-  @Parameters(arity = "0..1", paramLabel = "NAME", description = "Which one; see --list.")
+  @Parameters(arity = "0..1", paramLabel = "NAME", description = "The experiment; see --list.")
   @Nullable String name;
 
   @Option(names = "--list", description = "Lists the experiments.")
@@ -47,7 +46,7 @@ final class ReproduceCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Of all that is random. Default: ${DEFAULT-VALUE}.")
+      description = "Random seed. Default: ${DEFAULT-VALUE}.")
   long seed;
 
   @Option(
@@ -61,7 +60,7 @@ final class ReproduceCommand implements Callable<Integer> {
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Where to; what is there is replaced. Default: runs/reproduce/NAME.")
+      description = "Output folder; existing results are replaced. Default: runs/reproduce/NAME.")
   @Nullable Path out;
 
   @Override
@@ -126,6 +125,6 @@ final class ReproduceCommand implements Callable<Integer> {
                     Locale.ROOT,
                     "reproduce %s: no such experiment (expected one of %s)",
                     name,
-                    names.stream().collect(Collectors.joining(", ")))));
+                    String.join(", ", names))));
   }
 }

@@ -2,27 +2,21 @@ package org.estafette.actor.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.data.UnreadableDataException;
-import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.process.Processes;
-import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.RunCheckpoints;
@@ -42,7 +36,7 @@ import picocli.CommandLine.Option;
     name = "train",
     description = {
       "Trains a model on a cluster of actors, asynchronously.",
-      "After --: a program of your own that trains, one process for each worker."
+      "After --: your own training program, started once per worker."
     },
     preprocessor = TrainingProgram.AfterDashes.class,
     mixinStandardHelpOptions = true,
@@ -54,10 +48,10 @@ import picocli.CommandLine.Option;
       "  estafette train --model models/SmolLM2-135M --data notes.jsonl",
       "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
       "  estafette train --processes --workers 4     one JVM per worker",
-      "  estafette train --resume                    go on with the newest run",
+      "  estafette train --resume                    continue the newest run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })
-final class TrainCommand implements Callable<Integer>, TrainingProgram.Training {
+final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Mixin RunOptions options = new RunOptions();
   private final TrainingProgram program = new TrainingProgram();
 
@@ -66,7 +60,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
 
   @Option(
       names = "--nodes-only",
-      description = "No workers here: those that `workers.count` names join with `estafette node`.")
+      description = "No local workers: all `workers.count` workers join with `estafette node`.")
   boolean nodesOnly;
 
   @Option(
@@ -91,14 +85,14 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       names = "--join",
       paramLabel = "WHERE",
       description =
-          "Where a cluster may be already, in the forms of `node --join`: one that has a run is"
-              + " left alone.")
+          "Where to look for an existing cluster, as for `node --join`; one that already has a run"
+              + " is left alone.")
   @Nullable String join;
 
   @Option(
       names = "--init",
       paramLabel = "FILE",
-      description = "First parameters, as model.safetensors of a checkpoint has them.")
+      description = "Initial parameters, in the format of a checkpoint's model.safetensors.")
   @Nullable Path init;
 
   @Option(
@@ -108,8 +102,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       paramLabel = "N",
       description =
           "With --processes: the server has a process of its own, and N more stand by (default 1)"
-              + " to go on with the run from its newest checkpoint when that one dies; with 0 it is"
-              + " only started again.")
+              + " to resume from the newest checkpoint if it dies; with 0 it is only restarted.")
   @Nullable Integer standby;
 
   @Override
@@ -119,7 +112,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
 
   @Override
   public Integer call() throws Exception {
-    List<String> set = new java.util.ArrayList<>(options.set);
+    List<String> set = new ArrayList<>(options.set);
     if (port != null) {
       set.add("cluster.port=" + port);
     }
@@ -130,13 +123,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       set.add("cluster.join=" + RunOptions.quoted(join));
     }
     if (keys != null) {
-      set.add("security.keys=" + RunOptions.quoted(keys.toAbsolutePath().normalize()));
+      set.add("security.keys=" + RunOptions.absolute(keys));
     }
     if (standby != null) {
       set.add("cluster.survivors=oldest");
     }
     if (init != null) {
-      set.add("model.init=" + RunOptions.quoted(init.toAbsolutePath().normalize()));
+      set.add("model.init=" + RunOptions.absolute(init));
     }
     options.set = set;
     if (program.given()) {
@@ -144,26 +137,26 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         throw new ConfigException(
             "--model with a program of your own (expected the program to load its model itself)");
       }
-      options.usual = TrainingProgram.settings();
+      options.defaults = TrainingProgram.settings();
     }
     PrintStream out = options.json ? System.err : System.out;
     OpenedRun run = RunFolders.open(options);
     if (!program.given()) {
-      run = TrainingProgram.elsewhere(run, nodesOnly);
+      run = TrainingProgram.withoutProgram(run, nodesOnly);
     }
     RunConfig config = run.config();
     if (config.workers().count() > 1024) {
       throw new ConfigException(
           "estafette.workers.count = "
               + config.workers().count()
-              + "; expected 1 … 1024 for a cluster (simulate has room for more)");
+              + "; expected 1 … 1024 for a cluster (simulate allows more)");
     }
     if (program.given() && standby == null) {
       return trainInProcesses(run, out);
     }
     if (standby != null) {
       return TrainingSupervisor.start(
-          program.given() ? begun(run, out) : run,
+          program.given() ? probeModel(run, out) : run,
           standby,
           processes,
           nodesOnly,
@@ -177,11 +170,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
       RunFolder folder = run.begin();
       try {
         return train(folder, config, factory, out);
-      } catch (UncheckedIOException e) {
-        run.withdraw(folder);
-        throw e.getCause();
       } catch (Exception e) {
-        run.withdraw(folder);
+        run.rollBack(folder);
         throw e;
       }
     }
@@ -199,7 +189,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
   /** The folder comes first, because the processes need a place for their output. */
   private int trainInProcesses(OpenedRun run, PrintStream out) throws Exception {
     boolean here = !processes && !nodesOnly;
-    OpenedRun known = here ? run : begun(run, out);
+    OpenedRun known = here ? run : probeModel(run, out);
     RunFolder folder = known.begin();
     int workers = run.config().workers().count();
     try (Processes trainers =
@@ -212,31 +202,31 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         return train(folder, config, factory, out);
       }
     } catch (Exception e) {
-      run.withdraw(folder);
-      throw e instanceof UncheckedIOException io ? io.getCause() : e;
+      run.rollBack(folder);
+      throw e;
     }
   }
 
-  /** A run whose workers are elsewhere, with the model that a process here was asked for. */
-  private OpenedRun begun(OpenedRun run, PrintStream out) throws Exception {
+  /** For a run without workers in this JVM: starts one process only to obtain the model. */
+  private OpenedRun probeModel(OpenedRun run, PrintStream out) throws Exception {
     RunFolder folder = run.begin();
     try (Processes one =
         program.processes(folder.logs(), "first-", 1, run.config().device().names())) {
       return run.with(model(one, run.config(), folder, out), folder);
     } catch (Exception e) {
-      run.withdraw(folder);
+      run.rollBack(folder);
       throw e;
     }
   }
 
   private static RunConfig model(
       Processes trainers, RunConfig config, RunFolder folder, PrintStream out) throws IOException {
-    if (!TrainingProgram.asks(config)) {
+    if (!TrainingProgram.needsModel(config)) {
       return config;
     }
     InterruptHandler.onFirst(trainers::startNoMore);
     out.println("  waiting   until " + trainers + " joins; it prints to " + folder.logs());
-    return TrainingProgram.ask(trainers, config, folder);
+    return TrainingProgram.fetchModel(trainers, config, folder);
   }
 
   private int train(RunFolder folder, RunConfig config, RunFactory factory, PrintStream out)
@@ -253,9 +243,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
                 factory,
                 checkpoints,
                 resumed,
-                metric -> show(display, metric),
+                metric -> RunPrinter.show(display, metric),
                 display::message)) {
-      facts(display, folder, factory); // Before the start, which takes seconds.
+      RunPrinter.header(display, folder, factory); // Before the start, which takes seconds.
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       boolean managed = false;
@@ -276,19 +266,19 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
         managed = writeManagement(folder, config, coordinator.management(), coordinator.view());
-        addresses(display, coordinator.address(), coordinator.management());
+        RunPrinter.addresses(display, coordinator.address(), coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));
         if (processes && !nodesOnly) {
           children.start(config.workers().count());
         }
-        ended = await(coordinator.result(), display, run.monitor(), began);
+        ended = RunPrinter.await(coordinator.result(), display, run.monitor(), began);
       } finally {
         if (managed) {
           Files.deleteIfExists(ManagementFile.in(folder.path()));
         }
       }
       display.close();
-      Summary summary = run.finish(ended);
+      Summary summary = run.finish(ended.checkpoint());
       SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
       if (ended.checkpoint() != null) {
         SummaryPrinter.resumption(out, folder, config, summary, program.command);
@@ -297,49 +287,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
         System.out.println(summary.toJson());
       }
       return status(ended);
-    }
-  }
-
-  static void show(ProgressDisplay display, Metric metric) {
-    FaultPrinter.show(display, metric);
-    if (metric instanceof Metric.WorkerEvent e && e.kind() != Metric.Kind.JOINED) {
-      display.message("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
-    } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
-      display.message("  run " + e.kind().json() + ": " + e.text());
-    }
-  }
-
-  private static boolean isWorthShowing(Metric.RunKind kind) {
-    return switch (kind) {
-      case PAUSED, RESUMED, CHANGED, CHECKPOINT_FAILED -> true;
-      case CHECKPOINT, STOPPING, MEMBER, NOTE -> false;
-    };
-  }
-
-  /** Prints what the run consists of. */
-  static void facts(ProgressDisplay display, RunFolder folder, RunFactory factory) {
-    facts(display, factory);
-    display.message("  run       " + folder.path());
-  }
-
-  /** Prints data, model and methods, and why tuning chose them. */
-  static void facts(ProgressDisplay display, RunFactory factory) {
-    factory
-        .describe()
-        .forEach(
-            (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
-    String label = "  chosen    ";
-    for (String choice : ConfigReader.choices(factory.config())) {
-      display.message(label + choice);
-      label = " ".repeat(label.length());
-    }
-  }
-
-  /** Prints where the run can be joined and watched. */
-  static void addresses(ProgressDisplay display, String address, @Nullable String management) {
-    display.message("  join      estafette node --join " + address);
-    if (management != null) {
-      display.message("  dashboard " + management + "/estafette/");
     }
   }
 
@@ -360,28 +307,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Training 
             password.isEmpty() ? null : Path.of(password).toAbsolutePath().toString())
         .write(folder.path());
     return true;
-  }
-
-  static RunResult await(
-      CompletableFuture<RunResult> result, ProgressDisplay display, RunMonitor monitor, long began)
-      throws Exception {
-    LastShownValidation shown = new LastShownValidation();
-    while (true) {
-      try {
-        return result.get(500, TimeUnit.MILLISECONDS);
-      } catch (TimeoutException e) {
-        RunMonitor.Snapshot now = monitor.now();
-        display.target(now.budgetTokens());
-        display.update(shown.next(now, (System.nanoTime() - began) / 1e9));
-      }
-    }
-  }
-
-  /** The exit status of a process that does not report the run's result. */
-  static int quiet(RunResult ended) {
-    return ended.reason().equals("interrupted")
-        ? ExitStatus.INTERRUPTED.code()
-        : ExitStatus.OK.code();
   }
 
   static int status(RunResult ended) {

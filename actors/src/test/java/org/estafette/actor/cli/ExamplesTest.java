@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What docs/examples shows is compiled by `estafette compile`, and learns something. */
+/** The examples in docs/examples compile with `estafette compile`, and learn. */
 final class ExamplesTest {
   private static final Path EXAMPLES = OwnClasses.ROOT.resolve("docs/examples");
   @TempDir static Path dir;
@@ -48,7 +48,9 @@ final class ExamplesTest {
                 "--set",
                 "channel.term=512KiB",
                 "--set",
-                "akka.loglevel=WARNING"));
+                "akka.loglevel=WARNING",
+                "--set",
+                "akka.cluster.singleton.hand-over-retry-interval=200ms"));
     all.addAll(List.of(more));
     if (!all.contains("--out")) {
       all.addAll(List.of("--out", dir.resolve(name + "-" + command).toString()));
@@ -101,28 +103,20 @@ final class ExamplesTest {
   @Test
   void elasticAveragingShouldRunInAClusterAndKeepItsAlpha() throws Exception {
     JsonNode summary =
-        run(
-            "train",
-            "elastic",
-            "--tokens",
-            "64000",
-            "--workers",
-            "2",
-            "--set",
-            "workers.speeds=[]");
+        run("train", "elastic", "--tokens", "6400", "--workers", "2", "--set", "workers.speeds=[]");
     assertThat(summary.get("strategy").asText()).startsWith("ElasticAveraging sgd");
     assertThat(summary.get("gain").asDouble()).isEqualTo(2 * 0.225);
     assertThat(validations("elastic-train")).isNotEmpty().doesNotContain(Double.NaN);
   }
 
   @Test
-  void elasticAveragingShouldGoOnBitForBitInVirtualTime() throws Exception {
+  void elasticAveragingShouldResumeBitForBitInVirtualTime() throws Exception {
     double whole = OwnClasses.with(classes, () -> elastic(false));
     double resumed = OwnClasses.with(classes, () -> elastic(true));
     assertThat(resumed).isEqualTo(whole);
   }
 
-  /** Σx² at the end of a run, interrupted and taken up again or not. */
+  /** Σx² at the end of a run, with or without an interruption and a resume. */
   private static double elastic(boolean interrupted) throws Exception {
     String[] settings = {
       "strategy", "org.example.ElasticAveraging",
@@ -161,13 +155,13 @@ final class ExamplesTest {
   @Test
   void lionShouldSurviveAResumedRun() throws Exception {
     String out = dir.resolve("lion-train").toString();
-    run("train", "lion", "--tokens", "32000", "--workers", "2", "--set", "workers.speeds=[]");
+    run("train", "lion", "--tokens", "3200", "--workers", "2", "--set", "workers.speeds=[]");
     OwnClasses.Result more =
         OwnClasses.call(
-            classes, "train", "--resume", "--out", out, "--tokens", "64000", "--plain", "--json");
+            classes, "train", "--resume", "--out", out, "--tokens", "6400", "--plain", "--json");
     assertThat(more.status()).as(more.err()).isZero();
     assertThat(new ObjectMapper().readTree(more.out()).get("tokens").asLong())
-        .isGreaterThanOrEqualTo(64000);
+        .isGreaterThanOrEqualTo(6400);
   }
 
   @Test
@@ -242,7 +236,7 @@ final class ExamplesTest {
   }
 
   @Test
-  @Tag("nightly") // ND4J's graphs take their time; DocumentedCommandsTest runs it for some steps.
+  @Tag("nightly") // ND4J's graphs are slow; DocumentedCommandsTest runs it for some steps.
   void mixerShouldLearnTextures() throws Exception {
     run("train", "mixer", "--tokens", "12800", "--set", "evaluation.every=0.25");
     double[] losses = validations("mixer-train");

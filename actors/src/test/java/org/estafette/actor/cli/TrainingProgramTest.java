@@ -32,6 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class TrainingProgramTest {
   private static final Layout LINE = Layout.builder().add("slope", 1).add("offset", 1).build();
 
+  /** Intervals that a cluster waits for when nodes join and leave. */
+  private static final List<String> QUICK =
+      List.of(
+          "gossip-interval",
+          "leader-actions-interval",
+          "singleton.hand-over-retry-interval",
+          "singleton-proxy.singleton-identification-interval");
+
   @TempDir Path dir;
   private final String log = System.getProperty("estafette.log", "");
   private Programs programs;
@@ -57,7 +65,9 @@ final class TrainingProgramTest {
   }
 
   private static String[] with(List<String> program, String... args) {
-    return Stream.of(Stream.of(args), Stream.of("--"), program.stream())
+    Stream<String> quick =
+        QUICK.stream().flatMap(key -> Stream.of("--set", "akka.cluster." + key + "=200ms"));
+    return Stream.of(Stream.of(args), quick, Stream.of("--"), program.stream())
         .flatMap(part -> part)
         .toArray(String[]::new);
   }
@@ -86,7 +96,7 @@ final class TrainingProgramTest {
   }
 
   @Test
-  void shouldTrainWhatTheFirstProcessBringsAndGoOnFromThere() throws Exception {
+  void shouldTrainAndResumeTheModelOfTheFirstProcess() throws Exception {
     List<String> program = Python.example("protocol.py");
     String out = run().toString();
     OwnClasses.Result first = call(program, "train", "--plain", "--out", out, "--tokens", "4000");
@@ -99,7 +109,7 @@ final class TrainingProgramTest {
     assertThat(saved().get(0)).isCloseTo(3, offset(0.05));
     assertThat(saved().get(Layout.ALIGNMENT)).isCloseTo(1, offset(0.05));
 
-    // Without its program the run has nobody who can train.
+    // Without its program the run cannot train.
     assertThat(OwnClasses.call(dir, "train", "--resume", "--out", out).status())
         .isEqualTo(ExitStatus.USAGE.code());
 

@@ -110,7 +110,7 @@ final class TypedCommandsTest {
   }
 
   @Test
-  void aRunShouldGoOnWithOtherWorkersAndAFailedStartShouldChangeNothing() throws Exception {
+  void aRunShouldContinueWithOtherWorkersAndAFailedStartShouldChangeNothing() throws Exception {
     Path config = run.resolve("config.conf");
     String before = Files.readString(config);
     String[] resume = {"train", "--plain", "--resume", "--out", run.toString(), "--tokens", "3e3"};
@@ -127,7 +127,7 @@ final class TypedCommandsTest {
   }
 
   @Test
-  void aRunWithoutACheckpointShouldSayHowToGoOn() throws Exception {
+  void aRunWithoutACheckpointShouldSayHowToContinue() throws Exception {
     Path empty = Files.createDirectories(dir.resolve("empty"));
     Files.copy(run.resolve("config.conf"), empty.resolve("config.conf"));
     OwnClasses.Result r = call("train", "--resume", "--out", empty.toString());
@@ -137,12 +137,23 @@ final class TypedCommandsTest {
         .contains("estafette train " + empty.resolve("config.conf"));
   }
 
-  /** It would go on for ever: no push is accepted, and only those count. */
+  /** It would run forever: no push is accepted, and only accepted ones use up the budget. */
   @ParameterizedTest
   @ValueSource(strings = {"train", "simulate"})
   void aRunWhoseWorkersAllDivergeShouldEndAndSayWhy(String command) throws Exception {
+    // The run gives up after ten seconds; slow workers leave that time to other tests.
     OwnClasses.Result r =
-        call(tiny(command, "--set", "inner.rate=1e9", "--set", "inner.clip=0", "--tokens", "1M"));
+        call(
+            tiny(
+                command,
+                "--set",
+                "workers.speeds=[0.2,0.2]",
+                "--set",
+                "inner.rate=1e9",
+                "--set",
+                "inner.clip=0",
+                "--tokens",
+                "1M"));
     assertThat(r.status()).as(r.err()).isEqualTo(7);
     assertThat(r.err()).contains("rounds of all workers diverged").contains("lower inner.rate");
   }

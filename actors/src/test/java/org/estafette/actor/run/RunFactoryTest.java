@@ -161,7 +161,7 @@ final class RunFactoryTest {
       assertThat(trainer.score(2).classifies())
           .isEqualTo(List.of("convnet", "mlp", "logistic").contains(model));
       assertThat(factory.describe()).containsKeys("data", "model", "device", "strategy");
-      assertThat(factory.transformersConfig().isEmpty()).isEqualTo(!model.equals("gpt"));
+      assertThat(factory.savedModel().config().isEmpty()).isEqualTo(!model.equals("gpt"));
     }
   }
 
@@ -178,7 +178,7 @@ final class RunFactoryTest {
     "model.gpt.heads, 3, heads",
     "device, gpu7, estafette.device",
   })
-  void shouldSayWhatTheConfigurationNamesThatThereIsNot(String key, String value, String message) {
+  void shouldReportUnknownNamesInTheConfiguration(String key, String value, String message) {
     String kind = key.startsWith("data.images") ? "images" : "text";
     String section = key.replaceFirst("^(model|data).*", "$1.kind");
     assertThatThrownBy(() ->

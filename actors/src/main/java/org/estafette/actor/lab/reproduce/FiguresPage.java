@@ -46,7 +46,7 @@ final class FiguresPage {
     page.append("Estafette</div><h1>")
         .append(escape(experiment.name()))
         .append("</h1><div class=sub>");
-    page.append(escape(experiment.about())).append("<br>").append(escape(how));
+    page.append(escape(experiment.about())).append("<br>").append(withCodeSpans(how));
     page.append("</div></header><main><div class=grid>");
     page.append("<section class='card wide'><h2>Verdict</h2><p>");
     page.append(findings.hold() ? "All claims hold." : "Not all claims hold.").append("</p>");
@@ -75,9 +75,9 @@ final class FiguresPage {
     return page.append(" Drag on a chart to zoom, double-click to go back.</footer>").toString();
   }
 
-  private static void table(StringBuilder page, List<String> heads, List<List<String>> rows) {
+  private static void table(StringBuilder page, List<String> headers, List<List<String>> rows) {
     page.append("<div class=scroll><table><thead><tr>");
-    heads.forEach(h -> page.append("<th>").append(escape(h)).append("</th>"));
+    headers.forEach(h -> page.append("<th>").append(escape(h)).append("</th>"));
     page.append("</tr></thead><tbody>");
     for (List<String> row : rows) {
       page.append("<tr>");
@@ -127,6 +127,11 @@ final class FiguresPage {
     }
   }
 
+  /** Escapes text, and turns its Markdown code spans into HTML. */
+  private static String withCodeSpans(String markdown) {
+    return escape(markdown).replaceAll("`([^`]+)`", "<code>$1</code>");
+  }
+
   private static String escape(String text) {
     return text.replace("&", "&amp;")
         .replace("<", "&lt;")
@@ -135,8 +140,8 @@ final class FiguresPage {
         .replace("'", "&#39;");
   }
 
-  private static String resource(Class<?> beside, String name) {
-    try (InputStream in = beside.getResourceAsStream(name)) {
+  private static String resource(Class<?> owner, String name) {
+    try (InputStream in = owner.getResourceAsStream(name)) {
       if (in == null) {
         throw new IllegalStateException("the resource " + name + " is missing from the class path");
       }

@@ -46,9 +46,9 @@ public record SoakVerdict(
       ProcessSoak.Plan plan,
       DisturbanceRunner runner,
       @Nullable JsonNode summary,
-      @Nullable Double control,
+      @Nullable Double baseline,
       List<String> failures) {
-    JsonNode loss = summary == null ? null : summary.path("validation_loss");
+
     return new SoakVerdict(
         plan.seed(),
         plan.minutes(),
@@ -59,8 +59,8 @@ public record SoakVerdict(
         runner.serverDeaths(),
         List.copyOf(runner.recoveries()),
         summary == null ? null : (Long) summary.path("tokens").asLong(),
-        loss == null || !loss.isNumber() ? null : (Double) loss.asDouble(),
-        control,
+        summary == null ? null : ProcessSoak.loss(summary),
+        baseline,
         List.copyOf(failures));
   }
 
@@ -75,7 +75,7 @@ public record SoakVerdict(
     lines.add(
         String.format(
             Locale.ROOT,
-            "  faults     %d in %.1f min, %d more met nobody; %s",
+            "  faults     %d in %.1f min, %d more had no target; %s",
             faults,
             minutes,
             metNobody,
