@@ -22,6 +22,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.security.ArteryTls;
 import org.estafette.actor.security.KeyFolder;
 import org.slf4j.Logger;
@@ -63,6 +64,7 @@ public final class NodeActorSystem {
     }
     cluster.bindPort().ifPresent(p -> own.put("akka.remote.artery.bind.port", p));
     own.put("akka.cluster.roles", roles);
+    own.put("akka.cluster.app-version", ProtocolVersions.RELEASE);
     Config akka =
         config.source().hasPath("akka")
             ? config.source().withOnlyPath("akka")

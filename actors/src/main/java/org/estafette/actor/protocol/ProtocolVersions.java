@@ -1,5 +1,7 @@
 package org.estafette.actor.protocol;
 
+import java.util.Objects;
+
 /**
  * Decides which releases can be in one cluster. Each release supports a range of versions of the
  * control protocol; two releases are compatible if their ranges overlap, and then use the newest
@@ -15,6 +17,11 @@ package org.estafette.actor.protocol;
  * @param wire version of the updates' format
  */
 public record ProtocolVersions(String release, int newest, int oldest, int wire) {
+  /** The name of this release. */
+  public static final String RELEASE =
+      Objects.requireNonNullElse(
+          ProtocolVersions.class.getPackage().getImplementationVersion(), "0.1.0-SNAPSHOT");
+
   private static final int NEWEST = 1;
   // Releases before version 1 report none, which is read as 0.
   private static final int OLDEST = 0;
@@ -25,8 +32,7 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
    * @param wire version of the updates' format that it reads and writes
    */
   public static ProtocolVersions own(int wire) {
-    String version = ProtocolVersions.class.getPackage().getImplementationVersion();
-    return new ProtocolVersions(version == null ? "0.1.0-SNAPSHOT" : version, NEWEST, OLDEST, wire);
+    return new ProtocolVersions(RELEASE, NEWEST, OLDEST, wire);
   }
 
   /** Why this release cannot join a cluster of the other one; empty if it can. */

@@ -284,7 +284,11 @@ public sealed interface ServerMessage {
   record PauseOverdue(long pause) implements ServerMessage {}
 
   /** A node's membership or reachability in the cluster has changed. */
-  record Member(Address node, MemberEvent event) implements ServerMessage {}
+  record Member(akka.cluster.Member member, MemberEvent event) implements ServerMessage {
+    public Address node() {
+      return member.address();
+    }
+  }
 
   /** Changes of a cluster member. */
   enum MemberEvent {

@@ -5,16 +5,26 @@ import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.ClusterEvent;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
+import akka.util.Version;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.control.RunEventLog;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Records changes of the cluster's membership, and determines why a node's workers are gone. */
 final class MemberMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberMonitor.class);
+
   private final Address self;
+  private final Version release;
   private final RunEventLog log;
 
   /**
@@ -25,6 +35,7 @@ final class MemberMonitor {
 
   private final boolean quick;
   private final Set<Address> others = new HashSet<>();
+  private final Map<String, String> standbyWarnings = new TreeMap<>();
   private final Set<Address> leaving = new HashSet<>();
   private final Set<Address> unreachable = new HashSet<>();
 
@@ -53,6 +64,7 @@ final class MemberMonitor {
     this.quick = quick;
     Cluster cluster = Cluster.get(context.getSystem());
     this.self = cluster.selfMember().address();
+    this.release = cluster.selfMember().appVersion();
     this.log = log;
     cluster
         .subscriptions()
@@ -68,7 +80,7 @@ final class MemberMonitor {
                     ClusterEvent.ReachabilityEvent.class,
                     e ->
                         new ServerMessage.Member(
-                            e.member().address(),
+                            e.member(),
                             e instanceof ClusterEvent.ReachableMember
                                 ? ServerMessage.MemberEvent.REACHABLE
                                 : ServerMessage.MemberEvent.UNREACHABLE)),
@@ -83,7 +95,7 @@ final class MemberMonitor {
           case ClusterEvent.MemberRemoved removed -> ServerMessage.MemberEvent.REMOVED;
           default -> ServerMessage.MemberEvent.OTHER;
         };
-    return new ServerMessage.Member(e.member().address(), what);
+    return new ServerMessage.Member(e.member(), what);
   }
 
   void on(ServerMessage.Member m) {
@@ -98,7 +110,16 @@ final class MemberMonitor {
         unreachable.remove(m.node());
         others.add(m.node());
         log.event(Metric.RunKind.MEMBER, "node " + node + " is a member");
-        log.live().cluster(quick ? tooManyForQuick(1 + others.size()) : "");
+        // The first release reports Akka's default version, 0.0.0.
+        if (m.member().hasRole("server") && m.member().appVersion().compareTo(release) < 0) {
+          String warning =
+              "standby "
+                  + node
+                  + " runs an older release and may be unable to take over; upgrade it";
+          LOG.warn(warning);
+          standbyWarnings.put(node, warning);
+        }
+        publishWarnings();
       }
       case LEAVING -> leaving.add(m.node());
       case UNREACHABLE -> {
@@ -113,7 +134,8 @@ final class MemberMonitor {
       }
       case REMOVED -> {
         others.remove(m.node());
-        log.live().cluster(quick ? tooManyForQuick(1 + others.size()) : "");
+        standbyWarnings.remove(node);
+        publishWarnings();
         log.live().reachable(node, true);
         log.event(
             Metric.RunKind.MEMBER,
@@ -123,6 +145,14 @@ final class MemberMonitor {
       }
       case OTHER -> {}
     }
+  }
+
+  private void publishWarnings() {
+    List<String> warnings = new ArrayList<>(standbyWarnings.values());
+    if (quick && 1 + others.size() > MAX_NODES_FOR_QUICK) {
+      warnings.add(tooManyForQuick(1 + others.size()));
+    }
+    log.live().cluster(String.join("; ", warnings));
   }
 
   /** A warning if this many nodes cannot agree on membership before one is downed. */
