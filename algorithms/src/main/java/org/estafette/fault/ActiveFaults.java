@@ -19,7 +19,7 @@ public final class ActiveFaults {
 
   private final long seed;
   private final List<Active> active = new ArrayList<>();
-  private final List<Over> unreported = new ArrayList<>();
+  private final List<Expired> unreported = new ArrayList<>();
   private long messages;
 
   private static final class Active {
@@ -41,18 +41,18 @@ public final class ActiveFaults {
    *
    * @param id its number
    * @param at when it ended
-   * @param met how often it took effect
+   * @param effectCount how often it took effect
    */
-  public record Over(long id, double at, long met) {}
+  public record Expired(long id, double at, long effectCount) {}
 
   /**
    * How a message is delivered.
    *
    * @param lost why it does not arrive; empty if it does
-   * @param later additional delay in seconds
-   * @param again seconds between its arrival and that of a duplicate; NaN if there is none
+   * @param delay additional delay in seconds
+   * @param duplicateDelay seconds between its arrival and that of a duplicate; NaN if there is none
    */
-  public record Fate(String lost, double later, double again) {
+  public record Fate(String lost, double delay, double duplicateDelay) {
     /** Whether it arrives. */
     public boolean arrives() {
       return lost.isEmpty();
@@ -60,7 +60,7 @@ public final class ActiveFaults {
 
     /** Whether it arrives twice. */
     public boolean twice() {
-      return !Double.isNaN(again);
+      return !Double.isNaN(duplicateDelay);
     }
   }
 
@@ -88,15 +88,15 @@ public final class ActiveFaults {
     for (Active a : active) {
       if (!a.reported && a.until <= at) {
         a.reported = true;
-        unreported.add(new Over(a.id, a.until, a.effectCount));
+        unreported.add(new Expired(a.id, a.until, a.effectCount));
         a.effectCount = 0;
       }
     }
-    unreported.sort(Comparator.comparingDouble(Over::at));
+    unreported.sort(Comparator.comparingDouble(Expired::at));
   }
 
   /** The numbered faults that have ended and were not yet reported. */
-  public List<Over> over(double at) {
+  public List<Expired> takeExpired(double at) {
     if (active.isEmpty() && unreported.isEmpty()) {
       return List.of();
     }
@@ -104,7 +104,7 @@ public final class ActiveFaults {
     if (unreported.isEmpty()) {
       return List.of();
     }
-    List<Over> over = List.copyOf(unreported);
+    List<Expired> over = List.copyOf(unreported);
     unreported.clear();
     return over;
   }

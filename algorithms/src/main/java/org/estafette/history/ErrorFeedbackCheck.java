@@ -236,7 +236,7 @@ public final class ErrorFeedbackCheck {
   public List<Violation> violations(History history) {
     List<Violation> all = new ArrayList<>(violations);
     Set<PushId> everApplied = new HashSet<>();
-    for (HistoryEvent event : history.facts()) {
+    for (HistoryEvent event : history.events()) {
       if (event instanceof HistoryEvent.Applied a) {
         everApplied.add(a.name());
       }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * other kinds of updates are ignored.
  */
 public final class History implements HistoryListener {
-  private final List<HistoryEvent> facts = new ArrayList<>();
+  private final List<HistoryEvent> events = new ArrayList<>();
   private final Map<PushId, FlatVector> vectors = new HashMap<>();
   private final Map<PushId, Integer> undecided = new LinkedHashMap<>();
   private final boolean keepVectors;
@@ -40,7 +40,7 @@ public final class History implements HistoryListener {
     if (update instanceof PseudoGradient push) {
       PushId name = PushId.of(push.header());
       FlatVector delta = push.delta().vector();
-      facts.add(new HistoryEvent.Sent(at, name, push.header().version(), VectorDigest.of(delta)));
+      events.add(new HistoryEvent.Sent(at, name, push.header().version(), VectorDigest.of(delta)));
       if (keepVectors) {
         vectors.computeIfAbsent(
             name,
@@ -56,14 +56,14 @@ public final class History implements HistoryListener {
   @Override
   public void duplicated(double at, PeerId to, Update update) {
     if (update instanceof PseudoGradient push) {
-      facts.add(new HistoryEvent.Doubled(at, PushId.of(push.header())));
+      events.add(new HistoryEvent.Duplicated(at, PushId.of(push.header())));
     }
   }
 
   @Override
   public void lost(double at, PeerId to, Update update, String why) {
     if (update instanceof PseudoGradient push) {
-      facts.add(new HistoryEvent.Lost(at, PushId.of(push.header()), why));
+      events.add(new HistoryEvent.Lost(at, PushId.of(push.header()), why));
     }
   }
 
@@ -71,7 +71,7 @@ public final class History implements HistoryListener {
   public void received(double at, PeerId by, int incarnation, Update update) {
     if (update instanceof PseudoGradient push) {
       PushId name = PushId.of(push.header());
-      facts.add(new HistoryEvent.Received(at, name, VectorDigest.of(push.delta().vector())));
+      events.add(new HistoryEvent.Received(at, name, VectorDigest.of(push.delta().vector())));
       undecided.merge(name, 1, Integer::sum);
     }
   }
@@ -92,12 +92,12 @@ public final class History implements HistoryListener {
       case Decision.Applied a -> {
         Header h = a.header();
         PushId name = PushId.of(h);
-        facts.add(new HistoryEvent.Applied(at, name, h.epoch(), a.version(), a.weight(), turn));
+        events.add(new HistoryEvent.Applied(at, name, h.epoch(), a.version(), a.weight(), turn));
         decided(name);
       }
       case Decision.Refused r -> {
         PushId name = PushId.of(r.header());
-        facts.add(new HistoryEvent.Refused(at, name, r.reason()));
+        events.add(new HistoryEvent.Refused(at, name, r.reason()));
         decided(name);
       }
       default -> {}
@@ -110,7 +110,7 @@ public final class History implements HistoryListener {
 
   @Override
   public void serverStarted(double at, long epoch, long version) {
-    facts.add(new HistoryEvent.Serving(at, epoch, version));
+    events.add(new HistoryEvent.Serving(at, epoch, version));
   }
 
   @Override
@@ -118,9 +118,9 @@ public final class History implements HistoryListener {
     if (!who.isServer()) {
       return;
     }
-    facts.add(new HistoryEvent.ServerGone(at));
+    events.add(new HistoryEvent.ServerGone(at));
     for (PushId name : undecided()) {
-      facts.add(new HistoryEvent.Lost(at, name, "gone with the server"));
+      events.add(new HistoryEvent.Lost(at, name, "gone with the server"));
     }
     undecided.clear();
   }
@@ -133,8 +133,8 @@ public final class History implements HistoryListener {
   }
 
   /** What happened, in order. */
-  public List<HistoryEvent> facts() {
-    return List.copyOf(facts);
+  public List<HistoryEvent> events() {
+    return List.copyOf(events);
   }
 
   /** The pseudo-gradient of a push; null if it was never sent or is not kept. */

@@ -39,7 +39,7 @@ public final class HistoryChecker {
    * @param inFlight pushes still in flight at the end, listed once per copy
    */
   public static List<Violation> check(History history, boolean oneByOne, List<PushId> inFlight) {
-    return check(history.facts(), oneByOne, inFlight);
+    return check(history.events(), oneByOne, inFlight);
   }
 
   /** Checks what happened, in order; see {@link #check(History, boolean, List)}. */
@@ -54,7 +54,7 @@ public final class HistoryChecker {
   /** The applied pushes that no server restart has rolled back. */
   static List<HistoryEvent.Applied> lineage(History history) {
     HistoryChecker checker = new HistoryChecker(false);
-    history.facts().forEach(checker::accept);
+    history.events().forEach(checker::accept);
     return List.copyOf(checker.lineage);
   }
 
@@ -68,7 +68,7 @@ public final class HistoryChecker {
               Guarantee.UNALTERED, f.at(), f.name() + " was sent again with a different vector");
         }
       }
-      case HistoryEvent.Doubled f -> copies(f.name()).sent++;
+      case HistoryEvent.Duplicated f -> copies(f.name()).sent++;
       case HistoryEvent.Lost f -> copies(f.name()).ended++;
       case HistoryEvent.Received f -> {
         copies(f.name()).received++;

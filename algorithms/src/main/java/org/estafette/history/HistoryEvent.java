@@ -22,7 +22,7 @@ public sealed interface HistoryEvent {
   record Sent(double at, PushId name, long base, long digest) implements OfPush {}
 
   /** The network duplicated it. */
-  record Doubled(double at, PushId name) implements OfPush {}
+  record Duplicated(double at, PushId name) implements OfPush {}
 
   /** It will not arrive, or the server died before processing it. */
   record Lost(double at, PushId name, String why) implements OfPush {}

@@ -3,11 +3,11 @@ package org.estafette.history;
 /**
  * A violation of a guarantee.
  *
- * @param promise the violated guarantee
+ * @param guarantee the violated guarantee
  * @param at when; NaN if it concerns the whole run
  * @param detail what was seen, and what was expected
  */
-public record Violation(Guarantee promise, double at, String detail) {
+public record Violation(Guarantee guarantee, double at, String detail) {
   /** What Estafette guarantees for a run. */
   public enum Guarantee {
     /** A push changes the model once, or not at all; so does a message between workers. */

@@ -65,8 +65,8 @@ final class FaultInjector {
 
   /** Reports the faults that have ended by then. */
   void endExpired(double time) {
-    for (ActiveFaults.Over over : simulator.activeFaults.over(time)) {
-      tracker.addEffects(over.id(), over.met());
+    for (ActiveFaults.Expired over : simulator.activeFaults.takeExpired(time)) {
+      tracker.addEffects(over.id(), over.effectCount());
       tracker.ended(over.at(), over.id());
     }
     if (!frozen.isEmpty()) {
@@ -83,8 +83,8 @@ final class FaultInjector {
   /** Reports all faults as ended. */
   void endAll() {
     endExpired(simulator.now);
-    for (ActiveFaults.Over over : simulator.activeFaults.over(Double.POSITIVE_INFINITY)) {
-      tracker.addEffects(over.id(), over.met());
+    for (ActiveFaults.Expired over : simulator.activeFaults.takeExpired(Double.POSITIVE_INFINITY)) {
+      tracker.addEffects(over.id(), over.effectCount());
       tracker.ended(simulator.now, over.id());
     }
     frozen.forEach(f -> tracker.ended(simulator.now, f.id()));

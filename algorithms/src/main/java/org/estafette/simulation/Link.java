@@ -1,10 +1,10 @@
 package org.estafette.simulation;
 
-import org.estafette.algorithm.FrontOfVector;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.memory.Lease;
@@ -46,7 +46,7 @@ public record Link(double latency, double secondsPerElement) {
   /** Bytes that a tensor takes. */
   static long bytes(Lease tensor) {
     EncodedVector.Payload encoded = EncodedVector.payload(tensor);
-    return encoded == null ? FrontOfVector.bytes(tensor) : encoded.bytes();
+    return encoded == null ? PrefixLease.bytes(tensor) : encoded.bytes();
   }
 
   /** The tensor's size on the wire, in units of one unencoded element. */

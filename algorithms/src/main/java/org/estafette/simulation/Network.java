@@ -28,7 +28,7 @@ final class Network {
     int incarnation = to.isServer() ? 0 : simulator.node(to).knownIncarnation;
     double delay = plan.links().between(from.id.slot(), to.slot()).delay(message);
     ActiveFaults.Fate fate = simulator.activeFaults.fate(simulator.now, from.id, to);
-    double at = simulator.now + delay + fate.later();
+    double at = simulator.now + delay + fate.delay();
     if (message instanceof Update update) {
       simulator.history.sent(simulator.now, to, update);
       if (update instanceof PseudoGradient push && to.isServer()) {
@@ -47,10 +47,10 @@ final class Network {
         return;
       }
       if (plan.losses().duplicates(sender, to.slot(), number)) {
-        duplicate(simulator.now + 2 * delay + fate.later(), to, incarnation, update);
+        duplicate(simulator.now + 2 * delay + fate.delay(), to, incarnation, update);
       }
       if (fate.twice()) {
-        duplicate(at + fate.again(), to, incarnation, update);
+        duplicate(at + fate.duplicateDelay(), to, incarnation, update);
       }
     } else if (!fate.arrives()) {
       return;

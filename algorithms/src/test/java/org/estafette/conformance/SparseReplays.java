@@ -30,7 +30,7 @@ final class SparseReplays {
         }
         Float32Vector error = errors.get(w);
         Float32Vector push = vector(workers.get(w).get("delta"));
-        Float32Vector bytes = Float32Vector.allocate(codec.mostBytes(x.length()));
+        Float32Vector bytes = Float32Vector.allocate(codec.maxBytes(x.length()));
         // Estafette keeps the whole error; the published decay is applied before.
         error.scale(e.get("error_decay").asDouble());
         codec.encode(error.address(), push.address(), x.length(), bytes.address());

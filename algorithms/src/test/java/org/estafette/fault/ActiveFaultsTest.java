@@ -26,9 +26,9 @@ final class ActiveFaultsTest {
       lost += activeFaults.fate(1, A, S).arrives() ? 0 : 1;
     }
     assertThat(lost / 4000.0).isCloseTo(0.25, within(0.03));
-    assertThat(activeFaults.over(9.9)).isEmpty();
-    assertThat(activeFaults.over(10)).containsExactly(new ActiveFaults.Over(1, 10, lost));
-    assertThat(activeFaults.over(11)).as("told once").isEmpty();
+    assertThat(activeFaults.takeExpired(9.9)).isEmpty();
+    assertThat(activeFaults.takeExpired(10)).containsExactly(new ActiveFaults.Expired(1, 10, lost));
+    assertThat(activeFaults.takeExpired(11)).as("told once").isEmpty();
     assertThat(activeFaults.fate(10, A, S).arrives()).isTrue();
   }
 
@@ -55,7 +55,7 @@ final class ActiveFaultsTest {
     activeFaults.begin(0, 1, new Fault.Reorder(0.5, 2, 10));
     int held = 0;
     for (int i = 0; i < 200; i++) {
-      double later = activeFaults.fate(1, A, S).later();
+      double later = activeFaults.fate(1, A, S).delay();
       assertThat(later).isBetween(0.0, 2.0);
       held += later > 0 ? 1 : 0;
     }
@@ -90,8 +90,8 @@ final class ActiveFaultsTest {
     activeFaults.begin(2, 2, new Fault.FillDisk(3));
     assertThat(activeFaults.diskFull(3)).isTrue();
     assertThat(activeFaults.diskFull(6)).isFalse();
-    assertThat(activeFaults.over(6))
-        .containsExactly(new ActiveFaults.Over(1, 1, 1), new ActiveFaults.Over(2, 5, 1));
+    assertThat(activeFaults.takeExpired(6))
+        .containsExactly(new ActiveFaults.Expired(1, 1, 1), new ActiveFaults.Expired(2, 5, 1));
   }
 
   @Test

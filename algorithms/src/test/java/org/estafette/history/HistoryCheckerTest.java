@@ -62,7 +62,7 @@ class HistoryCheckerTest {
 
   private List<Guarantee> broken() {
     return HistoryChecker.check(history, true, history.undecided()).stream()
-        .map(Violation::promise)
+        .map(Violation::guarantee)
         .toList();
   }
 
@@ -172,7 +172,7 @@ class HistoryCheckerTest {
     received(1, 1);
     history.died(2, PeerId.SERVER, 1);
     assertThat(broken()).isEmpty();
-    assertThat(history.facts().getLast())
+    assertThat(history.events().getLast())
         .isEqualTo(new HistoryEvent.Lost(2, PushId.of(header(1, 1)), "gone with the server"));
   }
 
@@ -193,7 +193,7 @@ class HistoryCheckerTest {
     x.set(1, Math.nextUp(x.get(1)));
     Violation v = Replay.compare(history, Float64Vector.zeros(2), outer(), false, x);
     assertThat(v).isNotNull();
-    assertThat(v.promise()).isEqualTo(Guarantee.PARAMETERS_ARE_THE_REPLAY);
+    assertThat(v.guarantee()).isEqualTo(Guarantee.PARAMETERS_ARE_THE_REPLAY);
     assertThat(v.detail()).startsWith("element 1 ");
   }
 

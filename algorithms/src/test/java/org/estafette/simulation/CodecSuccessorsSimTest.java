@@ -292,7 +292,7 @@ class CodecSuccessorsSimTest {
   private List<FlatVector> undone(History history) {
     List<HistoryEvent.Applied> lineage = new ArrayList<>();
     List<FlatVector> gone = new ArrayList<>();
-    for (HistoryEvent fact : history.facts()) {
+    for (HistoryEvent fact : history.events()) {
       if (fact instanceof HistoryEvent.Applied a) {
         lineage.add(a);
       } else if (fact instanceof HistoryEvent.Serving s) {

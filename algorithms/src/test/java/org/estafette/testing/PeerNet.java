@@ -34,8 +34,8 @@ import org.estafette.memory.VectorPool;
  */
 public final class PeerNet implements AutoCloseable {
   /** What the network does to messages. */
-  public record Weather(double meanDelay, double loss, double duplicates) {
-    public static final Weather CALM = new Weather(0, 0, 0);
+  public record NetworkConditions(double meanDelay, double loss, double duplicates) {
+    public static final NetworkConditions CALM = new NetworkConditions(0, 0, 0);
   }
 
   private record Due(double at, long order, Runnable what, Message message)
@@ -140,13 +140,13 @@ public final class PeerNet implements AutoCloseable {
 
   private final PriorityQueue<Due> queue = new PriorityQueue<>();
   private final SplittableRandom random;
-  private final Weather activeFaults;
+  private final NetworkConditions activeFaults;
   private final double[][] centers;
   private final double rate;
   private long order;
   private long epoch = 1;
 
-  public PeerNet(long seed, Weather activeFaults, double[][] centers, double rate) {
+  public PeerNet(long seed, NetworkConditions activeFaults, double[][] centers, double rate) {
     this.random = new SplittableRandom(seed);
     this.activeFaults = activeFaults;
     this.centers = centers;

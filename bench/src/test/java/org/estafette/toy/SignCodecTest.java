@@ -133,7 +133,7 @@ final class SignCodecTest {
                   "simulation.bandwidth",
                   "500");
           SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
-        assertThat(run.inOneGo()).as("what workers have is saved, too").isFalse();
+        assertThat(run.cannotResume()).as("what workers have is saved, too").isFalse();
         run.start();
         run.run(() -> false, at -> {});
         ended[i] = run.now();

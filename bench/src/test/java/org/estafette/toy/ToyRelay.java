@@ -14,7 +14,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * A relay method in one file: each worker sends a neighbour the mean of its own model and of what
@@ -100,8 +100,8 @@ final class ToyRelay implements PeerMethod {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.Tree();
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.Tree();
     }
 
     @Override

@@ -53,7 +53,7 @@ public interface CodecOps {
    * Keeps the largest elements of the part.
    *
    * @param from first element of the part
-   * @param to address of {@link TopK#mostBytes} bytes
+   * @param to address of {@link TopK#maxBytes} bytes
    * @return bytes written
    */
   long sparsify(

@@ -106,7 +106,7 @@ public final class TopK {
   }
 
   /** Maximum bytes that {@link #encode} writes for {@code length} elements. */
-  public long mostBytes(long length) {
+  public long maxBytes(long length) {
     long bytes = 0;
     for (long from = 0; from < length; from += section()) {
       int n = (int) Math.min(section(), length - from);
@@ -132,7 +132,7 @@ public final class TopK {
    *
    * @param error e, updated; 0 to encode {@code x} alone
    * @param x Δ, replaced by what {@link #decode} will return
-   * @param to {@link #mostBytes} bytes
+   * @param to {@link #maxBytes} bytes
    * @return bytes written
    */
   public long encode(long error, long x, long length, long to) {

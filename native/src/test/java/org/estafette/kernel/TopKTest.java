@@ -41,7 +41,7 @@ class TopKTest {
   private Sent encode(TopK codec, float[] error, float[] push) {
     long x = Numbers.of(arena, push);
     long e = error.length == 0 ? 0 : Numbers.of(arena, error);
-    MemorySegment to = arena.allocate(codec.mostBytes(push.length), 64);
+    MemorySegment to = arena.allocate(codec.maxBytes(push.length), 64);
     long written = codec.encode(e, x, push.length, to.address());
     assertThat(written).isBetween(1L, to.byteSize());
     byte[] bytes = to.asSlice(0, written).toArray(ValueLayout.JAVA_BYTE);

@@ -8,8 +8,8 @@ import org.estafette.actor.checkpoint.ModelExport;
 import org.estafette.actor.checkpoint.Transformers;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.pretrained.GenerationConfig;
+import org.estafette.actor.pretrained.ModelArchitecture;
 import org.estafette.actor.pretrained.ModelFolder;
-import org.estafette.actor.pretrained.ModelForm;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,7 +48,7 @@ final class ExportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     ModelFolder folder = StoredModel.open(path);
-    ModelForm form = folder.form();
+    ModelArchitecture form = folder.form();
     String type = dtype == null ? form.dtype() : dtype;
     Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.
     Map<String, Object> config = form.content(type);

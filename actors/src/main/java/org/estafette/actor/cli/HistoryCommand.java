@@ -95,7 +95,7 @@ final class HistoryCommand implements Callable<Integer> {
             Locale.ROOT, "             %,d arrived without a record of being sent%n", v.inferred());
       }
       for (Violation violation : v.violations()) {
-        out.println("  broken     " + violation.promise() + " " + violation.detail());
+        out.println("  broken     " + violation.guarantee() + " " + violation.detail());
       }
       out.printf(
           Locale.ROOT,
@@ -116,7 +116,8 @@ final class HistoryCommand implements Callable<Integer> {
       o.put("under_way", v.underWay());
       o.put("sendings_inferred", v.inferred());
       o.put(
-          "violations", v.violations().stream().map(x -> x.promise() + " " + x.detail()).toList());
+          "violations",
+          v.violations().stream().map(x -> x.guarantee() + " " + x.detail()).toList());
       return o;
     }
   }

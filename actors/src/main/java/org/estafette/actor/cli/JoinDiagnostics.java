@@ -43,7 +43,7 @@ final class JoinDiagnostics {
     RunConfig first = ConfigReader.read(conf, settings);
     List<HostPort> found;
     try (AddressSource source = AddressSources.parse(where, first.source())) {
-      found = source.look();
+      found = source.lookUp();
       listener.report(true, "addresses", found.toString());
     } catch (LookupException e) {
       listener.report(false, "addresses", String.valueOf(e.getMessage()));
@@ -73,7 +73,7 @@ final class JoinDiagnostics {
     own.putIfAbsent("akka.stdout-loglevel", "OFF");
     RunConfig config = ConfigReader.read(conf, own);
     boolean tls = !config.security().keys().isEmpty();
-    ProbeResult finding = new AddressProbe(self, tls, PROBE_MILLIS).look(one);
+    ProbeResult finding = new AddressProbe(self, tls, PROBE_MILLIS).probe(one);
     listener.report(finding.isOk(), "port", finding.sentence());
     if (finding.isOk()) {
       JoinCheck.of(one, self, config)

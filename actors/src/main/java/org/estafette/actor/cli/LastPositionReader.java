@@ -13,7 +13,7 @@ import org.estafette.actor.server.ResumePosition;
  * adds 1.
  */
 final class LastPositionReader implements Consumer<Metric> {
-  private ResumePosition furthest = ResumePosition.NOTHING;
+  private ResumePosition furthest = ResumePosition.START;
   private long version;
 
   private LastPositionReader() {}
@@ -31,6 +31,6 @@ final class LastPositionReader implements Consumer<Metric> {
     } else if (metric instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED) {
       version++;
     }
-    furthest = furthest.and(metric.seconds(), version);
+    furthest = furthest.max(metric.seconds(), version);
   }
 }

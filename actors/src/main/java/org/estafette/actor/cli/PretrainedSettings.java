@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.actor.pretrained.ModelArchitecture;
 import org.estafette.actor.pretrained.ModelFolder;
-import org.estafette.actor.pretrained.ModelForm;
 import org.estafette.actor.pretrained.PretrainedProvider;
 
 /**
@@ -30,7 +30,7 @@ record PretrainedSettings(Map<String, String> settings, Map<String, String> defa
 
   static PretrainedSettings of(Path path) throws IOException {
     ModelFolder folder = StoredModel.open(path);
-    ModelForm form = folder.form();
+    ModelArchitecture form = folder.form();
     String location = RunOptions.absolute(folder.path());
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("model.kind", PretrainedProvider.KIND);

@@ -90,7 +90,9 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
     RunCheckpoints.reports(search).forEach(line -> out.println("  " + line));
     StoredCheckpoint from = search.checkpoint();
     Resumption resumed =
-        from == null ? null : new Resumption(from, checkpoints.read(from), checkpoints.tally(from));
+        from == null
+            ? null
+            : new Resumption(from, checkpoints.read(from), checkpoints.counters(from));
     ProgressDisplay shown = ProgressDisplay.of(out, plain, factory.config().tokens());
     display = shown;
     RecordedRun run =
@@ -114,7 +116,7 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
         run.monitor(),
         resumed == null ? null : resumed.state(),
         run.context(),
-        epoch > 1 ? LastPositionReader.read(folder.metrics()) : ResumePosition.NOTHING);
+        epoch > 1 ? LastPositionReader.read(folder.metrics()) : ResumePosition.START);
   }
 
   /** When this process started, on the scale of {@link System#nanoTime}. */

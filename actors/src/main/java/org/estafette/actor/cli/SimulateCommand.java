@@ -83,7 +83,7 @@ final class SimulateCommand implements Callable<Integer> {
                   + " (expected a run with a server; or continue from its model with `estafette"
                   + " train --resume`)");
         }
-        if (run.inOneGo()) {
+        if (run.cannotResume()) {
           throw new ConfigException(
               "--resume: a simulated run with faults or overlap cannot be resumed (expected a run"
                   + " without estafette.faults.plan, with exchange.overlap = false)");
@@ -97,7 +97,7 @@ final class SimulateCommand implements Callable<Integer> {
       var shown = new RunPrinter.LastShownValidation();
       long[] savedAt = {System.nanoTime()};
       run.run(
-          () -> interrupted.get() || !monitor.hopeless().isEmpty(),
+          () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
           at -> {
             display.update(shown.next(monitor.now(), at));
             if (System.nanoTime() - savedAt[0] > config.checkpoint().every().toNanos()
@@ -110,9 +110,9 @@ final class SimulateCommand implements Callable<Integer> {
         run.validate();
       }
       Path checkpoint;
-      if (run.inOneGo()) {
+      if (run.cannotResume()) {
         run.endFaults();
-        checkpoint = checkpoints.write(run.model(), monitor.tally());
+        checkpoint = checkpoints.write(run.model(), monitor.counters());
       } else {
         run.runToRest();
         checkpoint = save(checkpoints, run);
@@ -124,7 +124,7 @@ final class SimulateCommand implements Callable<Integer> {
         System.out.println(summary.toJson());
       }
       if (!interrupted.get() && !run.finished()) {
-        throw endedEarly(summary, config, monitor.hopeless());
+        throw endedEarly(summary, config, monitor.divergenceReason());
       }
     }
     return interrupted.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();

@@ -49,7 +49,7 @@ final class SoakStatistics {
             + v.seed()
             + (v.kind().isEmpty() ? "" : " (" + v.kind() + ")")
             + (v.finished() ? ":" : ": has not used up its budget"));
-    v.violations().forEach(x -> out.println("    " + x.promise() + " " + x.detail()));
+    v.violations().forEach(x -> out.println("    " + x.guarantee() + " " + x.detail()));
     out.println("    again: estafette soak --kind " + kind + " --runs 1 --seed " + v.seed());
   }
 

@@ -136,7 +136,7 @@ final class StandbyNode {
     }
     if (silence.get().compareTo(HEARTBEAT_TIMEOUT) >= 0
         || System.nanoTime() - began > JOIN_TIMEOUT.toNanos()) {
-      throw JoinException.passing("the run's cluster does not answer");
+      throw JoinException.temporary("the run's cluster does not answer");
     }
   }
 
@@ -144,7 +144,7 @@ final class StandbyNode {
   private static String retryReason(Exception e) {
     for (Throwable t = e; t != null; t = t.getCause()) {
       if (t instanceof FencingEpochs.SupersededException
-          || t instanceof JoinException join && !join.isLasting()) {
+          || t instanceof JoinException join && !join.isPermanent()) {
         return String.valueOf(t.getMessage());
       }
     }

@@ -75,7 +75,7 @@ final class TrainingProgram {
 
   /** Whether the run's model is unknown until a process has joined. */
   static boolean needsModel(RunConfig config) {
-    return config.model().computedElsewhere()
+    return config.model().external()
         && config.source().getString("estafette.model.process.tensors").isEmpty();
   }
 
@@ -87,7 +87,7 @@ final class TrainingProgram {
    */
   static OpenedRun withoutProgram(OpenedRun run, boolean nodesOnly) throws IOException {
     RunConfig config = run.config();
-    if (!config.model().computedElsewhere()) {
+    if (!config.model().external()) {
       return run;
     }
     if (!nodesOnly) {

@@ -25,7 +25,7 @@ final class AdvertisedAddress {
     while (true) {
       String why = "";
       try {
-        for (HostPort one : source.look()) {
+        for (HostPort one : source.lookUp()) {
           try {
             return LocalAddress.towards(one);
           } catch (JoinException e) {
@@ -36,7 +36,7 @@ final class AdvertisedAddress {
         why = String.valueOf(e.getMessage());
       }
       if (System.nanoTime() - began > timeout.toNanos()) {
-        throw JoinException.passing("no node to join via " + source + ": " + why);
+        throw JoinException.temporary("no node to join via " + source + ": " + why);
       }
       if (!why.equals(lastReported)) {
         notices.accept("waiting for an address to join: " + why);
@@ -46,7 +46,7 @@ final class AdvertisedAddress {
         Thread.sleep(LOOKUP_INTERVAL);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw JoinException.passing("interrupted while looking for " + source);
+        throw JoinException.temporary("interrupted while looking for " + source);
       }
     }
   }

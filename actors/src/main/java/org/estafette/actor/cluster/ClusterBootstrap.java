@@ -103,7 +103,7 @@ final class ClusterBootstrap {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return new Seeds(source.look());
+                return new Seeds(source.lookUp());
               } catch (LookupException e) {
                 return new NoSeeds(String.valueOf(e.getMessage()));
               }
@@ -183,7 +183,7 @@ final class ClusterBootstrap {
   }
 
   private Behavior<Message> refuse(String why) {
-    refused.accept(JoinException.lasting(why));
+    refused.accept(JoinException.permanent(why));
     return Behaviors.stopped();
   }
 }

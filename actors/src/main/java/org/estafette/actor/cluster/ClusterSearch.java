@@ -89,7 +89,7 @@ final class ClusterSearch {
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                List<HostPort> all = source.look();
+                List<HostPort> all = source.lookUp();
                 return new NodeMessage.Addresses(all, AddressAliases.of(all, names));
               } catch (LookupException e) {
                 return new NodeMessage.NoAddresses(String.valueOf(e.getMessage()));
@@ -153,7 +153,7 @@ final class ClusterSearch {
         new AddressProbe(plan.host(), !config.security().keys().isEmpty(), PROBE_MILLIS);
     boolean up = Cluster.get(context.getSystem()).selfMember().status() == MemberStatus.up();
     if (owner.rejoins() && orphaned(up)) {
-      return JoinException.passing(
+      return JoinException.temporary(
           "the cluster that was found has no server, and none of its nodes can start one");
     }
     CompletableFuture<String> pending =
@@ -189,7 +189,7 @@ final class ClusterSearch {
     }
     List<String> sentences = new ArrayList<>();
     for (HostPort target : targets) {
-      ProbeResult finding = probe.look(target);
+      ProbeResult finding = probe.probe(target);
       sentences.add(
           (finding.isOk() ? AddressAliases.unanswered(target, probe.host(), PROBE_MILLIS) : finding)
               .sentence());
@@ -203,7 +203,7 @@ final class ClusterSearch {
       return null;
     }
     if (m.last()) {
-      return JoinException.passing(
+      return JoinException.temporary(
           "no server found behind "
               + source
               + " within "

@@ -28,7 +28,7 @@ import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
-import org.estafette.actor.worker.KeptErrors;
+import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
@@ -133,14 +133,15 @@ public final class Coordinator implements AutoCloseable {
    */
   public static Coordinator start(Plan plan) {
     RunConfig config = plan.factory().config();
-    if (config.withoutServer() && config.workers().count() > WorkerMessage.LiveWorkers.MOST) {
+    if (config.withoutServer()
+        && config.workers().count() > WorkerMessage.LiveWorkers.MAX_WORKERS) {
       throw new ConfigException(
           "estafette.workers.count = "
               + config.workers().count()
               + " with strategy = "
               + config.strategy()
               + " (expected at most "
-              + WorkerMessage.LiveWorkers.MOST
+              + WorkerMessage.LiveWorkers.MAX_WORKERS
               + " where each worker knows all others; a simulated run may have more)");
     }
     int expected =
@@ -307,7 +308,7 @@ public final class Coordinator implements AutoCloseable {
     }
     host.port.close();
     if (host.result.state() == CompletableFuture.State.SUCCESS) {
-      KeptErrors.delete(run);
+      ErrorFeedbackFile.delete(run);
     }
   }
 }

@@ -72,7 +72,7 @@ public final class JoinCheck {
             run.title() + " answers as " + run.address() + " and reaches " + host,
             "",
             ""));
-    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.speaks());
+    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
     all.add(
         refusal.isEmpty()
             ? new ProbeResult(

@@ -197,7 +197,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     }
     // This event also follows when this node itself was downed.
     String gone = "the coordinator " + m.node().hostPort() + " is gone";
-    return fail(DownedNode.orElseAtMember(JoinException.passing(gone), getContext().getSystem()));
+    return fail(DownedNode.orElseAtMember(JoinException.temporary(gone), getContext().getSystem()));
   }
 
   private Behavior<NodeMessage> onDescribed(NodeMessage.Described m) {
@@ -207,7 +207,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     }
     if (server != null) {
       if (m.run().run() != run) {
-        return fail(JoinException.passing("another run has begun in this cluster"));
+        return fail(JoinException.temporary("another run has begun in this cluster"));
       }
       server = m.server();
       return this;
@@ -216,9 +216,9 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     run = m.run().run();
     search.found();
     RunDescription described = m.run();
-    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(described.speaks());
+    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(described.versions());
     if (!refusal.isEmpty()) {
-      return fail(JoinException.lasting(refusal));
+      return fail(JoinException.permanent(refusal));
     }
     String keys = KeyDifference.between(described.keys(), config.security(), source.toString());
     if (!keys.isEmpty()) {
@@ -243,7 +243,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
 
   /** Called on any thread. A shared media driver ends with the process that started it. */
   private void channelLost(RunDescription described, String why) {
-    Runnable end = () -> owner.failed(JoinException.passing(why));
+    Runnable end = () -> owner.failed(JoinException.temporary(why));
     if (described.server().onThisMachine()) {
       downing.await(described.address(), end);
     } else {

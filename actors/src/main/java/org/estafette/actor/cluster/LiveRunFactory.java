@@ -41,9 +41,11 @@ public final class LiveRunFactory {
                 home.folder() == null
                     ? PreviousRun.NONE
                     : PreviousRun.of(new RunFolder(home.folder())));
-    live.recall(home.past());
+    live.replay(home.past());
     if (!factory.config().guard().outliers()) {
-      live.unmark(); // Outliers are no longer detected, so nothing would clear the marks.
+      live
+          .clearOutlierMarks(); // Outliers are no longer detected, so nothing would clear the
+                                // marks.
     }
     if (home.resumed() != null) {
       live.checkpoint(home.resumed());

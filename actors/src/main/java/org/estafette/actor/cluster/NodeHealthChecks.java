@@ -79,7 +79,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
   }
 
   @Override
-  public OptionalInt vectorsOnLoan() {
+  public OptionalInt leasedVectors() {
     WorkerNode.Parts open = parts.get();
     return open == null ? OptionalInt.empty() : OptionalInt.of(open.port().leased());
   }

@@ -42,7 +42,7 @@ final class NodeResources {
                             + " has a key that this one does not know and ignores: "
                             + key));
     Processes processes = plan.processes().apply(run.run());
-    if (processes == null && config.model().computedElsewhere()) {
+    if (processes == null && config.model().external()) {
       throw new ConfigException(
           "the workers of this run are external training processes (expected the command that"
               + " starts one: estafette node --join "

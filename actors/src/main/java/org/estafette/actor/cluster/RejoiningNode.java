@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.channel.ChannelException;
@@ -31,7 +32,8 @@ public final class RejoiningNode implements AutoCloseable {
 
   public RejoiningNode(WorkerNode.Plan plan) {
     Map<String, String> settings = new HashMap<>(plan.overrides());
-    settings.put("cluster.patience", NO_TIMEOUT);
+    settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.timeout"));
+    settings.put("cluster.timeout", NO_TIMEOUT);
     this.plan = plan.with(settings);
   }
 
@@ -105,7 +107,7 @@ public final class RejoiningNode implements AutoCloseable {
       return true;
     }
     return switch (why) {
-      case JoinException e -> e.isLasting();
+      case JoinException e -> e.isPermanent();
       case ConfigException e -> true;
       // The media driver's folder may be missing only until the coordinator is restarted.
       case ChannelException e -> false;

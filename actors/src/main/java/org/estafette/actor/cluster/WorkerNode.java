@@ -138,7 +138,7 @@ public final class WorkerNode implements AutoCloseable {
 
   /**
    * Starts a node. With host "auto" this blocks until the cluster's address is known, for at most
-   * {@code cluster.patience}.
+   * {@code cluster.timeout}.
    *
    * @throws ConfigException if the join address or a setting is invalid
    * @throws JoinException if there was no route to any of the addresses

@@ -29,7 +29,7 @@ public final class ChangeableKeys {
    * @throws ConfigException if it cannot be changed; names the nearest key that can
    */
   public static String check(String key) {
-    String path = RenamedKeys.ALL.current(key.replaceFirst("^estafette\\.", ""));
+    String path = ConfigReader.currentName(key);
     if (KEYS.contains(path)) {
       return path;
     }

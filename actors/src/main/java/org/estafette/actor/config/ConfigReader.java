@@ -87,6 +87,11 @@ public final class ConfigReader {
         : of(set.withFallback(renamed.written(own, file)));
   }
 
+  /** Today's name of a key, without {@code estafette.}. */
+  public static String currentName(String key) {
+    return RenamedKeys.ALL.current(key.replaceFirst("^estafette\\.", ""));
+  }
+
   /** A hint for each former key name that the user wrote. */
   public static List<String> formerNames(RunConfig config) {
     return RenamedKeys.ALL.hints(config.source());

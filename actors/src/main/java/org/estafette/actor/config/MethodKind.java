@@ -172,7 +172,8 @@ public final class MethodKind<P extends MethodProvider> {
     Class<?>[] types =
         Stream.concat(alternatives.stream().map(Alternative::type), Stream.of(type))
             .toArray(Class<?>[]::new);
-    Object made = UserClasses.named(className, key, String.join(", ", methods.names()), types);
+    Object made =
+        UserClasses.instantiate(className, key, String.join(", ", methods.names()), types);
     return alternatives.stream()
         .filter(a -> a.type().isInstance(made) && !type.isInstance(made))
         .findFirst()
@@ -200,10 +201,10 @@ public final class MethodKind<P extends MethodProvider> {
     }
   }
 
-  /** Calls the chosen method's provider; see {@link UserClasses#asked}. */
+  /** Calls the chosen method's provider; see {@link UserClasses#call}. */
   public <T> T make(MethodChoice choice, Function<P, T> call) {
     P provider = provider(choice);
-    return UserClasses.asked(key, choice.name(), () -> call.apply(provider));
+    return UserClasses.call(key, choice.name(), () -> call.apply(provider));
   }
 
   /** The configured method. */

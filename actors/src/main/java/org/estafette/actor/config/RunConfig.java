@@ -16,7 +16,7 @@ import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.device.ComputePrecision;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -250,7 +250,7 @@ public record RunConfig(
       double range,
       List<String> personal) {
     /** Whether the run is differentially private. */
-    public boolean promised() {
+    public boolean differentiallyPrivate() {
       return Double.isFinite(epsilon);
     }
   }
@@ -296,7 +296,7 @@ public record RunConfig(
     }
 
     /** Whether only processes of the user's own can compute the model. */
-    public boolean computedElsewhere() {
+    public boolean external() {
       return kind.name().equals(ProcessModel.KIND);
     }
   }
@@ -435,8 +435,8 @@ public record RunConfig(
         ? MethodKind.GOSSIP
             .methods()
             .find(peers.method().name())
-            .filter(p -> p.graphNeeds() instanceof GraphNeeds.OwnGraph)
-            .map(p -> ((GraphNeeds.OwnGraph) p.graphNeeds()).kind())
+            .filter(p -> p.graphNeeds() instanceof GraphRequirements.OwnGraph)
+            .map(p -> ((GraphRequirements.OwnGraph) p.graphNeeds()).kind())
         : Optional.empty();
   }
 

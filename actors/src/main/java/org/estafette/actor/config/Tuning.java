@@ -84,7 +84,7 @@ final class Tuning {
     Config all = config.source();
     return REASONS.stream()
         // Processes have optimizers of their own.
-        .filter(r -> !config.model().computedElsewhere() || !r.getKey().startsWith("inner."))
+        .filter(r -> !config.model().external() || !r.getKey().startsWith("inner."))
         .filter(r -> chose(all, "estafette." + r.getKey()))
         .map(r ->
             r.getKey() + " = " + all.getAnyRef("estafette." + r.getKey()) + ": " + r.getValue())

@@ -22,17 +22,17 @@ public final class UserClasses {
    * @param otherwise the other values that the key accepts, for messages
    * @throws ConfigException saying which key named the class and what is wrong with it
    */
-  public static <T> T named(String className, Class<T> type, String key, String otherwise) {
-    return type.cast(named(className, key, otherwise, new Class<?>[] {type}));
+  public static <T> T instantiate(String className, Class<T> type, String key, String otherwise) {
+    return type.cast(instantiate(className, key, otherwise, new Class<?>[] {type}));
   }
 
   /** An instance of the named class, which must implement one of the types. */
-  static Object named(String className, String key, String otherwise, Class<?>[] types) {
-    return named(className, key, otherwise, types, new Class<?>[0]);
+  static Object instantiate(String className, String key, String otherwise, Class<?>[] types) {
+    return instantiate(className, key, otherwise, types, new Class<?>[0]);
   }
 
   /** An instance of the named class, made by its constructor with these parameters. */
-  public static Object named(
+  public static Object instantiate(
       String className,
       String key,
       String otherwise,
@@ -82,7 +82,7 @@ public final class UserClasses {
    *
    * @param name of the method, or of its class
    */
-  public static <T> T asked(String key, String name, Supplier<T> call) {
+  public static <T> T call(String key, String name, Supplier<T> call) {
     String given = "estafette." + key + " = " + name;
     try {
       T made = call.get();

@@ -36,7 +36,7 @@ public final class DownedNode {
   }
 
   static JoinException downed() {
-    return JoinException.passing(
+    return JoinException.temporary(
         "this node is no longer in the cluster: it lost contact with the other nodes; the log shows"
             + " when");
   }

@@ -19,7 +19,7 @@ import org.estafette.actor.discovery.ProbeResult.Kind;
  */
 public record AddressProbe(String host, boolean tls, int timeout) {
   /** Checks one address. Blocks for at most a few times the timeout. */
-  public ProbeResult look(HostPort target) {
+  public ProbeResult probe(HostPort target) {
     InetAddress[] addresses;
     try {
       addresses = InetAddress.getAllByName(target.host());

@@ -14,7 +14,7 @@ public interface AddressSource extends AutoCloseable {
    * @return at least one
    * @throws LookupException if there is none at the moment
    */
-  List<HostPort> look() throws LookupException;
+  List<HostPort> lookUp() throws LookupException;
 
   /** The text that was given to {@code --join}. */
   @Override

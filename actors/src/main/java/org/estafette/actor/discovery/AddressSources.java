@@ -61,7 +61,7 @@ public final class AddressSources {
   /** A fixed list of addresses. */
   private record SeedList(String text, List<HostPort> addresses) implements AddressSource {
     @Override
-    public List<HostPort> look() {
+    public List<HostPort> lookUp() {
       return addresses;
     }
 

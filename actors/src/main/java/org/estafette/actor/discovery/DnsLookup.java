@@ -47,7 +47,7 @@ final class DnsLookup implements AddressSource {
   }
 
   @Override
-  public List<HostPort> look() throws LookupException {
+  public List<HostPort> lookUp() throws LookupException {
     if (port > 0) {
       return addresses(port);
     }

@@ -3,25 +3,25 @@ package org.estafette.actor.discovery;
 /** Thrown if a node cannot join its cluster or stay in it; the message says why and what to do. */
 public final class JoinException extends RuntimeException {
   private static final long serialVersionUID = 1L;
-  private final boolean lasting;
+  private final boolean permanent;
 
   private JoinException(String message, boolean lasting) {
     super(message);
-    this.lasting = lasting;
+    this.permanent = lasting;
   }
 
   /** For a failure that may be temporary. */
-  public static JoinException passing(String message) {
+  public static JoinException temporary(String message) {
     return new JoinException(message, false);
   }
 
   /** For a failure that will not go away until somebody changes something. */
-  public static JoinException lasting(String message) {
+  public static JoinException permanent(String message) {
     return new JoinException(message, true);
   }
 
   /** Whether trying again is useless. */
-  public boolean isLasting() {
-    return lasting;
+  public boolean isPermanent() {
+    return permanent;
   }
 }

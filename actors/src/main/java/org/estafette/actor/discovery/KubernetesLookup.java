@@ -61,7 +61,7 @@ final class KubernetesLookup implements AddressSource {
   }
 
   @Override
-  public List<HostPort> look() throws LookupException {
+  public List<HostPort> lookUp() throws LookupException {
     List<ServiceDiscovery.ResolvedTarget> found;
     try {
       found = withCurrentToken().look(Lookup.create("estafette").withPortName(PORT));

@@ -30,13 +30,13 @@ public final class LocalAddress {
       }
       return own.getHostAddress();
     } catch (UnknownHostException e) {
-      throw JoinException.passing(
+      throw JoinException.temporary(
           "the name "
               + other.host()
               + " does not resolve, so that this node's own address cannot"
               + " be chosen; name it with --host ADDRESS");
     } catch (IOException | java.io.UncheckedIOException e) {
-      throw JoinException.passing(
+      throw JoinException.temporary(
           "no route from this machine to "
               + other
               + " ("

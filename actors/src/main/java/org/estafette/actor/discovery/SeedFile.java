@@ -11,7 +11,7 @@ import org.estafette.algorithm.data.UnicodeText;
 /** A file with one address per line. Empty lines and comments after {@code #} are ignored. */
 record SeedFile(Path path) implements AddressSource {
   @Override
-  public List<HostPort> look() throws LookupException {
+  public List<HostPort> lookUp() throws LookupException {
     List<String> lines;
     try {
       lines = UnicodeText.of(Files.readAllBytes(path)).lines().toList();

@@ -111,10 +111,10 @@ public final class FaultInjectingSender implements FrameSender {
           };
       delay(
           new DelayedFrame(to, frame, meta, same, bytes, duplicateDone),
-          fate.later() + fate.again());
+          fate.delay() + fate.duplicateDelay());
     }
-    if (fate.later() > 0) {
-      delay(new DelayedFrame(to, frame, meta, payload, bytes, done), fate.later());
+    if (fate.delay() > 0) {
+      delay(new DelayedFrame(to, frame, meta, payload, bytes, done), fate.delay());
     } else {
       channel.send(to, frame, meta, payload, bytes, done);
     }

@@ -101,7 +101,7 @@ public final class NodeFaults {
     if (w == null) {
       return 0;
     }
-    w.over(now()).forEach(o -> met.merge(o.id(), o.met(), Long::sum));
+    w.takeExpired(now()).forEach(o -> met.merge(o.id(), o.effectCount(), Long::sum));
     Long past = met.remove(id);
     return w.takeEffectCount(id) + (past == null ? 0 : past);
   }

@@ -21,7 +21,7 @@ final class EventFormat {
     switch (event) {
       case HistoryEvent.Sent f ->
           named(o, "sent", f.name()).put("base", f.base()).put("digest", hex(f.digest()));
-      case HistoryEvent.Doubled f -> named(o, "doubled", f.name());
+      case HistoryEvent.Duplicated f -> named(o, "doubled", f.name());
       case HistoryEvent.Lost f -> named(o, "lost", f.name()).put("why", f.why());
       case HistoryEvent.Received f -> named(o, "received", f.name()).put("digest", hex(f.digest()));
       case HistoryEvent.Applied f ->
@@ -60,7 +60,7 @@ final class EventFormat {
     String event = o.path("fact").asText();
     return switch (event) {
       case "sent" -> new HistoryEvent.Sent(at, name(o), number(o, "base").asLong(), digest(o));
-      case "doubled" -> new HistoryEvent.Doubled(at, name(o));
+      case "doubled" -> new HistoryEvent.Duplicated(at, name(o));
       case "lost" -> new HistoryEvent.Lost(at, name(o), o.path("why").asText());
       case "received" -> new HistoryEvent.Received(at, name(o), digest(o));
       case "applied" ->

@@ -91,7 +91,7 @@ public final class HistoryRecorder implements AutoCloseable {
 
   /** A fault duplicates a push that was sent here. */
   public void doubled(double at, Header push) {
-    append(new HistoryEvent.Doubled(at, PushId.of(push)));
+    append(new HistoryEvent.Duplicated(at, PushId.of(push)));
   }
 
   /** Whether the event is a loss on the sender's side. */

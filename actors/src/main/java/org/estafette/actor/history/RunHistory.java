@@ -122,7 +122,7 @@ public final class RunHistory {
           copiesOf(s.name()).sent++;
           copiesOf(s.name()).digest = s.digest();
           events.add(s);
-        } else if (f instanceof HistoryEvent.Doubled d) {
+        } else if (f instanceof HistoryEvent.Duplicated d) {
           copiesOf(d.name()).sent++;
           events.add(d);
         } else if (HistoryRecorder.notSent(f)) {
@@ -259,7 +259,7 @@ public final class RunHistory {
             now = new ArrayList<>();
             epoch = s.epoch();
           }
-          boolean ofSender = f instanceof HistoryEvent.Sent || f instanceof HistoryEvent.Doubled;
+          boolean ofSender = f instanceof HistoryEvent.Sent || f instanceof HistoryEvent.Duplicated;
           boolean ofServer = !ofSender && !HistoryRecorder.notSent(f);
           if (ofServer && (!now.isEmpty() || f instanceof HistoryEvent.Serving)) {
             now.add(f instanceof HistoryEvent.Applied a ? withUniqueTurn(a, all.size()) : f);

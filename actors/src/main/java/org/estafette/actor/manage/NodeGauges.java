@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** A node's own metrics. Called from any thread, at each scrape. */
 public interface NodeGauges {
   /** Off-heap vectors in use by updates; empty before the channel is open. */
-  OptionalInt vectorsOnLoan();
+  OptionalInt leasedVectors();
 
   /** Updates waiting in mailboxes; empty if no actor of this node has such a mailbox. */
   OptionalInt mailboxDepth();

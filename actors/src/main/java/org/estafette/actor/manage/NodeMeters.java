@@ -33,7 +33,7 @@ final class NodeMeters {
     gauge(
         "estafette.vectors.on.loan",
         "Off-heap vectors held by updates in flight",
-        m -> orNaN(m.managed.gauges().vectorsOnLoan()));
+        m -> orNaN(m.managed.gauges().leasedVectors()));
     gauge(
         "estafette.mailbox.depth",
         "Updates waiting to be processed",

@@ -97,7 +97,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
    *
    * @param past passes the lines on, one after the other
    */
-  public synchronized void recall(Consumer<Consumer<Metric>> past) {
+  public synchronized void replay(Consumer<Consumer<Metric>> past) {
     past.accept(this::store);
     statistics.values().forEach(WorkerStatistics::resetAfterResume);
     rate = 0;
@@ -108,7 +108,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   }
 
   /** Removes all outlier marks. */
-  public synchronized void unmark() {
+  public synchronized void clearOutlierMarks() {
     statistics.values().forEach(WorkerStatistics::unmark);
   }
 
@@ -160,7 +160,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   }
 
   /** A worker has registered. */
-  public synchronized void known(String worker, String key, String node, int incarnation) {
+  public synchronized void registered(String worker, String key, String node, int incarnation) {
     statistics(worker).registered(key, node, incarnation);
   }
 

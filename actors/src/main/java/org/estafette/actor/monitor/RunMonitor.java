@@ -199,7 +199,7 @@ public final class RunMonitor {
   }
 
   /** Continues the counters of a resumed run; call this before {@link #resume}. */
-  public void before(RunCounters tally) {
+  public void restoreCounters(RunCounters tally) {
     startsAt = tally.seconds();
     trainedBefore = tally.trainingSeconds();
     counts.resume(tally);
@@ -209,7 +209,7 @@ public final class RunMonitor {
   }
 
   /** The counters to save in a checkpoint. */
-  public RunCounters tally() {
+  public RunCounters counters() {
     Snapshot s = snapshot;
     return new RunCounters(
         s.seconds(),
@@ -414,7 +414,8 @@ public final class RunMonitor {
    * @param processors processor seconds per second; NaN if unknown
    * @param gpus on which it trains
    */
-  public void used(String node, long memoryBytes, double processors, List<DeviceUse> gpus) {
+  public void resourceUsage(
+      String node, long memoryBytes, double processors, List<DeviceUse> gpus) {
     telemetry.used(node, memoryBytes, processors, gpus);
   }
 
@@ -477,7 +478,7 @@ public final class RunMonitor {
   }
 
   /** Also reports the ε spent, as a function of the number of rounds. */
-  public void spending(@Nullable LongToDoubleFunction epsilonByRounds) {
+  public void reportPrivacy(@Nullable LongToDoubleFunction epsilonByRounds) {
     privacy = epsilonByRounds;
     snapshot = takeSnapshot(snapshot.seconds());
   }
@@ -493,7 +494,7 @@ public final class RunMonitor {
    * Why the run should be aborted because all workers keep diverging; otherwise empty. Without an
    * accepted push the model never changes, so they would diverge forever.
    */
-  public String hopeless() {
+  public String divergenceReason() {
     // Workers that have just begun may still do better than the first.
     boolean soon = lastDivergedAt - firstDivergedAt < MIN_DIVERGED_SECONDS;
     boolean others = diverged.size() < participants.live();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param form the architecture, from config.json
  * @param adapters the adapter configuration; null if the folder has a full model
  */
-public record ModelFolder(Path path, ModelForm form, @Nullable AdapterConfig adapters) {
+public record ModelFolder(Path path, ModelArchitecture form, @Nullable AdapterConfig adapters) {
   private static final String CONFIG = "config.json";
 
   /** Whether a path is such a folder. */
@@ -55,7 +55,7 @@ public record ModelFolder(Path path, ModelForm form, @Nullable AdapterConfig ada
               + ", model.safetensors and a tokenizer's files, in Hugging Face format)");
     }
     try {
-      return new ModelFolder(path, ModelForm.parse(Files.readString(config)), null);
+      return new ModelFolder(path, ModelArchitecture.parse(Files.readString(config)), null);
     } catch (IllegalArgumentException e) {
       throw new CheckpointException(config + ": " + e.getMessage(), e);
     }

@@ -28,7 +28,7 @@ public final class PretrainedProvider implements ModelProvider {
 
   @Override
   public Model create(Request request) {
-    ModelForm form = form(request);
+    ModelArchitecture form = form(request);
     int tokens = request.dataset().tokenizer().vocabulary();
     int vocabulary = form.vocabulary();
     if (tokens > vocabulary) {
@@ -43,13 +43,13 @@ public final class PretrainedProvider implements ModelProvider {
     return form.create(request.device(), request.limits());
   }
 
-  private static ModelForm form(Request request) {
+  private static ModelArchitecture form(Request request) {
     String config = request.get(CONFIG);
     if (config.isEmpty()) {
       throw new IllegalArgumentException(
           "pretrained.config is empty (expected `estafette train --model DIR`, which fills it)");
     }
-    return ModelForm.parse(config);
+    return ModelArchitecture.parse(config);
   }
 
   @Override

@@ -60,7 +60,7 @@ public record RunDescription(
   }
 
   /** The versions that the coordinator supports. */
-  public ProtocolVersions speaks() {
+  public ProtocolVersions versions() {
     return new ProtocolVersions(release == null ? "" : release, protocol, oldestProtocol, wire);
   }
 

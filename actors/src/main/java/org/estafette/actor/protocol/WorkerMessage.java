@@ -85,7 +85,7 @@ public sealed interface WorkerMessage {
    */
   record LiveWorkers(long epoch, List<Address> live) implements WorkerMessage, ControlMessage {
     /** This many compressed addresses fit into one transport frame, with room to spare. */
-    public static final int MOST = 4_000;
+    public static final int MAX_WORKERS = 4_000;
   }
 
   /**

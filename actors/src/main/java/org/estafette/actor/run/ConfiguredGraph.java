@@ -16,7 +16,7 @@ import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 import org.estafette.topology.advice.Advice;
 import org.estafette.topology.advice.Advisor;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 import org.estafette.topology.advice.Plan;
 import org.estafette.topology.spectrum.Spectrum;
 
@@ -111,7 +111,7 @@ final class ConfiguredGraph {
 
   /** What the graph means for averaging, as text for users. */
   static String describe(RunConfig config) {
-    if (ConfiguredPeers.provider(config).graphNeeds() instanceof GraphNeeds.OwnGraph own) {
+    if (ConfiguredPeers.provider(config).graphNeeds() instanceof GraphRequirements.OwnGraph own) {
       return own.kind()
           + " of "
           + config.workers().count()

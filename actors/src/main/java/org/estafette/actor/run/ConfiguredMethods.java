@@ -67,7 +67,7 @@ final class ConfiguredMethods {
             o.rule().options(),
             o.workers(),
             MethodKind.OUTER.values(o.rule(), rule));
-    return UserClasses.asked(
+    return UserClasses.call(
         MethodKind.OUTER.key(),
         o.rule().name(),
         () -> {
@@ -136,7 +136,7 @@ final class ConfiguredMethods {
     // judging one push by the others would leak information about them.
     boolean comparable =
         stages(config, 1, Precision.FLOAT32).isEmpty()
-            && !config.privacy().promised()
+            && !config.privacy().differentiallyPrivate()
             && !config.privacy().masked();
     return new GuardPlan(
         comparable ? g.normFactor() : Double.POSITIVE_INFINITY,
@@ -151,7 +151,7 @@ final class ConfiguredMethods {
 
   /** The user's own strategy. */
   static Strategy strategy(RunConfig config) {
-    return UserClasses.named(
+    return UserClasses.instantiate(
         config.ownStrategy().className(), Strategy.class, "strategy", "async, sync, relay, gossip");
   }
 
@@ -322,9 +322,9 @@ final class ConfiguredMethods {
                 ? "exchange.codec = " + config.exchange().codec().name() + " (expected none)"
                 : config.outer().clip().active()
                     ? "outer.clip (expected none)"
-                    : config.model().computedElsewhere()
+                    : config.model().external()
                         ? "model.kind = process (expected a model that workers compute)"
-                        : config.privacy().promised()
+                        : config.privacy().differentiallyPrivate()
                                 || config.privacy().masked()
                                 || !config.privacy().personal().isEmpty()
                             ? "the section privacy (expected its defaults)"

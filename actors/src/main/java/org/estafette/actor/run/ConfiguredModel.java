@@ -167,7 +167,7 @@ final class ConfiguredModel {
   /** The content of config.json for transformers; empty if it does not know the model. */
   private Map<String, Object> transformersConfig() {
     RunConfig.ModelChoice m = config.model();
-    if (m.computedElsewhere()) {
+    if (m.external()) {
       return m.init().isEmpty() ? Map.of() : InitialModel.siblingConfig(Path.of(m.init()));
     }
     ModelProvider provider = MethodKind.MODEL.provider(m.kind());
@@ -176,7 +176,7 @@ final class ConfiguredModel {
 
   /** Maps the names of the model's own tensors to those in files. */
   private UnaryOperator<String> names(Map<String, Object> known) {
-    return config.model().computedElsewhere() || known.isEmpty()
+    return config.model().external() || known.isEmpty()
         ? UnaryOperator.identity()
         : Transformers.names();
   }

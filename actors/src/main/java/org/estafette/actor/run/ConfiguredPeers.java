@@ -20,7 +20,7 @@ import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.RelayTree;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /** Makes the parts of a worker without a server from the configuration. */
 final class ConfiguredPeers {
@@ -167,7 +167,7 @@ final class ConfiguredPeers {
               + config.topology().kind()
               + " (expected binary-tree, whose mirror is the second tree)");
     }
-    if (provider(config).graphNeeds() instanceof GraphNeeds.Tree tree && tree.most() < 2) {
+    if (provider(config).graphNeeds() instanceof GraphRequirements.Tree tree && tree.most() < 2) {
       throw new ConfigException(
           "estafette.relay.trees = double, with relay.form = "
               + config.peers().method().name()

@@ -109,7 +109,7 @@ public final class RunCheckpoints {
   }
 
   /** The run's counters at that checkpoint; null if an earlier release wrote it. */
-  public @Nullable RunCounters tally(StoredCheckpoint checkpoint) throws IOException {
+  public @Nullable RunCounters counters(StoredCheckpoint checkpoint) throws IOException {
     return checkpoint.files().contains(COUNTERS)
         ? JSON.readValue(checkpoint.file(COUNTERS), RunCounters.class)
         : null;

@@ -13,7 +13,7 @@ import org.estafette.actor.wire.PayloadReader;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
-import org.estafette.algorithm.codec.LastingMemory;
+import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.device.CodecOps;
@@ -54,7 +54,7 @@ final class RunCodecs {
    * @throws ConfigException if an option of the codec is out of range, or it does not support the
    *     error-feedback setting
    */
-  Optional<PushEncoder> pushes(LastingMemory memory) {
+  Optional<PushEncoder> pushes(PersistentMemory memory) {
     return MethodKind.CODEC.make(
         choice,
         provider ->

@@ -22,7 +22,7 @@ import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.process.TrainerPlan;
 import org.estafette.actor.wire.PayloadReader;
-import org.estafette.algorithm.codec.LastingMemory;
+import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
@@ -157,8 +157,7 @@ public final class RunFactory implements AutoCloseable {
     ConfigAdvice.advise(config, notices);
     WorkerDevices devices =
         WorkerDevices.open(
-            config.model().computedElsewhere() ? RunConfig.Processors.CPU : config.device(),
-            notices);
+            config.model().external() ? RunConfig.Processors.CPU : config.device(), notices);
     try {
       return new RunFactory(
           config, dataset(config, validationOnly, progress, notices), devices, notices, processes);
@@ -223,8 +222,8 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /** Whether only the workers' processes can compute the model. */
-  public boolean measuredByWorkers() {
-    return config.model().computedElsewhere();
+  public boolean validatedByWorkers() {
+    return config.model().external();
   }
 
   /** Whether only the external processes know how many tokens a step has. */
@@ -390,7 +389,7 @@ public final class RunFactory implements AutoCloseable {
    * @throws ConfigException if an option of the codec is out of range
    */
   public @Nullable PushEncoder newEncoder() {
-    return newEncoder(LastingMemory.NONE);
+    return newEncoder(PersistentMemory.NONE);
   }
 
   /**
@@ -398,7 +397,7 @@ public final class RunFactory implements AutoCloseable {
    *
    * @param memory for the error-feedback residual
    */
-  public @Nullable PushEncoder newEncoder(LastingMemory memory) {
+  public @Nullable PushEncoder newEncoder(PersistentMemory memory) {
     return codecs.pushes(memory).orElse(null);
   }
 
@@ -411,7 +410,7 @@ public final class RunFactory implements AutoCloseable {
    * Whether every node can make the {@link #initialParameters}. Otherwise only the coordinator can.
    */
   public boolean seeded() {
-    return !config.model().computedElsewhere()
+    return !config.model().external()
         && (config.model().init().isEmpty() || config.model().lora().isPresent());
   }
 
@@ -457,7 +456,7 @@ public final class RunFactory implements AutoCloseable {
    * differ from those of the server, which is authoritative.
    */
   public @Nullable LongToDoubleFunction privacySpent() {
-    if (!config.privacy().promised()) {
+    if (!config.privacy().differentiallyPrivate()) {
       return null;
     }
     PrivateMean.Plan plan = RunPrivacy.plan(config, budget());
@@ -475,7 +474,7 @@ public final class RunFactory implements AutoCloseable {
           new Strategy.ServerParts(
               plan, parameters, outer, config.workers().count(), config.ownStrategy().options());
       Strategy own = ConfiguredMethods.strategy(config);
-      return UserClasses.asked(
+      return UserClasses.call(
           "strategy", config.ownStrategy().className(), () -> own.server(parts));
     }
     if (!config.synchronous()) {
@@ -487,7 +486,7 @@ public final class RunFactory implements AutoCloseable {
             parameters,
             outer,
             config.outer().averaging(),
-            config.privacy().promised()
+            config.privacy().differentiallyPrivate()
                 ? new PrivateMean(RunPrivacy.plan(config, budget()), layout(), key)
                 : ConfiguredMethods.aggregation(config),
             config.workers().count(),
@@ -506,7 +505,7 @@ public final class RunFactory implements AutoCloseable {
   public UpdateQueue newMailbox() {
     String name = config.mailbox().name();
     if (name.equals("auto")) {
-      name = ConfiguredPeers.delivery(config).usual().methodInfo().name();
+      name = ConfiguredPeers.delivery(config).defaultProvider().methodInfo().name();
     }
     Map<String, String> section = config.mailbox().section(name);
     QueueOptions options =
@@ -517,10 +516,10 @@ public final class RunFactory implements AutoCloseable {
     String policy = section.get("policy");
     if (policy == null) {
       MailboxProvider registered = Methods.of(MailboxProvider.class).get(name);
-      return UserClasses.asked("mailbox", name, () -> registered.create(options));
+      return UserClasses.call("mailbox", name, () -> registered.create(options));
     }
     return (UpdateQueue)
-        UserClasses.named(
+        UserClasses.instantiate(
             policy,
             "mailboxes." + name + ".policy",
             "",
@@ -562,7 +561,7 @@ public final class RunFactory implements AutoCloseable {
                     plain,
                     secret,
                     privacy.range(),
-                    privacy.promised() ? privacy.clip() : Double.POSITIVE_INFINITY)
+                    privacy.differentiallyPrivate() ? privacy.clip() : Double.POSITIVE_INFINITY)
                 : plain;
     List<TensorSpec> own = RunPrivacy.personal(config, layout());
     return own.isEmpty() ? worker : new PersonalWorker(worker, own);
@@ -579,7 +578,7 @@ public final class RunFactory implements AutoCloseable {
               ConfiguredMethods.displacement(config),
               config.ownStrategy().options());
       Strategy own = ConfiguredMethods.strategy(config);
-      return UserClasses.asked(
+      return UserClasses.call(
           "strategy", config.ownStrategy().className(), () -> own.worker(parts));
     }
     // In a synchronous round the answer comes after the slowest worker's push, however long that
@@ -620,7 +619,7 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /** The largest number of neighbours of a worker, while no worker is missing. */
-  public int mostNeighbours() {
+  public int maxNeighbours() {
     return ConfiguredGraph.graph(config).maxDegree();
   }
 
@@ -656,7 +655,7 @@ public final class RunFactory implements AutoCloseable {
         String.format(
             Locale.ROOT,
             "%s, %d local steps (%s)",
-            measuredByWorkers()
+            validatedByWorkers()
                 ? "as the processes do"
                 : inner.optimizer().name() + " at rate " + inner.rate(),
             config.localSteps().count(),

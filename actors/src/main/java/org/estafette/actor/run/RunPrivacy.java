@@ -37,11 +37,11 @@ final class RunPrivacy {
    */
   static void check(RunConfig config) {
     boolean masked = config.privacy().masked();
-    if (!config.privacy().promised() && !masked) {
+    if (!config.privacy().differentiallyPrivate() && !masked) {
       return;
     }
     RunConfig.Privacy p = config.privacy();
-    if (p.promised() && p.epsilon() < PrivacyAccountant.leastEpsilon(p.delta())) {
+    if (p.differentiallyPrivate() && p.epsilon() < PrivacyAccountant.leastEpsilon(p.delta())) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,

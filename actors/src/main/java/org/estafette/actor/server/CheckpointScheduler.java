@@ -95,7 +95,7 @@ final class CheckpointScheduler {
           copies.put(name, lease.vector());
         });
     ServerState state = live.with(copies);
-    RunCounters counters = setup.monitor().tally();
+    RunCounters counters = setup.monitor().counters();
     context.pipeToSelf(
         CompletableFuture.supplyAsync(
             () -> {

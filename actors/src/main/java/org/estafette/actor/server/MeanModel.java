@@ -275,7 +275,7 @@ final class MeanModel implements ModelSource {
     pausable.cancel(GATHER);
     if (!ending.isEmpty()) {
       lastRound = -1;
-      if (!setup.factory().measuredByWorkers()) {
+      if (!setup.factory().validatedByWorkers()) {
         workers.dismiss(ending);
       }
       if (ending.equals(RunActor.FINISHED)) {

@@ -78,7 +78,7 @@ final class PeerGroup {
     return started;
   }
 
-  /** Waits for all workers, but not longer than {@code workers.patience}. */
+  /** Waits for all workers, but not longer than {@code workers.timeout}. */
   void open() {
     double seconds = config.workers().timeout().toNanos() / 1e9;
     pausable.start(START, new ServerMessage.TimerDue(START), seconds);

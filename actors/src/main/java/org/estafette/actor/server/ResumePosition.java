@@ -9,10 +9,10 @@ package org.estafette.actor.server;
  */
 public record ResumePosition(double seconds, long version) {
   /** For a new run. */
-  public static final ResumePosition NOTHING = new ResumePosition(0, 0);
+  public static final ResumePosition START = new ResumePosition(0, 0);
 
   /** The later of the two. */
-  public ResumePosition and(double otherSeconds, long otherVersion) {
+  public ResumePosition max(double otherSeconds, long otherVersion) {
     return new ResumePosition(Math.max(seconds, otherSeconds), Math.max(version, otherVersion));
   }
 }

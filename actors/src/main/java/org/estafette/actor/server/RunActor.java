@@ -110,7 +110,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .dispatchers()
             .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
     this.workerEvaluator =
-        setup.factory().measuredByWorkers() ? new WorkerEvaluator(context, setup, workers) : null;
+        setup.factory().validatedByWorkers() ? new WorkerEvaluator(context, setup, workers) : null;
     this.validations =
         new ValidationScheduler(
             context,
@@ -199,8 +199,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       setup.faults().version(monitor.now().version());
       if (model.finished() || tokensUsedUp()) {
         end(FINISHED);
-      } else if (!monitor.hopeless().isEmpty()) {
-        end(monitor.hopeless());
+      } else if (!monitor.divergenceReason().isEmpty()) {
+        end(monitor.divergenceReason());
       }
     }
     if (ending.isEmpty()) {
@@ -263,7 +263,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     setup.faults().joined(worker);
     setup
         .live()
-        .known(worker.id().toString(), worker.key(), nodes.node(worker), worker.incarnation());
+        .registered(worker.id().toString(), worker.key(), nodes.node(worker), worker.incarnation());
     model.welcome(worker);
     pauses.tell(worker);
     model.joined(worker);
@@ -307,8 +307,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       String node = nodes.node(worker);
       monitor.trained(worker.id(), node, m.learningRate(), m.gradientNorm());
       ProcessUsage.Reading own = setup.factory().usage().now();
-      monitor.used(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
-      monitor.used(node, m.memoryBytes(), m.processors(), m.gpus());
+      monitor.resourceUsage(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
+      monitor.resourceUsage(node, m.memoryBytes(), m.processors(), m.gpus());
     }
   }
 

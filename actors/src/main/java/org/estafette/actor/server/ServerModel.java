@@ -73,7 +73,7 @@ final class ServerModel implements ModelSource {
       boolean finished = resume.finished() && resume.localSteps() >= setup.factory().budget();
       try {
         int shards = setup.factory().dataset().shards();
-        server.restore(resume.finished(finished).dealtTo(shards));
+        server.restore(resume.finished(finished).withShards(shards));
       } catch (IllegalArgumentException e) {
         throw new UncheckedIOException(new CheckpointException(String.valueOf(e.getMessage())));
       }
@@ -273,7 +273,7 @@ final class ServerModel implements ModelSource {
 
   @Override
   public void end(String reason) {
-    if (!setup.factory().measuredByWorkers()) {
+    if (!setup.factory().validatedByWorkers()) {
       workers.dismiss(reason);
     }
     ended = true;

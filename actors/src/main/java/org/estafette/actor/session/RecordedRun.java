@@ -59,9 +59,9 @@ public final class RecordedRun implements AutoCloseable {
           new RunMonitor(
               factory.config().tokens(),
               fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
-      monitor.spending(factory.privacySpent());
+      monitor.reportPrivacy(factory.privacySpent());
       if (resumed != null && resumed.counters() != null) {
-        monitor.before(resumed.counters());
+        monitor.restoreCounters(resumed.counters());
       }
     } catch (IOException | RuntimeException e) {
       metrics.close();

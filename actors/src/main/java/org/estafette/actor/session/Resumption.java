@@ -44,7 +44,7 @@ public record Resumption(StoredCheckpoint from, ServerState state, @Nullable Run
               + factory.config().tokens()
               + " tokens; give it more with --tokens N --resume");
     }
-    return new Resumption(from, state, checkpoints.tally(from));
+    return new Resumption(from, state, checkpoints.counters(from));
   }
 
   /**

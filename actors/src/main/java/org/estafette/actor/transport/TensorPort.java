@@ -12,13 +12,13 @@ import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.wire.PayloadReader;
 import org.estafette.actor.wire.UnreadableUpdateException;
 import org.estafette.actor.wire.UpdateCodec;
-import org.estafette.algorithm.FrontOfVector;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.EncodedVector;
@@ -182,7 +182,7 @@ public final class TensorPort implements AutoCloseable {
     if (encoded != null) {
       tensor.close();
     }
-    long bytes = encoded == null ? FrontOfVector.bytes(tensor) : encoded.bytes();
+    long bytes = encoded == null ? PrefixLease.bytes(tensor) : encoded.bytes();
     if (h.sender().isServer()) {
       answerBytes.addAndGet(bytes);
     } else {

@@ -94,7 +94,7 @@ final class ServerRegistration {
     switch (timer) {
       case REGISTER -> register();
       case LOST ->
-          throw JoinException.passing(
+          throw JoinException.temporary(
               setup.key()
                   + ": no server could be reached for "
                   + TIMEOUT.toSeconds()

@@ -56,7 +56,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final PausableTimers<WorkerMessage> pausable;
   private final StagedVectors staged;
   private final Consumer<Update> evaluations = this::evaluate;
-  private final KeptErrors errors;
+  private final ErrorFeedbackFile errors;
 
   /**
    * Messages that arrived while a fault froze this worker. Not a {@code StashBuffer}, which sends
@@ -103,7 +103,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.setup = setup;
     this.staged = new StagedVectors(setup.port()::lease);
     this.faults = new WorkerFaults(setup.port().activeFaults(), setup.port()::killDriver);
-    this.errors = new KeptErrors(setup.run(), setup.key());
+    this.errors = new ErrorFeedbackFile(setup.run(), setup.key());
     this.encoder = setup.factory().newEncoder(errors);
     this.thread =
         new TrainingThread(

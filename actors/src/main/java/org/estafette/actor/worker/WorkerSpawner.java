@@ -51,7 +51,7 @@ public final class WorkerSpawner {
     if (config.withoutServer()) {
       // A worker keeps the newest message of each neighbour and part while those of the next
       // exchanges arrive. With fewer vectors, it could block the message that it is waiting for.
-      long neighbours = Math.min(config.workers().count(), factory.mostNeighbours() + 2);
+      long neighbours = Math.min(config.workers().count(), factory.maxNeighbours() + 2);
       return (int) Math.min(Integer.MAX_VALUE, PER_NEIGHBOUR * neighbours * local + served + 2L);
     }
     if (served > 0 && config.synchronous()) {

@@ -52,7 +52,7 @@ final class BringYourOwnTest {
     classes = dir.resolve("my");
     Path sources = Files.createDirectories(dir.resolve("sources"));
     for (Markdown.Block block :
-        Markdown.read(OwnClasses.ROOT.resolve("docs/bring-your-own.md")).blocks()) {
+        Markdown.read(InProcessCli.ROOT.resolve("docs/bring-your-own.md")).blocks()) {
       if (block.language().equals("java") && block.text().startsWith("package ")) {
         String name = block.text().replaceFirst("(?s).*public final class (\\w+).*", "$1");
         Files.writeString(sources.resolve(name + ".java"), block.text());
@@ -72,13 +72,13 @@ final class BringYourOwnTest {
         "Refusing",
         "",
         "throw new IllegalArgumentException(\"depth=0 (expected >= 1)\");");
-    OwnClasses.Result r =
-        OwnClasses.call(
+    InProcessCli.Result r =
+        InProcessCli.call(
             dir,
             "compile",
             sources.toString(),
-            OwnClasses.ROOT.resolve("docs/examples/newest").toString(),
-            OwnClasses.ROOT.resolve("docs/examples/lion").toString(),
+            InProcessCli.ROOT.resolve("docs/examples/newest").toString(),
+            InProcessCli.ROOT.resolve("docs/examples/lion").toString(),
             "--to",
             classes.toString());
     assertThat(r.status()).as(r.err()).isZero();
@@ -127,8 +127,8 @@ final class BringYourOwnTest {
   void shouldSayInOneLineWhatIsWrongWithAClass(String key, String value, String message)
       throws Exception {
     Path run = dir.resolve("run-" + key + "-" + value);
-    OwnClasses.Result r =
-        OwnClasses.call(
+    InProcessCli.Result r =
+        InProcessCli.call(
             classes,
             "simulate",
             "--plain",
@@ -159,25 +159,25 @@ final class BringYourOwnTest {
   @Test
   void shouldReportWhatTheCompilerSaysAndThatNothingWasCompiled() throws Exception {
     Path wrong = Files.writeString(dir.resolve("Wrong.java"), "class Wrong { int a = \"b\"; }");
-    OwnClasses.Result r =
-        OwnClasses.call(dir, "compile", wrong.toString(), "--to", dir.resolve("no").toString());
+    InProcessCli.Result r =
+        InProcessCli.call(dir, "compile", wrong.toString(), "--to", dir.resolve("no").toString());
     assertThat(r.status()).isEqualTo(ExitStatus.USAGE.code());
     assertThat(r.err())
         .contains("Wrong.java:1")
         .contains("incompatible types")
         .contains("not compiled");
-    assertThat(OwnClasses.call(dir, "compile", dir.resolve("none").toString(), "--to", "x").err())
+    assertThat(InProcessCli.call(dir, "compile", dir.resolve("none").toString(), "--to", "x").err())
         .contains("no such file or folder");
     Path empty = Files.createDirectories(dir.resolve("empty"));
-    assertThat(OwnClasses.call(dir, "compile", empty.toString(), "--to", "x").err())
+    assertThat(InProcessCli.call(dir, "compile", empty.toString(), "--to", "x").err())
         .contains("expected Java files");
-    assertThat(OwnClasses.call(dir, "classpath").out()).contains(".jar");
+    assertThat(InProcessCli.call(dir, "classpath").out()).contains(".jar");
   }
 
   @Test
   void newestFirstShouldHandOutTheNewestAndStarveNobody() throws Exception {
     UpdateQueue queue =
-        OwnClasses.with(
+        InProcessCli.with(
             classes,
             () ->
                 type("NewestFirst")
@@ -204,7 +204,7 @@ final class BringYourOwnTest {
   @Test
   void ruleOfThePageShouldHalveAfterAHundredPushes() throws Exception {
     OuterRule rule =
-        OwnClasses.with(
+        InProcessCli.with(
             classes,
             () -> type("Halving").asSubclass(OuterRule.class).getConstructor().newInstance());
     assertThat(rule.step(99, 1).fromGradient()).isEqualTo(0.7);
@@ -214,7 +214,7 @@ final class BringYourOwnTest {
   @Test
   void lionShouldMoveBySignsWhateverTheSizeOfAPush() throws Exception {
     OuterOptimizer optimizer =
-        OwnClasses.with(
+        InProcessCli.with(
             classes,
             () ->
                 type("Lion")

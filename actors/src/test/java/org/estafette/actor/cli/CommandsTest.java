@@ -1,7 +1,7 @@
 package org.estafette.actor.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.estafette.actor.cli.OwnClasses.call;
+import static org.estafette.actor.cli.InProcessCli.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.estafette.actor.cli.OwnClasses.Result;
+import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;

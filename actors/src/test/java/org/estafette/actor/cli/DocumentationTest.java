@@ -64,9 +64,9 @@ final class DocumentationTest {
             "docs",
             "dev",
             "python")) {
-      try (Stream<Path> all = Files.walk(OwnClasses.ROOT.resolve(module))) {
+      try (Stream<Path> all = Files.walk(InProcessCli.ROOT.resolve(module))) {
         for (Path file : all.filter(f -> !f.toString().contains("/target/")).toList()) {
-          files.add(OwnClasses.ROOT.relativize(file));
+          files.add(InProcessCli.ROOT.relativize(file));
           if (file.toString().contains("/src/main/") && file.toString().endsWith(".java")) {
             text.append(Files.readString(file)).append('\n');
           }
@@ -85,7 +85,7 @@ final class DocumentationTest {
   private static void collectScripts() throws IOException {
     for (String script : List.of("dev/gpu-check", "dev/gpu/run")) {
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*")
-          .matcher(Files.readString(OwnClasses.ROOT.resolve(script)))
+          .matcher(Files.readString(InProcessCli.ROOT.resolve(script)))
           .results()
           .forEach(r -> options.add(r.group()));
     }
@@ -113,7 +113,7 @@ final class DocumentationTest {
             Files.exists(target)
                 && (parts.length == 1 || Markdown.read(target).anchors().contains(parts[1]));
         if (!there) {
-          dead.add(OwnClasses.ROOT.relativize(page.file()) + ": " + link);
+          dead.add(InProcessCli.ROOT.relativize(page.file()) + ": " + link);
         }
       }
     }
@@ -122,8 +122,8 @@ final class DocumentationTest {
 
   @Test
   void readmeShouldLeadToEveryPage() throws IOException {
-    Markdown readme = Markdown.read(OwnClasses.ROOT.resolve("README.md"));
-    try (Stream<Path> all = Files.list(OwnClasses.ROOT.resolve("docs"))) {
+    Markdown readme = Markdown.read(InProcessCli.ROOT.resolve("README.md"));
+    try (Stream<Path> all = Files.list(InProcessCli.ROOT.resolve("docs"))) {
       assertThat(all.map(f -> "docs/" + f.getFileName()))
           .filteredOn(name -> name.endsWith(".md"))
           .hasSizeGreaterThan(10)
@@ -141,7 +141,7 @@ final class DocumentationTest {
                 .map(r -> r.group())
                 .distinct())
         .hasSizeGreaterThan(3)
-        .allSatisfy(page -> assertThat(OwnClasses.ROOT.resolve(page)).exists());
+        .allSatisfy(page -> assertThat(InProcessCli.ROOT.resolve(page)).exists());
   }
 
   @Test
@@ -177,7 +177,7 @@ final class DocumentationTest {
       }
       for (String code : page.codes()) {
         if (isFile(code) && !there(page, code)) {
-          missing.add(OwnClasses.ROOT.relativize(page.file()) + ": " + code);
+          missing.add(InProcessCli.ROOT.relativize(page.file()) + ": " + code);
         }
       }
     }
@@ -198,7 +198,7 @@ final class DocumentationTest {
             "(/estafette|/metrics|/ready|/alive|/cluster/members|application|text).*")) {
       return true;
     }
-    if (Files.exists(OwnClasses.ROOT.resolve(path))
+    if (Files.exists(InProcessCli.ROOT.resolve(path))
         || Files.exists(page.file().getParent().resolve(path))) {
       return true;
     }
@@ -224,7 +224,7 @@ final class DocumentationTest {
             .results()
             .map(r -> r.group())
             .filter(o -> !options.contains(o) && !o.matches("--(add|shm|release).*"))
-            .forEach(o -> unknown.add(OwnClasses.ROOT.relativize(page.file()) + ": " + o));
+            .forEach(o -> unknown.add(InProcessCli.ROOT.relativize(page.file()) + ": " + o));
       }
     }
     assertThat(unknown).isEmpty();
@@ -249,7 +249,7 @@ final class DocumentationTest {
         if (!free
             && !reference.hasPathOrNull(path)
             && !code.matches(".*\\.(json|conf|jsonl|html)")) {
-          unknown.add(OwnClasses.ROOT.relativize(page.file()) + ": " + code);
+          unknown.add(InProcessCli.ROOT.relativize(page.file()) + ": " + code);
         }
       }
     }
@@ -322,7 +322,7 @@ final class DocumentationTest {
     for (Path file : files) {
       if ((file.startsWith("docs/examples") || file.toString().contains("/estafette/toy/"))
           && file.toString().endsWith(".java")) {
-        examples.append(Files.readString(OwnClasses.ROOT.resolve(file)));
+        examples.append(Files.readString(InProcessCli.ROOT.resolve(file)));
       }
     }
     for (Markdown.Block block : blocks("java")) {
@@ -374,7 +374,7 @@ final class DocumentationTest {
 
   @Test
   void runbookShouldHaveEveryReasonForARefusal() throws IOException {
-    String runbook = Files.readString(OwnClasses.ROOT.resolve("docs/runbook.md"));
+    String runbook = Files.readString(InProcessCli.ROOT.resolve("docs/runbook.md"));
     for (Refusal refusal : Refusal.values()) {
       assertThat(runbook).contains("| `" + refusal.key() + "` | " + refusal.sentence() + " |");
     }
@@ -382,7 +382,7 @@ final class DocumentationTest {
 
   @Test
   void everyMetricShouldStandOnItsPage() throws IOException {
-    String page = Files.readString(OwnClasses.ROOT.resolve("docs/metrics.md"));
+    String page = Files.readString(InProcessCli.ROOT.resolve("docs/metrics.md"));
     Pattern metric = Pattern.compile("\\bestafette_[a-z_]+");
     for (Markdown other : pages) {
       for (String code : other.codes()) {

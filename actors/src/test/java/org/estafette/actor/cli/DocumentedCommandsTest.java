@@ -87,14 +87,14 @@ final class DocumentedCommandsTest {
 
     /** Whether it trains: commands that come before the first round have nothing to pause. */
     private static boolean answers(int port) throws Exception {
-      OwnClasses.Result r =
-          OwnClasses.call(dir, "status", "--json", "--url", "http://127.0.0.1:" + port);
+      InProcessCli.Result r =
+          InProcessCli.call(dir, "status", "--json", "--url", "http://127.0.0.1:" + port);
       return r.status() == 0 && r.out().contains("\"training\"");
     }
 
     static void end() throws Exception {
       if (!url.isEmpty()) {
-        OwnClasses.call(dir, "stop", "--url", url);
+        InProcessCli.call(dir, "stop", "--url", url);
         stopped();
       }
     }
@@ -143,7 +143,7 @@ final class DocumentedCommandsTest {
       // Not ours: what it names of the repository must be there.
       for (String word : command.split("\\s+")) {
         if (word.matches("(dev|conf|docs|actors|algorithms)/[\\w./-]+")) {
-          assertThat(OwnClasses.ROOT.resolve(word)).exists();
+          assertThat(InProcessCli.ROOT.resolve(word)).exists();
         }
       }
       assertThat(command)
@@ -172,12 +172,12 @@ final class DocumentedCommandsTest {
       CommandLine.ParseResult parsed = Main.commandLine().parseArgs(args.toArray(String[]::new));
       assertThat(parsed.hasSubcommand()).isTrue();
       args.stream()
-          .filter(a -> a.startsWith(OwnClasses.ROOT + "/conf/"))
+          .filter(a -> a.startsWith(InProcessCli.ROOT + "/conf/"))
           .forEach(a -> assertThat(Path.of(a)).exists());
       return;
     }
     Path classes = own.find() ? Path.of(place(own.group(1))) : dir;
-    OwnClasses.Result r = OwnClasses.call(classes, args.toArray(String[]::new));
+    InProcessCli.Result r = InProcessCli.call(classes, args.toArray(String[]::new));
     assertThat(r.status()).as("%s: %s%s", args, r.out(), r.err()).isZero();
     if (how.equals("live") && words.getFirst().equals("stop")) {
       LiveRun.stopped();
@@ -214,8 +214,8 @@ final class DocumentedCommandsTest {
     if (word.contains("=") && !word.startsWith("-")) {
       return word;
     }
-    if (Files.exists(OwnClasses.ROOT.resolve(word)) && word.contains("/")) {
-      return OwnClasses.ROOT.resolve(word).toString();
+    if (Files.exists(InProcessCli.ROOT.resolve(word)) && word.contains("/")) {
+      return InProcessCli.ROOT.resolve(word).toString();
     }
     Map<String, Path> users =
         Map.of(

@@ -20,18 +20,19 @@ class EvaluateOptionsTest {
         new ArrayList<>(List.of("simulate", "--plain", "--out", run.toString()));
     TinyRuns.settings(TinyRuns.text(dir), "outer.average", "0.9", "tokens", "6400")
         .forEach((key, value) -> simulate.addAll(List.of("--set", key + "=" + value)));
-    OwnClasses.Result simulated = OwnClasses.call(dir, simulate.toArray(String[]::new));
+    InProcessCli.Result simulated = InProcessCli.call(dir, simulate.toArray(String[]::new));
     assertThat(simulated.status()).as(simulated.err()).isZero();
 
-    OwnClasses.Result text =
-        OwnClasses.call(dir, "evaluate", run.toString(), "--batches", "8", "--gradients");
+    InProcessCli.Result text =
+        InProcessCli.call(dir, "evaluate", run.toString(), "--batches", "8", "--gradients");
     assertThat(text.status()).as(text.err()).isZero();
     assertThat(text.out())
         .contains("running mean", "outer.average", "larger batches pay off", "sharpness");
     JsonNode json =
         new ObjectMapper()
             .readTree(
-                OwnClasses.call(dir, "evaluate", run.toString(), "--batches", "8", "--json").out());
+                InProcessCli.call(dir, "evaluate", run.toString(), "--batches", "8", "--json")
+                    .out());
     assertThat(json.get("validation_loss_of_average").asDouble())
         .isBetween(0.5, 6.0)
         .isNotEqualTo(json.get("validation_loss").asDouble());

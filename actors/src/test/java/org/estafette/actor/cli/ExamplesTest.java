@@ -25,15 +25,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The examples in docs/examples compile with `estafette compile`, and learn. */
 final class ExamplesTest {
-  private static final Path EXAMPLES = OwnClasses.ROOT.resolve("docs/examples");
+  private static final Path EXAMPLES = InProcessCli.ROOT.resolve("docs/examples");
   @TempDir static Path dir;
   private static Path classes = Path.of("");
 
   @BeforeAll
   static void compile() throws Exception {
     classes = dir.resolve("my");
-    OwnClasses.Result r =
-        OwnClasses.call(dir, "compile", EXAMPLES.toString(), "--to", classes.toString());
+    InProcessCli.Result r =
+        InProcessCli.call(dir, "compile", EXAMPLES.toString(), "--to", classes.toString());
     assertThat(r.status()).as(r.err()).isZero();
   }
 
@@ -55,7 +55,7 @@ final class ExamplesTest {
     if (!all.contains("--out")) {
       all.addAll(List.of("--out", dir.resolve(name + "-" + command).toString()));
     }
-    OwnClasses.Result r = OwnClasses.call(classes, all.toArray(String[]::new));
+    InProcessCli.Result r = InProcessCli.call(classes, all.toArray(String[]::new));
     assertThat(r.status()).as("%s %s: %s", command, name, r.err()).isZero();
     return new ObjectMapper().readTree(r.out());
   }
@@ -74,10 +74,10 @@ final class ExamplesTest {
 
   @Test
   void everyExampleShouldHaveAPageAConfigurationAndATest() throws Exception {
-    String page = Files.readString(OwnClasses.ROOT.resolve("docs/bring-your-own.md"));
+    String page = Files.readString(InProcessCli.ROOT.resolve("docs/bring-your-own.md"));
     String here =
         Files.readString(
-            OwnClasses.ROOT.resolve(
+            InProcessCli.ROOT.resolve(
                 "actors/src/test/java/org/estafette/actor/cli/ExamplesTest.java"));
     try (Stream<Path> all = Files.list(EXAMPLES)) {
       List<String> names = all.map(p -> p.getFileName().toString()).toList();
@@ -111,8 +111,8 @@ final class ExamplesTest {
 
   @Test
   void elasticAveragingShouldResumeBitForBitInVirtualTime() throws Exception {
-    double whole = OwnClasses.with(classes, () -> elastic(false));
-    double resumed = OwnClasses.with(classes, () -> elastic(true));
+    double whole = InProcessCli.with(classes, () -> elastic(false));
+    double resumed = InProcessCli.with(classes, () -> elastic(true));
     assertThat(resumed).isEqualTo(whole);
   }
 
@@ -156,8 +156,8 @@ final class ExamplesTest {
   void lionShouldSurviveAResumedRun() throws Exception {
     String out = dir.resolve("lion-train").toString();
     run("train", "lion", "--tokens", "3200", "--workers", "2", "--set", "workers.speeds=[]");
-    OwnClasses.Result more =
-        OwnClasses.call(
+    InProcessCli.Result more =
+        InProcessCli.call(
             classes, "train", "--resume", "--out", out, "--tokens", "6400", "--plain", "--json");
     assertThat(more.status()).as(more.err()).isZero();
     assertThat(new ObjectMapper().readTree(more.out()).get("tokens").asLong())
@@ -224,7 +224,7 @@ final class ExamplesTest {
       TinyRuns.text(dir).toString(),
       out.toString()
     };
-    OwnClasses.with(
+    InProcessCli.with(
         classes,
         () ->
             Thread.currentThread()

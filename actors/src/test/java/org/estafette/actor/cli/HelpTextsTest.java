@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 final class HelpTextsTest {
   @Test
   void shouldBeUpToDate() throws Exception {
-    assertThat(Files.readString(OwnClasses.ROOT.resolve("conf/help.txt")))
+    assertThat(Files.readString(InProcessCli.ROOT.resolve("conf/help.txt")))
         .as("run dev/docs")
         .isEqualTo(HelpTexts.all());
   }

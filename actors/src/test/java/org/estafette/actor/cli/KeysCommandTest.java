@@ -33,7 +33,7 @@ final class KeysCommandTest {
   }
 
   private static Result call(String... args) {
-    OwnClasses.Result result = OwnClasses.call(args);
+    InProcessCli.Result result = InProcessCli.call(args);
     return new Result(result.status(), result.out() + result.err());
   }
 

@@ -45,7 +45,7 @@ final class LauncherTest {
   void shouldFindJavaAndTakeUtf8WhereTheEnvironmentIsEmpty() throws Exception {
     String printed =
         script(
-            OwnClasses.ROOT,
+            InProcessCli.ROOT,
             ". dev/find-jdk.sh && find_jdk_25 && echo \"$JAVA\" && locale charmap");
     assertThat(printed.lines()).containsExactly(JDK.resolve("bin/java").toString(), "UTF-8");
   }
@@ -57,7 +57,7 @@ final class LauncherTest {
     Map<String, String> homes =
         Map.of("ESTAFETTE_JAVA_HOME", old.toString(), "JAVA_HOME", fitting.toString());
     String find = ". dev/find-jdk.sh && find_jdk_25 && echo \"$JAVA $JDK_VERSION\"";
-    assertThat(call(OwnClasses.ROOT, homes, "bash", "-euo", "pipefail", "-c", find))
+    assertThat(call(InProcessCli.ROOT, homes, "bash", "-euo", "pipefail", "-c", find))
         .isEqualTo(fitting.resolve("bin/java") + " 25.0.1+8-LTS\n");
   }
 
@@ -74,7 +74,7 @@ final class LauncherTest {
 
   @Test
   void shouldHelpWithoutJavaAndWithoutABuild() throws Exception {
-    Path link = Files.createSymbolicLink(dir.resolve("es"), OwnClasses.ROOT.resolve("estafette"));
+    Path link = Files.createSymbolicLink(dir.resolve("es"), InProcessCli.ROOT.resolve("estafette"));
     assertThat(call(dir, Map.of(), link.toString(), "--help")).startsWith("Usage: estafette [-hV]");
     assertThat(call(dir, Map.of(), link.toString(), "train", "my.conf", "-h"))
         .startsWith("Usage: estafette train ")
@@ -88,9 +88,9 @@ final class LauncherTest {
   void shouldHandEverythingToTheJavaOfARelease() throws Exception {
     Path home = Files.createDirectories(dir.resolve("my programs/estafette-1.2.3"));
     Path lib = Files.createDirectories(home.resolve("lib"));
-    Files.copy(OwnClasses.ROOT.resolve("estafette"), home.resolve("estafette"));
+    Files.copy(InProcessCli.ROOT.resolve("estafette"), home.resolve("estafette"));
     for (String script : List.of("find-jdk.sh", "launch.sh")) {
-      Files.copy(OwnClasses.ROOT.resolve("dev").resolve(script), lib.resolve(script));
+      Files.copy(InProcessCli.ROOT.resolve("dev").resolve(script), lib.resolve(script));
     }
     Files.writeString(lib.resolve("classpath"), "b.jar\na.jar\n");
     Files.writeString(lib.resolve("jvm.options"), "");
@@ -131,7 +131,7 @@ final class LauncherTest {
     Files.writeString(checkout.resolve("target/app/1/classpath"), "a.jar\n");
     String look =
         "here=$PWD; . '%s/dev/build.sh'; sources_of topology; "
-            .formatted(OwnClasses.ROOT.toAbsolutePath());
+            .formatted(InProcessCli.ROOT.toAbsolutePath());
     script(checkout, look + "printf '%s\\n' 1 \"$(fingerprint)\" >target/topology.app");
     String ask =
         look + "if fresh target/topology.app; then echo \"built $APP\"; else echo stale; fi";

@@ -28,7 +28,7 @@ record Markdown(
   record Block(Path file, int line, String language, String how, String text) {
     @Override
     public String toString() {
-      return OwnClasses.ROOT.relativize(file) + ":" + line;
+      return InProcessCli.ROOT.relativize(file) + ":" + line;
     }
   }
 
@@ -37,7 +37,7 @@ record Markdown(
     List<Markdown> pages = new ArrayList<>();
     List<Path> files = new ArrayList<>();
     for (String name : List.of("", "docs", "conf/grafana", "conf/k8s")) {
-      Path folder = OwnClasses.ROOT.resolve(name);
+      Path folder = InProcessCli.ROOT.resolve(name);
       try (Stream<Path> here = Files.list(folder)) {
         here.filter(f -> f.toString().endsWith(".md")).sorted().forEach(files::add);
       }

@@ -1,7 +1,7 @@
 package org.estafette.actor.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.estafette.actor.cli.OwnClasses.call;
+import static org.estafette.actor.cli.InProcessCli.call;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
-import org.estafette.actor.cli.OwnClasses.Result;
+import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.manage.FakeNode;

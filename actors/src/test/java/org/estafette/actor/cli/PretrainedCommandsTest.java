@@ -39,15 +39,15 @@ final class PretrainedCommandsTest {
     before = loss(MODEL.toString());
   }
 
-  private static OwnClasses.Result call(String... command) throws Exception {
-    OwnClasses.Result result = OwnClasses.call(dir, command);
+  private static InProcessCli.Result call(String... command) throws Exception {
+    InProcessCli.Result result = InProcessCli.call(dir, command);
     assertThat(result.status()).as(result.err()).isZero();
     return result;
   }
 
   /** Loss on the whole text. */
   private static double loss(String model) throws Exception {
-    OwnClasses.Result result =
+    InProcessCli.Result result =
         call(
             "evaluate",
             model,
@@ -142,14 +142,14 @@ final class PretrainedCommandsTest {
   void whatCannotBeTrainedShouldBeNamed() throws Exception {
     Path odd = Files.createDirectory(dir.resolve("odd"));
     Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"mamba\"}");
-    OwnClasses.Result result = OwnClasses.call(dir, "train", "--model", odd.toString());
+    InProcessCli.Result result = InProcessCli.call(dir, "train", "--model", odd.toString());
     assertThat(result.status()).isEqualTo(ExitStatus.CHECKPOINT.code());
     assertThat(result.err())
         .contains(
             "config.json: model_type=\"mamba\" (expected gpt2, llama, mistral, qwen2, qwen3)");
     Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"gpt2\"}");
     Files.writeString(odd.resolve("pytorch_model.bin"), "");
-    result = OwnClasses.call(dir, "generate", odd.toString());
+    result = InProcessCli.call(dir, "generate", odd.toString());
     assertThat(result.err()).contains("pytorch_model.bin: a pickle").contains("save_pretrained");
   }
 }

@@ -39,7 +39,7 @@ final class ProcessesTest {
 
   private String[] train(Path text, String tokens, String... more) {
     List<String> all = new ArrayList<>(List.of("train", "--plain", "--out", run().toString()));
-    TinyRuns.settings(text, "tokens", tokens, "local-steps.count", "50", "workers.patience", "5s")
+    TinyRuns.settings(text, "tokens", tokens, "local-steps.count", "50", "workers.timeout", "5s")
         .forEach((k, v) -> all.addAll(List.of("--set", k + "=" + v)));
     all.addAll(List.of(more));
     return all.toArray(String[]::new);
@@ -82,9 +82,9 @@ final class ProcessesTest {
   /** Lowers the budget to a few more rounds; false if the run had already passed that. */
   private boolean finishSoon() throws IOException {
     String folder = run().toString();
-    String status = OwnClasses.call("status", "--run", folder, "--json").out();
+    String status = InProcessCli.call("status", "--run", folder, "--json").out();
     long tokens = new ObjectMapper().readTree(status).path("tokens").asLong() + 1600;
-    return OwnClasses.call("change", "--run", folder, "tokens=" + tokens).status() == 0;
+    return InProcessCli.call("change", "--run", folder, "tokens=" + tokens).status() == 0;
   }
 
   private int status(Process p) throws Exception {
@@ -149,7 +149,7 @@ final class ProcessesTest {
             List.of(
                 train(TinyRuns.text(dir), "100000", "--processes", "--faults", plan.toString())));
     // The survivor is so slow that the run cannot end before the other is back.
-    command.addAll(List.of("--set", "workers.speeds=[0.05,1]", "--set", "workers.patience=300ms"));
+    command.addAll(List.of("--set", "workers.speeds=[0.05,1]", "--set", "workers.timeout=300ms"));
     Process p = start(command.toArray(String[]::new));
     await().atMost(Duration.ofSeconds(60)).until(() -> pushes("worker-") > 0);
     Set<Path> shared = Programs.shared(p);

@@ -27,8 +27,8 @@ final class ReleasedExamplesTest {
   @Test
   void shouldCompileUnchanged() throws Exception {
     Path to = dir.resolve("my");
-    OwnClasses.Result r =
-        OwnClasses.call(dir, "compile", EXAMPLES.toString(), "--to", to.toString());
+    InProcessCli.Result r =
+        InProcessCli.call(dir, "compile", EXAMPLES.toString(), "--to", to.toString());
     assertThat(r.status()).as(r.err()).isZero();
     for (String name : List.of("Bigram", "Halving", "Lion", "Mixer")) {
       assertThat(to.resolve("org/example/" + name + ".class")).exists();
@@ -44,8 +44,8 @@ final class ReleasedExamplesTest {
     for (String word : more.split(" ")) {
       command.add(word.replace("HERE", EXAMPLES.toString()));
     }
-    OwnClasses.Result r =
-        OwnClasses.call(EXAMPLES.resolve("compiled"), command.toArray(String[]::new));
+    InProcessCli.Result r =
+        InProcessCli.call(EXAMPLES.resolve("compiled"), command.toArray(String[]::new));
     assertThat(r.status()).as(r.err()).isZero();
     JsonNode summary = new ObjectMapper().readTree(r.out());
     assertThat(summary.get("model_version").asLong()).isEqualTo(pushes);

@@ -37,8 +37,8 @@ final class ReleasedRunsTest {
     }
   }
 
-  private static OwnClasses.Result call(String... command) throws Exception {
-    OwnClasses.Result r = OwnClasses.call(dir, command);
+  private static InProcessCli.Result call(String... command) throws Exception {
+    InProcessCli.Result r = InProcessCli.call(dir, command);
     assertThat(r.status()).as("%s: %s%s", List.of(command), r.out(), r.err()).isZero();
     return r;
   }
@@ -70,7 +70,7 @@ final class ReleasedRunsTest {
       })
   void shouldGenerateTheSameTextAsTheRelease(String run, String text) throws Exception {
     assertThat(call("checkpoint", "verify", RUNS.resolve(run).toString()).out()).contains(": ok, ");
-    OwnClasses.Result said =
+    InProcessCli.Result said =
         call(
             "generate",
             RUNS.resolve(run).toString(),

@@ -42,7 +42,7 @@ final class RunsCommandTest {
   }
 
   private static String call(String... args) {
-    OwnClasses.Result result = OwnClasses.call(args);
+    InProcessCli.Result result = InProcessCli.call(args);
     assertThat(result.status()).isZero();
     return result.out();
   }

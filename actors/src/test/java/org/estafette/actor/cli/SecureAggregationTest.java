@@ -30,7 +30,7 @@ class SecureAggregationTest {
             "management.enabled",
             "false")
         .forEach((key, value) -> train.addAll(List.of("--set", key + "=" + value)));
-    OwnClasses.Result result = OwnClasses.call(dir, train.toArray(String[]::new));
+    InProcessCli.Result result = InProcessCli.call(dir, train.toArray(String[]::new));
     assertThat(result.status()).as(result.err()).isZero();
     Summary summary = Summary.read(dir.resolve("run/summary.json"));
     assertThat(summary.pushes().refused()).isEmpty();

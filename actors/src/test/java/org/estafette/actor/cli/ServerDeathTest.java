@@ -60,7 +60,7 @@ final class ServerDeathTest {
             tokens,
             "local-steps.count",
             "50",
-            "workers.patience",
+            "workers.timeout",
             "5s",
             "workers.count",
             "1",

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.estafette.actor.cli.OwnClasses.Result;
+import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.cli.topology.GraphRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TopologyCommandTest {
 
   private static Result call(String... args) {
-    return OwnClasses.call(
+    return InProcessCli.call(
         Stream.concat(Stream.of("topology"), Stream.of(args)).toArray(String[]::new));
   }
 

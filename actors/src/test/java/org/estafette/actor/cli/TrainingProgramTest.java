@@ -73,8 +73,8 @@ final class TrainingProgramTest {
   }
 
   /** In this JVM, which saves the start of another. */
-  private OwnClasses.Result call(List<String> program, String... args) throws Exception {
-    return OwnClasses.call(dir, with(program, args));
+  private InProcessCli.Result call(List<String> program, String... args) throws Exception {
+    return InProcessCli.call(dir, with(program, args));
   }
 
   private Process start(String name, List<String> program, String... args) throws IOException {
@@ -99,7 +99,7 @@ final class TrainingProgramTest {
   void shouldTrainAndResumeTheModelOfTheFirstProcess() throws Exception {
     List<String> program = Python.example("protocol.py");
     String out = run().toString();
-    OwnClasses.Result first = call(program, "train", "--plain", "--out", out, "--tokens", "4000");
+    InProcessCli.Result first = call(program, "train", "--plain", "--out", out, "--tokens", "4000");
     assertThat(first.status()).as(first.err()).isZero();
     assertThat(first.out())
         .contains("process   " + String.join(" ", program), "workers 2", "validation 0.0");
@@ -110,10 +110,10 @@ final class TrainingProgramTest {
     assertThat(saved().get(Layout.ALIGNMENT)).isCloseTo(1, offset(0.05));
 
     // Without its program the run cannot train.
-    assertThat(OwnClasses.call(dir, "train", "--resume", "--out", out).status())
+    assertThat(InProcessCli.call(dir, "train", "--resume", "--out", out).status())
         .isEqualTo(ExitStatus.USAGE.code());
 
-    OwnClasses.Result second =
+    InProcessCli.Result second =
         call(program, "train", "--plain", "--out", out, "--resume", "--tokens", "6000");
     assertThat(second.status()).as(second.err()).isZero();
     assertThat(second.out()).contains("resumed from");
@@ -122,7 +122,7 @@ final class TrainingProgramTest {
 
   @Test
   void shouldOverlapRoundsOfTheNumpyExample() throws Exception {
-    OwnClasses.Result train =
+    InProcessCli.Result train =
         call(
             Python.command("numpy", Python.HOME.resolve("python/examples/linear.py")),
             "train",
@@ -189,11 +189,11 @@ final class TrainingProgramTest {
         .until(() -> join.matcher(programs.output("train")).find());
     Matcher address = join.matcher(programs.output("train"));
     assertThat(address.find()).isTrue();
-    OwnClasses.Result without = OwnClasses.call(dir, "node", "--join", address.group(1));
+    InProcessCli.Result without = InProcessCli.call(dir, "node", "--join", address.group(1));
     assertThat(without.status()).isEqualTo(ExitStatus.USAGE.code());
     assertThat(without.err()).contains("-- python3 train.py");
 
-    OwnClasses.Result node = call(program, "node", "--join", address.group(1));
+    InProcessCli.Result node = call(program, "node", "--join", address.group(1));
     assertThat(node.status()).as(node.err()).isZero();
     assertThat(status("train", train)).as(programs.output("train")).isZero();
     assertThat(Summary.read(run().resolve("summary.json")).validationLoss()).isLessThan(0.01);
@@ -202,7 +202,8 @@ final class TrainingProgramTest {
   @Test
   void shouldSayWhyTheFirstProcessFailedAndLeaveNoFolder() throws Exception {
     Path script = Files.writeString(dir.resolve("wrong.py"), "import nothing_like_this\n");
-    OwnClasses.Result train = call(Python.command("", script), "train", "--out", run().toString());
+    InProcessCli.Result train =
+        call(Python.command("", script), "train", "--out", run().toString());
     assertThat(train.status()).isEqualTo(ExitStatus.RUN.code());
     assertThat(train.err())
         .contains("ended with status 1: ModuleNotFoundError: No module named 'nothing_like_this'");

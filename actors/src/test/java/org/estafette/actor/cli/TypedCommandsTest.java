@@ -28,12 +28,12 @@ final class TypedCommandsTest {
   static void train() throws Exception {
     text = TinyRuns.text(dir);
     run = dir.resolve("run");
-    OwnClasses.Result r = call(tiny("train", "--out", run.toString(), "--tokens", "1.28k"));
+    InProcessCli.Result r = call(tiny("train", "--out", run.toString(), "--tokens", "1.28k"));
     assertThat(r.status()).as(r.err()).isZero();
   }
 
-  private static OwnClasses.Result call(String... command) throws Exception {
-    return OwnClasses.call(dir, command);
+  private static InProcessCli.Result call(String... command) throws Exception {
+    return InProcessCli.call(dir, command);
   }
 
   private static String[] tiny(String... args) {
@@ -77,7 +77,7 @@ final class TypedCommandsTest {
         "train --set workers.sped=[1] | did you mean workers.speeds?",
       })
   void aMistakeShouldBeNamedInTwoLinesAtMost(String command, String expected) throws Exception {
-    OwnClasses.Result r = call(command.split(" "));
+    InProcessCli.Result r = call(command.split(" "));
     assertThat(r.status()).as(r.err()).isEqualTo(2);
     assertThat(r.err()).startsWith("estafette: ").contains(expected);
     assertThat(r.err().lines()).hasSizeLessThanOrEqualTo(2);
@@ -85,7 +85,7 @@ final class TypedCommandsTest {
 
   @Test
   void aTextInPlaceOfAConfigurationShouldBeRecognised() throws Exception {
-    OwnClasses.Result r = call("train", text.toString());
+    InProcessCli.Result r = call("train", text.toString());
     assertThat(r.status()).isEqualTo(2);
     assertThat(r.err()).contains("to train on it as data: --data " + text);
   }
@@ -104,7 +104,7 @@ final class TypedCommandsTest {
   private static double loss(String... more) throws Exception {
     List<String> all = new ArrayList<>(List.of("evaluate", run.toString(), "--json"));
     all.addAll(List.of(more));
-    OwnClasses.Result r = call(all.toArray(String[]::new));
+    InProcessCli.Result r = call(all.toArray(String[]::new));
     assertThat(r.status()).as(r.err()).isZero();
     return JSON.readTree(r.out()).get("validation_loss").asDouble();
   }
@@ -120,7 +120,7 @@ final class TypedCommandsTest {
     assertThat(config).hasContent(before);
     List<String> more = new ArrayList<>(List.of(resume));
     more.addAll(List.of("--workers", "3"));
-    OwnClasses.Result r = call(more.toArray(String[]::new));
+    InProcessCli.Result r = call(more.toArray(String[]::new));
     assertThat(r.status()).as(r.err()).isZero();
     assertThat(summary().get("tokens").asLong()).isGreaterThanOrEqualTo(3000);
     assertThat(Files.readString(config)).contains("count=3");
@@ -130,7 +130,7 @@ final class TypedCommandsTest {
   void aRunWithoutACheckpointShouldSayHowToContinue() throws Exception {
     Path empty = Files.createDirectories(dir.resolve("empty"));
     Files.copy(run.resolve("config.conf"), empty.resolve("config.conf"));
-    OwnClasses.Result r = call("train", "--resume", "--out", empty.toString());
+    InProcessCli.Result r = call("train", "--resume", "--out", empty.toString());
     assertThat(r.status()).isEqualTo(4);
     assertThat(r.err())
         .contains("empty has no checkpoint yet")
@@ -142,7 +142,7 @@ final class TypedCommandsTest {
   @ValueSource(strings = {"train", "simulate"})
   void aRunWhoseWorkersAllDivergeShouldEndAndSayWhy(String command) throws Exception {
     // The run gives up after ten seconds; slow workers leave that time to other tests.
-    OwnClasses.Result r =
+    InProcessCli.Result r =
         call(
             tiny(
                 command,

@@ -170,9 +170,9 @@ final class ControlTest {
     "async, grace.window, 20ms",
     "async, grace.window, 0s",
     "sync, outer.rule, nesterov",
-    "relay, relay.patience, 1s",
+    "relay, relay.timeout, 1s",
     "relay, relay.asynchronous, true",
-    "gossip, gossip.patience, 1s",
+    "gossip, gossip.timeout, 1s",
     "gossip, gossip.method, ad-psgd",
   })
   void shouldTakeNoStepsWhilePausedAndLoseNothing(String strategy, String key, String value)
@@ -189,7 +189,7 @@ final class ControlTest {
             "3",
             "grace.predictive",
             "false",
-            "workers.patience",
+            "workers.timeout",
             "1s")) {
       Coordinator coordinator = start(factory, 3);
       RunResult ended;
@@ -447,7 +447,7 @@ final class ControlTest {
       }
       RunCheckpoints store = checkpoints(factory);
       RunMonitor monitor = new RunMonitor(factory.config().tokens(), metrics::add);
-      monitor.before(java.util.Objects.requireNonNull(store.tally(saved)));
+      monitor.restoreCounters(java.util.Objects.requireNonNull(store.counters(saved)));
       double before = monitor.now().seconds();
       assertThat(before).isPositive();
       run++;

@@ -152,7 +152,7 @@ final class FailoverTest {
             new RunMonitor(factory.config().tokens(), metrics::add),
             from == null ? null : checkpoints.read(from),
             RunContext.none("tiny"),
-            ResumePosition.NOTHING);
+            ResumePosition.START);
       }
 
       @Override

@@ -96,7 +96,7 @@ final class JoinStormTest {
         Integer.toString(port),
         "cluster.join",
         '"' + seeds + '"',
-        "cluster.patience",
+        "cluster.timeout",
         "200s",
         SILENCE,
         "20s",

@@ -166,7 +166,7 @@ final class PeerClusterTest {
         factory(
             "strategy",
             "relay",
-            "workers.patience",
+            "workers.timeout",
             "2s",
             "model.kind",
             FailingModel.class.getName(),
@@ -186,7 +186,7 @@ final class PeerClusterTest {
   @Test
   void shouldAttachAWorkerThatJoinsLaterWithoutStoppingTheOthers() throws Exception {
     try (RunFactory factory =
-            factory("strategy", "relay", "tokens", "100000000", "workers.patience", "1s");
+            factory("strategy", "relay", "tokens", "100000000", "workers.timeout", "1s");
         Coordinator coordinator = Coordinator.start(plan(factory, null, 3, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-2") > 2);
       try (WorkerNode node =

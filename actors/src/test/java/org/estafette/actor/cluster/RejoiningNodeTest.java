@@ -13,6 +13,6 @@ final class RejoiningNodeTest {
     RuntimeException lost = new DeviceLostException(new IllegalStateException("error 700"));
     assertThat(RejoiningNode.lasting(new IllegalStateException("node-a cannot train", lost)))
         .isTrue();
-    assertThat(RejoiningNode.lasting(JoinException.passing("the coordinator is gone"))).isFalse();
+    assertThat(RejoiningNode.lasting(JoinException.temporary("the coordinator is gone"))).isFalse();
   }
 }

@@ -124,7 +124,7 @@ final class ReleaseCompatibilityTest {
           .hasMessageContaining("9.3.1")
           .hasMessageContaining("8 … 9")
           .hasMessageContaining("0.1.0-SNAPSHOT")
-          .satisfies(e -> assertThat(((JoinException) e.getCause()).isLasting()).isTrue());
+          .satisfies(e -> assertThat(((JoinException) e.getCause()).isPermanent()).isTrue());
       assertThat(hellos).isEmpty();
     } finally {
       end(coordinator);

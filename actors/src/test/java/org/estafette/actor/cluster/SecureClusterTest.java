@@ -144,7 +144,7 @@ final class SecureClusterTest {
       }
       try (WorkerNode outsider = join(coordinator, foreign)) {
         assertThat(refusal(outsider))
-            .contains("TLS with " + coordinator.address() + " fails", "must be of one authority");
+            .contains("TLS with " + coordinator.address() + " fails", "need the same authority");
       }
       try (WorkerNode mixed = join(coordinator, half)) {
         assertThat(refusal(mixed))

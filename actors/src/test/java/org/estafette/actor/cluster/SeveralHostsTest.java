@@ -284,7 +284,7 @@ final class SeveralHostsTest {
                 0,
                 "cluster.join",
                 "\"127.0.0.3:" + nobody + "\"",
-                "cluster.patience",
+                "cluster.timeout",
                 "1s");
         Coordinator coordinator = Coordinator.start(plan(factory, null, 1))) {
       assertThatThrownBy(() -> coordinator.result().get(60, TimeUnit.SECONDS))

@@ -31,7 +31,7 @@ final class AddressProbeTest {
 
   @Test
   void shouldReportThatANameDoesNotResolve() {
-    ProbeResult finding = plain.look(new HostPort("no-such-host.invalid", 25520));
+    ProbeResult finding = plain.probe(new HostPort("no-such-host.invalid", 25520));
     assertThat(finding.kind()).isEqualTo(Kind.UNRESOLVED);
     assertThat(finding.sentence()).contains("does not resolve", "expected", "getent hosts");
   }
@@ -42,7 +42,7 @@ final class AddressProbeTest {
     try (ServerSocket socket = listen()) {
       nobody = at(socket);
     }
-    ProbeResult finding = plain.look(nobody);
+    ProbeResult finding = plain.probe(nobody);
     assertThat(finding.kind()).isEqualTo(Kind.REFUSED);
     assertThat(finding.sentence()).contains("refuses the connection", "estafette train");
   }
@@ -56,7 +56,7 @@ final class AddressProbeTest {
       InetSocketAddress address = new InetSocketAddress("127.0.0.1", socket.getLocalPort());
       first.connect(address);
       second.connect(address);
-      ProbeResult finding = new AddressProbe("127.0.0.1", false, 300).look(at(socket));
+      ProbeResult finding = new AddressProbe("127.0.0.1", false, 300).probe(at(socket));
       assertThat(finding.kind()).isEqualTo(Kind.SILENT);
       assertThat(finding.sentence()).contains("does not answer within", "firewall");
     }
@@ -67,7 +67,7 @@ final class AddressProbeTest {
     HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     http.start();
     try {
-      ProbeResult finding = plain.look(new HostPort("127.0.0.1", http.getAddress().getPort()));
+      ProbeResult finding = plain.probe(new HostPort("127.0.0.1", http.getAddress().getPort()));
       assertThat(finding.kind()).isEqualTo(Kind.NOT_A_NODE);
       assertThat(finding.sentence()).contains("not an Estafette node", "after \"join\"");
     } finally {
@@ -89,7 +89,7 @@ final class AddressProbeTest {
               }
             }
           });
-      assertThat(plain.look(at(socket)).kind()).isEqualTo(Kind.NOT_A_NODE);
+      assertThat(plain.probe(at(socket)).kind()).isEqualTo(Kind.NOT_A_NODE);
     }
   }
 
@@ -109,8 +109,8 @@ final class AddressProbeTest {
           (Integer)
               ((akka.actor.ExtendedActorSystem) system).provider().getDefaultAddress().port().get();
       HostPort node = new HostPort("127.0.0.1", port);
-      assertThat(plain.look(node)).satisfies(f -> assertThat(f.isOk()).as(f.sentence()).isTrue());
-      ProbeResult secured = new AddressProbe("127.0.0.1", true, TIMEOUT).look(node);
+      assertThat(plain.probe(node)).satisfies(f -> assertThat(f.isOk()).as(f.sentence()).isTrue());
+      ProbeResult secured = new AddressProbe("127.0.0.1", true, TIMEOUT).probe(node);
       assertThat(secured.kind()).isEqualTo(Kind.TLS_HERE);
       assertThat(secured.sentence()).contains("security.keys");
     } finally {

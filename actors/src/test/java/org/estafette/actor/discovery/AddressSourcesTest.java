@@ -24,7 +24,7 @@ final class AddressSourcesTest {
 
   @Test
   void shouldTakeAddressesInTheirOrder() throws Exception {
-    assertThat(of("b:2, a:1,[::1]:3").look())
+    assertThat(of("b:2, a:1,[::1]:3").lookUp())
         .containsExactly(new HostPort("b", 2), new HostPort("a", 1), new HostPort("::1", 3));
     assertThat(new HostPort("::1", 3)).hasToString("[::1]:3");
   }
@@ -76,23 +76,24 @@ final class AddressSourcesTest {
   void shouldRereadTheFileOnEachLookup(@TempDir Path dir) throws Exception {
     Path file = dir.resolve("seeds");
     AddressSource source = of("file:" + file);
-    assertThatThrownBy(source::look)
+    assertThatThrownBy(source::lookUp)
         .isInstanceOf(LookupException.class)
         .hasMessageContaining(file + " does not exist yet");
     Files.writeString(file, "# none yet\n\n");
-    assertThatThrownBy(source::look).hasMessageContaining("no address in it");
+    assertThatThrownBy(source::lookUp).hasMessageContaining("no address in it");
     Files.writeString(file, "# the first\n10.0.0.1:25520  # rack 3\n\n10.0.0.2:25520\n");
-    assertThat(source.look())
+    assertThat(source.lookUp())
         .containsExactly(new HostPort("10.0.0.1", 25520), new HostPort("10.0.0.2", 25520));
     Files.writeString(file, "10.0.0.1:25520\nnonsense\n");
-    assertThatThrownBy(source::look)
+    assertThatThrownBy(source::lookUp)
         .hasMessageContaining(file + ":2: \"nonsense\" is not an address");
   }
 
   @Test
   void shouldFindTheAddressesOfANameWithAPort() throws Exception {
-    assertThat(of("dns:127.0.0.9:25520").look()).containsExactly(new HostPort("127.0.0.9", 25520));
-    assertThatThrownBy(() -> of("dns:no-such-host.invalid:25520").look())
+    assertThat(of("dns:127.0.0.9:25520").lookUp())
+        .containsExactly(new HostPort("127.0.0.9", 25520));
+    assertThatThrownBy(() -> of("dns:no-such-host.invalid:25520").lookUp())
         .isInstanceOf(LookupException.class)
         .hasMessageContaining("no-such-host.invalid does not resolve")
         .hasMessageContaining("getent hosts");
@@ -111,12 +112,12 @@ final class AddressSourcesTest {
                   + dns.port()
                   + "\"] }");
       try (AddressSource source = AddressSources.parse("dns:cluster.test", settings)) {
-        assertThat(source.look())
+        assertThat(source.lookUp())
             .containsExactly(
                 new HostPort("a.cluster.test", 25520), new HostPort("b.cluster.test", 25521));
       }
       try (AddressSource source = AddressSources.parse("dns:_other._tcp.cluster.test", settings)) {
-        assertThatThrownBy(source::look)
+        assertThatThrownBy(source::lookUp)
             .hasMessageContaining("no SRV record _other._tcp.cluster.test");
       }
     }

@@ -63,9 +63,9 @@ final class KubernetesLookupTest {
   /** What the process runs: it looks again after Kubernetes has replaced the pod's token. */
   public static void main(String[] args) throws Exception {
     try (AddressSource source = AddressSources.parse(args[0], ConfigFactory.parseString(args[1]))) {
-      System.out.println("found " + source.look());
+      System.out.println("found " + source.lookUp());
       Files.writeString(Path.of(args[2]), "next-token-of-the-pod");
-      System.out.println("again " + source.look());
+      System.out.println("again " + source.lookUp());
     } catch (LookupException e) {
       System.out.println("nothing: " + e.getMessage());
     }

@@ -56,7 +56,7 @@ class RunHistoryTest {
   }
 
   private List<Guarantee> broken() throws IOException {
-    return check().violations().stream().map(Violation::promise).distinct().toList();
+    return check().violations().stream().map(Violation::guarantee).distinct().toList();
   }
 
   private Path file(String who) throws IOException {
@@ -133,7 +133,7 @@ class RunHistoryTest {
     assertThat(v.violations())
         .singleElement()
         .satisfies(x -> {
-          assertThat(x.promise()).isEqualTo(Guarantee.ACCOUNTED_FOR);
+          assertThat(x.guarantee()).isEqualTo(Guarantee.ACCOUNTED_FOR);
           assertThat(x.detail()).contains("worker-0.1#2");
         });
     assertThat(v.underWay()).isEqualTo(1);

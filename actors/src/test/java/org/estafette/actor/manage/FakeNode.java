@@ -45,7 +45,7 @@ public final class FakeNode implements AutoCloseable {
   static final NodeGauges GAUGES =
       new NodeGauges() {
         @Override
-        public OptionalInt vectorsOnLoan() {
+        public OptionalInt leasedVectors() {
           return OptionalInt.of(3);
         }
 

@@ -66,7 +66,7 @@ final class LiveRunTest {
     long accepted = 0;
     long refusals = 0;
     for (int i = 0; i < 12; i++) {
-      live.known("worker-" + i, "key-" + i, "host:1", 1);
+      live.registered("worker-" + i, "key-" + i, "host:1", 1);
     }
     for (int i = 0; i < 10_000; i++) {
       String worker = "worker-" + random.nextInt(12);
@@ -194,7 +194,7 @@ final class LiveRunTest {
 
   @Test
   void shouldWarnOfAWorkerInQuarantineUntilItIsReleased() {
-    live.known("worker-2", "process-2", "10.0.0.7:2551", 1);
+    live.registered("worker-2", "process-2", "10.0.0.7:2551", 1);
     joined(monitor, 1, 2, 1);
     monitor.decided(
         5,
@@ -231,7 +231,7 @@ final class LiveRunTest {
 
   @Test
   void shouldWarnOfAnOutlierUntilItsPushesAreNormalAgain() {
-    live.known("worker-2", "process-2", "10.0.0.7:2551", 1);
+    live.registered("worker-2", "process-2", "10.0.0.7:2551", 1);
     joined(monitor, 1, 2, 1);
     assertThat(live.workers().getFirst().outlier()).isNull();
     monitor.decided(5, new Decision.Outlier(PeerId.worker(2), true, "cosine -0.80"));
@@ -250,7 +250,7 @@ final class LiveRunTest {
 
   @Test
   void shouldReportTheCostOfALostWorker() {
-    live.known("worker-2", "process-2", "10.0.0.7:2551", 1);
+    live.registered("worker-2", "process-2", "10.0.0.7:2551", 1);
     joined(monitor, 1, 2, 1);
     live.accept(push(4, "worker-2", 10, 1));
     monitor.departs(PeerId.worker(2), "its process died (status 137)", false);
@@ -322,7 +322,7 @@ final class LiveRunTest {
     }
     assertThat(live.status().warnings()).isEmpty();
     // Rounds take two seconds: one that takes a minute is overdue.
-    live.known("worker-0", "a", "host:1", 1);
+    live.registered("worker-0", "a", "host:1", 1);
     joined(monitor, 100, 0, 1);
     live.accept(push(102, "worker-0", 1, 1));
     monitor.decided(
@@ -339,7 +339,7 @@ final class LiveRunTest {
   @Test
   void shouldShowAStarWithAServerAndTheGraphWithoutOne() {
     live.server("host:1", 3);
-    live.known("worker-0", "a", "host:1", 1);
+    live.registered("worker-0", "a", "host:1", 1);
     joined(monitor, 1, 0, 1);
     joined(monitor, 1, 1, 1);
     monitor.decided(2, new Decision.Left(PeerId.worker(1), 1, 0));
@@ -379,7 +379,7 @@ final class LiveRunTest {
             push(2, "worker-0", 10, 1),
             new Metric.RunEvent(3, Metric.RunKind.CHECKPOINT_FAILED, "no room"),
             new Metric.RunEvent(4, Metric.RunKind.STOPPING, "stopped by ada"));
-    live.recall(past::forEach);
+    live.replay(past::forEach);
     List<LiveEvent> heard = new ArrayList<>();
     live.follow(0, heard::add);
     assertThat(heard).isEmpty();

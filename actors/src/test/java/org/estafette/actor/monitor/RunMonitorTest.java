@@ -39,9 +39,9 @@ final class RunMonitorTest {
     RunMonitor first = monitor();
     giveUp(first, 12, 1536);
     JsonMapper json = JsonMapper.builder().build();
-    RunCounters saved = json.readValue(json.writeValueAsBytes(first.tally()), RunCounters.class);
+    RunCounters saved = json.readValue(json.writeValueAsBytes(first.counters()), RunCounters.class);
     RunMonitor second = monitor();
-    second.before(saved);
+    second.restoreCounters(saved);
     giveUp(second, 3, 384);
     assertThat(second.now().wasted()).isEqualTo(new DiscardedWork(15, 1920));
   }
@@ -53,9 +53,9 @@ final class RunMonitorTest {
     monitor.trained(PeerId.worker(0), "a:1", 0.002, 3);
     monitor.trained(PeerId.worker(1), "a:1", 0.004, Double.NaN);
     monitor.trained(PeerId.worker(2), "b:1", Double.NaN, 1);
-    monitor.used("a:1", 100, 1.5, List.of());
-    monitor.used("a:1", 300, 1.25, List.of());
-    monitor.used("b:1", 200, Double.NaN, List.of());
+    monitor.resourceUsage("a:1", 100, 1.5, List.of());
+    monitor.resourceUsage("a:1", 300, 1.25, List.of());
+    monitor.resourceUsage("b:1", 200, Double.NaN, List.of());
     assertThat(after(monitor)).isEqualTo(new Telemetry(0.003, 2.0, 500L, 1.25, null, null));
     monitor.decided(2, new Decision.Left(PeerId.worker(0), 1, 0));
     assertThat(after(monitor)).isEqualTo(new Telemetry(0.004, 1.0, 500L, 1.25, null, null));
@@ -70,9 +70,9 @@ final class RunMonitorTest {
   void shouldCountAGpuOnceThatSeveralProcessesShare() {
     RunMonitor monitor = monitor();
     DeviceUse first = new DeviceUse("GPU-1", 100, 0.5);
-    monitor.used("a:1", 1, 1, List.of(first));
-    monitor.used("a:2", 1, 1, List.of(first, new DeviceUse("GPU-2", 20, 1)));
-    monitor.used("b:1", 1, 1, List.of(new DeviceUse("GPU-3", 3, Double.NaN)));
+    monitor.resourceUsage("a:1", 1, 1, List.of(first));
+    monitor.resourceUsage("a:2", 1, 1, List.of(first, new DeviceUse("GPU-2", 20, 1)));
+    monitor.resourceUsage("b:1", 1, 1, List.of(new DeviceUse("GPU-3", 3, Double.NaN)));
     assertThat(after(monitor)).isEqualTo(new Telemetry(null, null, 3L, 3.0, 123L, 0.75));
   }
 

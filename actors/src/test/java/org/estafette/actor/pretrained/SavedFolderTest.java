@@ -59,7 +59,7 @@ class SavedFolderTest {
     String config =
         ("{'model_type': '" + type + "', " + rest.replace("LLAMA ", LLAMA) + "}")
             .replace('\'', '"');
-    ModelForm form = ModelForm.parse(config);
+    ModelArchitecture form = ModelArchitecture.parse(config);
     Path saved = folder.resolve("saved");
     // Files of 10 KB: every folder has several.
     SavedFolders.write(
@@ -79,7 +79,7 @@ class SavedFolderTest {
     }
   }
 
-  private static Float32Vector weights(ModelForm form) {
+  private static Float32Vector weights(ModelArchitecture form) {
     Float32Vector weights = Float32Vector.allocate(form.layout().length());
     double phase = 0;
     for (TensorSpec tensor : form.layout().tensors()) {

@@ -54,7 +54,7 @@ final class ControlMessagesTest {
       WorkerMessage.LiveWorkers all =
           new WorkerMessage.LiveWorkers(
               1,
-              IntStream.range(0, WorkerMessage.LiveWorkers.MOST)
+              IntStream.range(0, WorkerMessage.LiveWorkers.MAX_WORKERS)
                   .mapToObj(slot -> worker(slot, resolver))
                   .toList());
       byte[] sent =

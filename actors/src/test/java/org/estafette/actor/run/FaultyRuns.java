@@ -47,7 +47,7 @@ public abstract class FaultyRuns {
     String[] all = {
       "faults.enabled", "true",
       "faults.plan", '"' + plan.toString() + '"',
-      "workers.patience", "100ms",
+      "workers.timeout", "100ms",
       // Virtual steps as short as real ones are.
       "workers.step-seconds", "0.002",
       "strategy", "async"

@@ -8,13 +8,13 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.estafette.algorithm.ExchangeTag;
-import org.estafette.algorithm.FrontOfVector;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.CodecProvider;
@@ -170,9 +170,8 @@ class PayloadReaderTest {
     Float32Vector arrived = Float32Vector.allocate(LENGTH);
     arrived.fill(5);
     NeighbourShare share =
-        new NeighbourShare(
-            HEADER, ExchangeTag.MODEL, new FrontOfVector(Lease.unpooled(arrived), 10));
-    reader.decode(share, null, FrontOfVector.bytes(share.values()));
+        new NeighbourShare(HEADER, ExchangeTag.MODEL, new PrefixLease(Lease.unpooled(arrived), 10));
+    reader.decode(share, null, PrefixLease.bytes(share.values()));
     assertThat(arrived.get(9)).isEqualTo(5);
     assertThat(arrived.squaredNorm()).isEqualTo(10 * 25);
   }

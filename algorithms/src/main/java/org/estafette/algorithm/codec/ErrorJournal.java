@@ -41,7 +41,7 @@ final class ErrorJournal {
   private static final long PUSH = 256;
   private static final VarHandle LONGS = ValueLayout.JAVA_LONG.varHandle();
 
-  private final LastingMemory memory;
+  private final PersistentMemory memory;
   private final long length;
   private long mostBytes;
   private @Nullable MemorySegment journal;
@@ -66,7 +66,7 @@ final class ErrorJournal {
       String encoding,
       MemorySegment push) {}
 
-  ErrorJournal(LastingMemory memory, long length) {
+  ErrorJournal(PersistentMemory memory, long length) {
     this.memory = memory;
     this.length = length;
     this.mostBytes = length * Float.BYTES;
@@ -88,7 +88,7 @@ final class ErrorJournal {
   /** Allocates the codec's zeroed error buffer. */
   Float32Vector errors() {
     MemorySegment created =
-        journal == null ? memory.make(IMAGES + 2 * image(length, mostBytes)) : null;
+        journal == null ? memory.allocate(IMAGES + 2 * image(length, mostBytes)) : null;
     if (created == null) {
       return Float32Vector.allocate(length);
     }
@@ -114,7 +114,7 @@ final class ErrorJournal {
 
   /** The previous incarnation's state; empty if there is none or it is incompatible. */
   Optional<Recovered> recover() {
-    MemorySegment old = memory.left();
+    MemorySegment old = memory.previous();
     if (old == null
         || old.byteSize() < IMAGES
         || old.get(ValueLayout.JAVA_LONG, 0) != MAGIC

@@ -67,7 +67,7 @@ public final class PushEncoder implements PushPreparation {
    *     larger
    */
   public static Optional<PushEncoder> of(CodecProvider provider, CodecProvider.Request request) {
-    return of(provider, request, LastingMemory.NONE);
+    return of(provider, request, PersistentMemory.NONE);
   }
 
   /**
@@ -75,7 +75,7 @@ public final class PushEncoder implements PushPreparation {
    * incarnation.
    */
   public static Optional<PushEncoder> of(
-      CodecProvider provider, CodecProvider.Request request, LastingMemory memory) {
+      CodecProvider provider, CodecProvider.Request request, PersistentMemory memory) {
     ErrorJournal journal = new ErrorJournal(memory, request.layout().length());
     CodecProvider.Request lasting = request.with(journal::errors);
     PushCodec codec = provider.create(lasting);
@@ -95,7 +95,7 @@ public final class PushEncoder implements PushPreparation {
   /** Like {@link #of}, for the server's answers to one worker. */
   public static Optional<PushEncoder> ofAnswers(
       CodecProvider provider, CodecProvider.Request request) {
-    ErrorJournal none = new ErrorJournal(LastingMemory.NONE, request.layout().length());
+    ErrorJournal none = new ErrorJournal(PersistentMemory.NONE, request.layout().length());
     return provider.createForAnswers(request).flatMap(codec -> of(provider, request, codec, none));
   }
 

@@ -72,7 +72,7 @@ public final class TopKProvider implements CodecProvider {
 
     @Override
     public long mostBytes() {
-      return layout.tensors().stream().mapToLong(t -> top.mostBytes(t.size())).sum();
+      return layout.tensors().stream().mapToLong(t -> top.maxBytes(t.size())).sum();
     }
 
     @Override

@@ -12,21 +12,21 @@ public enum Delivery {
   NEWEST("only the newest model of each neighbour", new GossipQueue.Provider());
 
   private final String description;
-  private final MailboxProvider usual;
+  private final MailboxProvider defaultProvider;
 
   Delivery(String description, MailboxProvider usual) {
     this.description = description;
-    this.usual = usual;
+    this.defaultProvider = usual;
   }
 
   /** The default mailbox with this delivery. */
-  public MailboxProvider usual() {
-    return usual;
+  public MailboxProvider defaultProvider() {
+    return defaultProvider;
   }
 
   /** An empty default mailbox. */
   public UpdateQueue newMailbox(int capacity) {
-    return usual.create(QueueOptions.of(capacity, 1));
+    return defaultProvider.create(QueueOptions.of(capacity, 1));
   }
 
   /**
@@ -43,8 +43,8 @@ public enum Delivery {
               + ", but the consumer needs "
               + description
               + " (expected "
-              + (this == EACH ? "" : usual.methodInfo().name() + " or ")
-              + EACH.usual.methodInfo().name()
+              + (this == EACH ? "" : defaultProvider.methodInfo().name() + " or ")
+              + EACH.defaultProvider.methodInfo().name()
               + ")");
     }
   }

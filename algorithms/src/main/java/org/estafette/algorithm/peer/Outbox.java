@@ -3,11 +3,11 @@ package org.estafette.algorithm.peer;
 import java.util.List;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.ExchangeTag;
-import org.estafette.algorithm.FrontOfVector;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +70,7 @@ final class Outbox {
         lease = effects.lease();
         mass = method.compose(neighbour, part, lease.vector());
         if (method.numbers() < lease.vector().length()) {
-          lease = new FrontOfVector(lease, method.numbers());
+          lease = new PrefixLease(lease, method.numbers());
         }
         shared = method.alike() ? lease.retain() : null;
       } else {

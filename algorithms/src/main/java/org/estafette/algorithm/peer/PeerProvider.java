@@ -14,7 +14,7 @@ import org.estafette.memory.Layout;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTree;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * Creates workers without a server; {@code estafette.gossip.method} or {@code estafette.relay.form}
@@ -31,8 +31,8 @@ public interface PeerProvider extends MethodProvider {
    * What it requires of the graph: by default weights under which all models converge to their
    * mean.
    */
-  default GraphNeeds graphNeeds() {
-    return new GraphNeeds.Averaging();
+  default GraphRequirements graphNeeds() {
+    return new GraphRequirements.Averaging();
   }
 
   /**
@@ -44,7 +44,7 @@ public interface PeerProvider extends MethodProvider {
    *     lost
    */
   default GraphView graphView(Request request, Graph graph, Function<Graph, MixingMatrix> weights) {
-    return graphNeeds() instanceof GraphNeeds.Tree
+    return graphNeeds() instanceof GraphRequirements.Tree
         ? GraphView.relay(RelayTree.of(graph, 0))
         : GraphView.gossip(graph, weights);
   }

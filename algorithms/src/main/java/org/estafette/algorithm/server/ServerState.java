@@ -108,7 +108,7 @@ public record ServerState(
    * This state for data that is split into another number of shards, as when a run is resumed with
    * more workers. The steps done count for all shards equally; rounds in progress are dropped.
    */
-  public ServerState dealtTo(int shards) {
+  public ServerState withShards(int shards) {
     if (shards == shardProgress.length) {
       return this;
     }

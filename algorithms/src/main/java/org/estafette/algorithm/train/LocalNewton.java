@@ -52,7 +52,7 @@ public record LocalNewton(
   }
 
   /** 0 and 4, 2, … 2⁻⁷. */
-  public static double[] usualGrid() {
+  public static double[] defaultGrid() {
     double[] grid = new double[11];
     for (int i = 1; i < grid.length; i++) {
       grid[i] = Math.pow(2, 3 - i);
@@ -358,7 +358,7 @@ public record LocalNewton(
           options.get(SEARCH),
           options.get(ITERATIONS),
           options.get(RIDGE),
-          usualGrid());
+          defaultGrid());
     }
 
     @Override

@@ -81,7 +81,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
               () -> f.messageId() + " was sent again with a different vector");
         }
       }
-      case PeerHistoryEvent.Doubled f -> sent(f.messageId()).sent++;
+      case PeerHistoryEvent.Duplicated f -> sent(f.messageId()).sent++;
       case PeerHistoryEvent.Lost f -> sent(f.messageId()).ended++;
       case PeerHistoryEvent.Received f -> received(f);
       case PeerHistoryEvent.Refused f -> {

@@ -33,9 +33,9 @@ public final class PeerChecker {
    * The result of a check.
    *
    * @param violations the first few violations of each guarantee
-   * @param held number of checks made per guarantee
+   * @param checks number of checks made per guarantee
    */
-  public record Result(List<Violation> violations, Map<Guarantee, Long> held) {}
+  public record Result(List<Violation> violations, Map<Guarantee, Long> checks) {}
 
   /** Checks a history. */
   public static Result check(List<PeerHistoryEvent> facts, Run run) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * be reported in order, and each worker's method wrapped with {@link #recording}.
  */
 public final class PeerHistory implements HistoryListener {
-  private final List<PeerHistoryEvent> facts = new ArrayList<>();
+  private final List<PeerHistoryEvent> events = new ArrayList<>();
   private final Map<PeerId, Integer> incarnations = new HashMap<>();
   private final Map<WorkerIncarnation, FlatVector> lastParameters = new HashMap<>();
   private final Set<WorkerIncarnation> recorded = new HashSet<>();
@@ -41,7 +41,7 @@ public final class PeerHistory implements HistoryListener {
   }
 
   void write(DoubleFunction<PeerHistoryEvent> event) {
-    facts.add(event.apply(now));
+    events.add(event.apply(now));
   }
 
   static FlatVector copy(FlatVector v) {
@@ -57,7 +57,7 @@ public final class PeerHistory implements HistoryListener {
   @Override
   public void sent(double at, PeerId to, Update message) {
     Header h = message.header();
-    facts.add(
+    events.add(
         new PeerHistoryEvent.Sent(
             at,
             MessageId.of(h, to),
@@ -69,17 +69,17 @@ public final class PeerHistory implements HistoryListener {
 
   @Override
   public void duplicated(double at, PeerId to, Update message) {
-    facts.add(new PeerHistoryEvent.Doubled(at, MessageId.of(message.header(), to)));
+    events.add(new PeerHistoryEvent.Duplicated(at, MessageId.of(message.header(), to)));
   }
 
   @Override
   public void lost(double at, PeerId to, Update message, String why) {
-    facts.add(new PeerHistoryEvent.Lost(at, MessageId.of(message.header(), to), why));
+    events.add(new PeerHistoryEvent.Lost(at, MessageId.of(message.header(), to), why));
   }
 
   @Override
   public void received(double at, PeerId by, int incarnation, Update message) {
-    facts.add(
+    events.add(
         new PeerHistoryEvent.Received(
             at,
             MessageId.of(message.header(), by),
@@ -89,16 +89,16 @@ public final class PeerHistory implements HistoryListener {
 
   @Override
   public void ended(double at, PeerId by, Header message, Ending ending) {
-    facts.add(new PeerHistoryEvent.Ended(at, MessageId.of(message, by), self(by), ending));
+    events.add(new PeerHistoryEvent.Ended(at, MessageId.of(message, by), self(by), ending));
   }
 
   @Override
   public void decided(double at, PeerId who, Decision decision) {
     if (decision instanceof Decision.Refused r) {
-      facts.add(
+      events.add(
           new PeerHistoryEvent.Refused(at, MessageId.of(r.header(), who), self(who), r.reason()));
     } else if (decision instanceof Decision.Joined && !recorded.contains(self(who))) {
-      facts.add(new PeerHistoryEvent.Joined(at, self(who)));
+      events.add(new PeerHistoryEvent.Joined(at, self(who)));
     }
   }
 
@@ -108,7 +108,7 @@ public final class PeerHistory implements HistoryListener {
     incarnations.put(who, incarnation);
     WorkerIncarnation self = new WorkerIncarnation(who, incarnation);
     if (event instanceof Event.RoundTrained t && !recorded.contains(self)) {
-      facts.add(new PeerHistoryEvent.Stepped(at, self, copy(t.delta().vector())));
+      events.add(new PeerHistoryEvent.Stepped(at, self, copy(t.delta().vector())));
     }
   }
 
@@ -122,13 +122,13 @@ public final class PeerHistory implements HistoryListener {
     if (before == null || VectorDigest.of(before) != VectorDigest.of(x)) {
       FlatVector copy = copy(x);
       lastParameters.put(self, copy);
-      facts.add(new PeerHistoryEvent.ParametersChanged(at, self, copy));
+      events.add(new PeerHistoryEvent.ParametersChanged(at, self, copy));
     }
   }
 
   @Override
   public void died(double at, PeerId who, int incarnation) {
-    facts.add(new PeerHistoryEvent.Gone(at, new WorkerIncarnation(who, incarnation)));
+    events.add(new PeerHistoryEvent.Gone(at, new WorkerIncarnation(who, incarnation)));
   }
 
   private static FlatVector vector(Update message) {
@@ -152,7 +152,7 @@ public final class PeerHistory implements HistoryListener {
   }
 
   /** What happened, in order. */
-  public List<PeerHistoryEvent> facts() {
-    return List.copyOf(facts);
+  public List<PeerHistoryEvent> events() {
+    return List.copyOf(events);
   }
 }

@@ -48,7 +48,7 @@ public sealed interface PeerHistoryEvent {
   }
 
   /** The network duplicated it. */
-  record Doubled(double at, MessageId messageId) implements OfMessage {}
+  record Duplicated(double at, MessageId messageId) implements OfMessage {}
 
   /** It will not arrive. */
   record Lost(double at, MessageId messageId, String why) implements OfMessage {}

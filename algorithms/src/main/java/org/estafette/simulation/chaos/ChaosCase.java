@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
-import org.estafette.algorithm.codec.LastingMemory;
+import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
@@ -140,7 +140,7 @@ record ChaosCase(
   }
 
   /** The run's codec, whose errors are kept in {@code memory}. */
-  PushEncoder encoder(LastingMemory memory) {
+  PushEncoder encoder(PersistentMemory memory) {
     CodecProvider provider = CODECS.get(codec);
     PushEncoder encoder = PushEncoder.of(provider, request(provider), memory).orElseThrow();
     encoder.link(100); // Bytes per second: slow enough for "auto" to compress.

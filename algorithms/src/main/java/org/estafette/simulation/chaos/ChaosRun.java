@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
-import org.estafette.algorithm.codec.LastingMemory;
+import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.mailbox.MergingQueue;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.server.LocalSgdWorker;
@@ -60,17 +60,17 @@ public final class ChaosRun {
   }
 
   /** Memory that outlives simulated workers. */
-  private static final class InProcessMemory implements LastingMemory {
+  private static final class InProcessMemory implements PersistentMemory {
     private @Nullable MemorySegment left;
     private @Nullable MemorySegment made;
 
     @Override
-    public @Nullable MemorySegment left() {
+    public @Nullable MemorySegment previous() {
       return left;
     }
 
     @Override
-    public MemorySegment make(long bytes) {
+    public MemorySegment allocate(long bytes) {
       MemorySegment memory = Float32Vector.allocate(bytes / Float.BYTES).segment();
       made = memory;
       return memory;

@@ -118,7 +118,7 @@ public final class PeerChaosRun {
     }
     PeerChecker.Result result =
         PeerChecker.check(
-            history.facts(),
+            history.events(),
             new PeerChecker.Run(
                 run.kind().invariant(),
                 run.kind().provider() instanceof PeerMethodProvider methodProvider
@@ -136,7 +136,7 @@ public final class PeerChaosRun {
         refused,
         0,
         loss,
-        result.held(),
+        result.checks(),
         Verdict.with(result.violations(), pool));
   }
 

@@ -23,7 +23,7 @@ import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * A method without a server, with the settings under which it is tested with random faults.
@@ -165,9 +165,9 @@ record PeerScenario(
       PeerProvider provider, int n, long key, PeerProvider.Request request) {
     List<String> kinds =
         switch (provider.graphNeeds()) {
-          case GraphNeeds.Tree tree -> TREES;
+          case GraphRequirements.Tree tree -> TREES;
           // Only a complete graph is sure to meet this requirement after losses too.
-          case GraphNeeds.Averaging a when a.above() > -1 -> List.of("complete");
+          case GraphRequirements.Averaging a when a.above() > -1 -> List.of("complete");
           default -> GRAPHS;
         };
     String kind = kinds.get((int) CounterRandom.below(key, 0x617, kinds.size()));

@@ -21,7 +21,7 @@ import org.estafette.memory.VectorPool;
  * @param refused pushes or messages refused, by reason
  * @param wasted local steps that overlapping workers began and gave up
  * @param loss final loss, averaged over all functions
- * @param held number of checks of each guarantee; only without a server
+ * @param checks number of checks of each guarantee; only without a server
  * @param violations violated guarantees; empty if all is well
  */
 public record Verdict(
@@ -34,7 +34,7 @@ public record Verdict(
     Map<Refusal, Integer> refused,
     int wasted,
     double loss,
-    Map<Violation.Guarantee, Long> held,
+    Map<Violation.Guarantee, Long> checks,
     List<Violation> violations) {
   /** Whether the run finished without violating a guarantee. */
   public boolean good() {

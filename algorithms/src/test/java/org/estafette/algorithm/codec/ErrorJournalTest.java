@@ -23,7 +23,7 @@ class ErrorJournalTest {
   private static final int LENGTH = 64;
 
   /** Memory that records snapshots: what a successor would find at that moment. */
-  private static final class SnapshotMemory implements LastingMemory {
+  private static final class SnapshotMemory implements PersistentMemory {
     final List<MemorySegment> copies = new ArrayList<>();
     private final @Nullable MemorySegment left;
     private @Nullable MemorySegment made;
@@ -34,12 +34,12 @@ class ErrorJournalTest {
     }
 
     @Override
-    public @Nullable MemorySegment left() {
+    public @Nullable MemorySegment previous() {
       return left;
     }
 
     @Override
-    public MemorySegment make(long bytes) {
+    public MemorySegment allocate(long bytes) {
       MemorySegment memory = Float32Vector.allocate(bytes / Float.BYTES).segment();
       made = memory;
       return memory;
@@ -92,7 +92,7 @@ class ErrorJournalTest {
     }
   }
 
-  private static PushEncoder encoder(CodecProvider codec, LastingMemory memory) {
+  private static PushEncoder encoder(CodecProvider codec, PersistentMemory memory) {
     CodecProvider.Request request =
         new CodecProvider.Request(
             Layout.of("x", LENGTH),

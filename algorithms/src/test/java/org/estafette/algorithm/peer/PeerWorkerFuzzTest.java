@@ -22,7 +22,7 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.estafette.testing.PeerNet;
-import org.estafette.testing.PeerNet.Weather;
+import org.estafette.testing.PeerNet.NetworkConditions;
 import org.estafette.topology.DirectedGraph;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
@@ -48,7 +48,7 @@ class PeerWorkerFuzzTest {
     final GraphView graph;
     final Supplier<PeerMethod> method;
     final PeerPlan plan;
-    final Weather activeFaults;
+    final NetworkConditions activeFaults;
 
     Scenario(long seed) {
       random = new SplittableRandom(seed);
@@ -90,7 +90,8 @@ class PeerWorkerFuzzTest {
                   : Pace.values()[random.nextInt(3)];
       boolean lossy = random.nextInt(3) == 0;
       activeFaults =
-          new Weather(random.nextDouble(), lossy ? 0.2 : 0, random.nextBoolean() ? 0.2 : 0);
+          new NetworkConditions(
+              random.nextDouble(), lossy ? 0.2 : 0, random.nextBoolean() ? 0.2 : 0);
       plan =
           PeerPlan.of(1, 1, 10 + random.nextInt(50))
               .withPace(pace)

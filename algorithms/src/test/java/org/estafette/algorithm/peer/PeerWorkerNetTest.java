@@ -21,7 +21,7 @@ import org.estafette.algorithm.peer.relay.RelaySgd;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.testing.PeerNet;
-import org.estafette.testing.PeerNet.Weather;
+import org.estafette.testing.PeerNet.NetworkConditions;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTree;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Workers that die and join, on a network that delays, duplicates and loses messages. */
 class PeerWorkerNetTest {
   private static final int DIMENSION = 3;
-  private static final Weather ROUGH = new Weather(1.5, 0, 0.2);
+  private static final NetworkConditions ROUGH = new NetworkConditions(1.5, 0, 0.2);
 
   static LongStream seeds() {
     return LongStream.rangeClosed(1, 8);
@@ -53,7 +53,7 @@ class PeerWorkerNetTest {
     return new RelaySgd(Fill.HOLD, DIMENSION, Precision.FLOAT64);
   }
 
-  private static PeerNet net(long seed, Weather activeFaults, int workers) {
+  private static PeerNet net(long seed, NetworkConditions activeFaults, int workers) {
     return new PeerNet(seed, activeFaults, PeerNet.centers(seed, workers, DIMENSION), 0.1);
   }
 
@@ -124,7 +124,7 @@ class PeerWorkerNetTest {
     PeerPlan plan = PeerPlan.of(1, 2, 12).withPace(pace);
     for (long seed : seeds().toArray()) {
       List<Map<Integer, double[]>> runs = new ArrayList<>();
-      for (Weather activeFaults : List.of(Weather.CALM, ROUGH)) {
+      for (NetworkConditions activeFaults : List.of(NetworkConditions.CALM, ROUGH)) {
         try (PeerNet net = net(seed, activeFaults, n)) {
           begin(net, n, plan, graph, method);
           net.run(1e6);
@@ -135,7 +135,7 @@ class PeerWorkerNetTest {
           assertThat(net.refused.keySet())
               .as("only duplicates, and those that came after the end; seed=" + seed)
               .isSubsetOf(Refusal.DUPLICATE, Refusal.ROUND_OVER, Refusal.RUN_OVER);
-          if (activeFaults == Weather.CALM) {
+          if (activeFaults == NetworkConditions.CALM) {
             assertThat(net.refused.keySet()).isSubsetOf(Refusal.RUN_OVER);
           }
         }
@@ -153,7 +153,7 @@ class PeerWorkerNetTest {
   void shouldReachTheOptimumAlthoughAFifthOfTheMessagesIsLost(long seed) {
     Map<Fill, Double> errors = new TreeMap<>();
     for (Fill fill : List.of(Fill.HOLD, Fill.PREVIOUS)) {
-      try (PeerNet net = net(seed, new Weather(0.1, 0.2, 0.1), 5)) {
+      try (PeerNet net = net(seed, new NetworkConditions(0.1, 0.2, 0.1), 5)) {
         PeerPlan plan = PeerPlan.of(1, 1, 400).withTimeout(2);
         begin(
             net, 5, plan, tree("chain", 5), () -> new RelaySgd(fill, DIMENSION, Precision.FLOAT64));
@@ -169,7 +169,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldContinueToItsOwnOptimumWhenAnInnerWorkerDies(long seed) {
-    try (PeerNet net = net(seed, new Weather(0.3, 0, 0.1), 7)) {
+    try (PeerNet net = net(seed, new NetworkConditions(0.3, 0, 0.1), 7)) {
       PeerPlan plan = PeerPlan.of(1, 1, 300);
       begin(net, 7, plan, tree("binary-tree", 7), PeerWorkerNetTest::hold);
       net.run(20 + 0.37 * seed);
@@ -190,7 +190,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldEndTogetherWhenAWorkerDiesInTheLastRounds(long seed) {
-    try (PeerNet net = net(seed, new Weather(0.3, 0, 0), 6)) {
+    try (PeerNet net = net(seed, new NetworkConditions(0.3, 0, 0), 6)) {
       begin(net, 6, PeerPlan.of(1, 1, 20), tree("chain", 6), PeerWorkerNetTest::hold);
       net.run(24 + seed);
       net.die(2);
@@ -205,7 +205,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldRegisterANewWorkerWithoutStoppingTheOthers(long seed) {
-    try (PeerNet net = net(seed, new Weather(0.05, 0, 0), 5)) {
+    try (PeerNet net = net(seed, new NetworkConditions(0.05, 0, 0), 5)) {
       PeerPlan plan = PeerPlan.of(1, 1, 500);
       GraphView graph = tree("chain", 4);
       begin(net, 4, plan, graph, PeerWorkerNetTest::hold);
@@ -234,7 +234,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldNotWaitForANewcomerThatHasSentNothing(long seed) {
-    try (PeerNet net = net(seed, new Weather(0.05, 0, 0), 5)) {
+    try (PeerNet net = net(seed, new NetworkConditions(0.05, 0, 0), 5)) {
       PeerPlan plan = PeerPlan.of(1, 1, 200);
       GraphView graph = tree("chain", 4);
       begin(net, 4, plan, graph, PeerWorkerNetTest::hold);
@@ -248,7 +248,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldReplaceADeadWorkerInItsPlace(long seed) {
-    try (PeerNet net = net(seed, new Weather(0.2, 0, 0.1), 4)) {
+    try (PeerNet net = net(seed, new NetworkConditions(0.2, 0, 0.1), 4)) {
       PeerPlan plan = PeerPlan.of(1, 1, 300);
       GraphView graph = tree("chain", 4);
       begin(net, 4, plan, graph, PeerWorkerNetTest::hold);
@@ -265,7 +265,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldNotBeBiasedByUnequalSpeedsWhenNobodyWaits(long seed) {
-    try (PeerNet net = net(seed, new Weather(0.5, 0.1, 0.1), 6)) {
+    try (PeerNet net = net(seed, new NetworkConditions(0.5, 0.1, 0.1), 6)) {
       PeerPlan plan = PeerPlan.of(1, 1, Long.MAX_VALUE).withPace(Pace.ASYNCHRONOUS);
       GraphView graph = tree("binary-tree", 6);
       for (int slot = 0; slot < 6; slot++) {
@@ -285,7 +285,7 @@ class PeerWorkerNetTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void shouldFollowTheOthersAgainAfterFallingBehind(long seed) {
-    try (PeerNet net = net(seed, new Weather(0.05, 0, 0), 3)) {
+    try (PeerNet net = net(seed, new NetworkConditions(0.05, 0, 0), 3)) {
       // The last worker's rounds take longer than the others' timeout.
       PeerPlan plan = PeerPlan.of(1, 1, 200).withTimeout(2);
       GraphView graph = tree("chain", 3);
@@ -310,7 +310,7 @@ class PeerWorkerNetTest {
   void shouldMakeNoMoreVectorsInManyRoundsThanInAFew() {
     int[] made = new int[2];
     for (int i = 0; i < 2; i++) {
-      try (PeerNet net = net(1, new Weather(0.2, 0, 0), 9)) {
+      try (PeerNet net = net(1, new NetworkConditions(0.2, 0, 0), 9)) {
         begin(
             net, 9, PeerPlan.of(1, 1, i == 0 ? 50 : 500), tree("star", 9), PeerWorkerNetTest::hold);
         net.run(1e6);

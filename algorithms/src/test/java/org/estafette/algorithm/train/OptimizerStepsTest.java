@@ -109,7 +109,7 @@ class OptimizerStepsTest {
     Float64Vector x = Float64Vector.of(1, -2);
     Float64Vector gradient = Float64Vector.zeros(2);
     LocalNewton newton =
-        new LocalNewton(false, LocalNewton.Search.LOCAL, 3, 1, LocalNewton.usualGrid());
+        new LocalNewton(false, LocalNewton.Search.LOCAL, 3, 1, LocalNewton.defaultGrid());
     step(newton, new Noisy(1, 0, 0), x, gradient).exchange(new TrainOrder(4, 0, 0, 0, 1));
     assertThat(x.get(0)).isEqualTo(1 - gradient.get(0));
     assertThat(x.get(1)).isEqualTo(-2 - gradient.get(1));

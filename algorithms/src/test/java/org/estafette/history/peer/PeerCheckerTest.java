@@ -29,7 +29,7 @@ class PeerCheckerTest {
             facts, new PeerChecker.Run(invariant, null, held, Double.POSITIVE_INFINITY))
         .violations()
         .stream()
-        .map(Violation::promise)
+        .map(Violation::guarantee)
         .toList();
   }
 
@@ -169,7 +169,7 @@ class PeerCheckerTest {
   void aDuplicateShouldHaveItsOwnOutcome() {
     begin();
     MessageId messageId = sent(1, 1, 1, true);
-    facts.add(new PeerHistoryEvent.Doubled(1, messageId));
+    facts.add(new PeerHistoryEvent.Duplicated(1, messageId));
     received(messageId);
     received(messageId);
     averaged(messageId);

@@ -18,7 +18,7 @@ class CheckerMutationTest {
     Set<Guarantee> all = EnumSet.noneOf(Guarantee.class);
     for (long seed = 0; seed < 12; seed++) {
       List<Violation> v = new ArrayList<>(ChaosRun.of(ChaosCase.of(seed), mutation).violations());
-      v.forEach(x -> all.add(x.promise()));
+      v.forEach(x -> all.add(x.guarantee()));
     }
     return all;
   }

@@ -32,7 +32,7 @@ class PeerChaosRunTest {
       faults += v.faults();
       rejoined += v.returns();
       reasons.addAll(v.refused().keySet());
-      v.held().forEach((promise, n) -> held.merge(promise, n, Long::sum));
+      v.checks().forEach((promise, n) -> held.merge(promise, n, Long::sum));
     }
     if (one == null) {
       // Runs without faults, or checkers that have nothing to check, would prove nothing.

@@ -25,7 +25,7 @@ class PeerCheckerMutationTest {
       long seed = KINDS.indexOf(kind) + (long) i * KINDS.size();
       PeerChaosRun.of(PeerChaosCase.of(seed), mutation)
           .violations()
-          .forEach(v -> all.add(v.promise()));
+          .forEach(v -> all.add(v.guarantee()));
     }
     return all;
   }

@@ -62,7 +62,7 @@ class FaultTest06DuplicatesAndReorderingSimTest {
   }
 
   private static void duplicatesAreCounted(ServerRig.Outcome run) {
-    long injected = run.facts().stream().filter(HistoryEvent.Doubled.class::isInstance).count();
+    long injected = run.facts().stream().filter(HistoryEvent.Duplicated.class::isInstance).count();
     assertThat(injected).isPositive();
     assertThat((long) run.refused().getOrDefault(Refusal.DUPLICATE, 0)).isEqualTo(injected);
   }
@@ -107,10 +107,10 @@ class FaultTest06DuplicatesAndReorderingSimTest {
           for (int i = 0; i < clean.size(); i++) {
             assertThat(run.parameters().get(i)).containsExactly(clean.get(i));
           }
-          assertThat(run.count(PeerHistoryEvent.Doubled.class)).isPositive();
+          assertThat(run.count(PeerHistoryEvent.Duplicated.class)).isPositive();
           assertThat(run.refused().values().stream().mapToLong(n -> n).sum())
               .as("refused: %s", run.refused())
-              .isEqualTo(run.count(PeerHistoryEvent.Doubled.class));
+              .isEqualTo(run.count(PeerHistoryEvent.Duplicated.class));
         });
   }
 }

@@ -164,8 +164,10 @@ record PeerRig(
     assertThat(pool.outstanding()).as("vectors that were not released").isZero();
     PeerChecker.Result result =
         PeerChecker.check(
-            history.facts(), new PeerChecker.Run(invariant, who -> method.get(), held, stableFrom));
-    return new Outcome(finished, parameters, live, decisions, history.facts(), result.violations());
+            history.events(),
+            new PeerChecker.Run(invariant, who -> method.get(), held, stableFrom));
+    return new Outcome(
+        finished, parameters, live, decisions, history.events(), result.violations());
   }
 
   static SimulationPlan network(FaultPlan faults) {

@@ -191,7 +191,7 @@ final class ServerRig {
       x[i] = last.parameters().get(i);
     }
     return new Outcome(
-        finished, loss(x), seconds, servers.size() - 1, x, decisions, history.facts(), violations);
+        finished, loss(x), seconds, servers.size() - 1, x, decisions, history.events(), violations);
   }
 
   private static Float64Vector first() {

@@ -3,8 +3,8 @@
  * with the CPU, and measures training throughput and the overhead of the exchange. The tests run
  * the same comparisons on an emulated GPU.
  *
- * <p>Must not depend on JMH, DJL and other benchmarking libraries, because it is packaged for
- * machines that have only a JDK.
+ * <p>Must not depend on DJL or other benchmarking libraries, because it is packaged for machines
+ * that have only a JDK.
  */
 @NullMarked
 package org.estafette.bench.gpu;

@@ -152,8 +152,8 @@ public final class RelayBench {
     settings.put("workers.count", Integer.toString(WORKERS));
     settings.put("local-steps.count", Integer.toString(LOCAL_STEPS));
     settings.put("tokens", Long.toString((long) WORKERS * steps * TOKENS_PER_STEP));
-    settings.put("relay.patience", "10m");
-    settings.put("gossip.patience", "10m");
+    settings.put("relay.timeout", "10m");
+    settings.put("gossip.timeout", "10m");
     settings.put("model.batch", "8");
     settings.put("model.gpt.layers", "6");
     settings.put("model.gpt.heads", "6");

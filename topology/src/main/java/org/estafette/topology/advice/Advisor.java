@@ -30,14 +30,15 @@ public final class Advisor {
    */
   public static Advice judge(Plan plan, Supplier<Spectrum> spectrum) {
     Graph graph = plan.graph();
-    if (!(plan.needs() instanceof GraphNeeds.OwnGraph) && !graph.connected()) {
+    if (!(plan.needs() instanceof GraphRequirements.OwnGraph) && !graph.connected()) {
       return disconnected(graph);
     }
     return switch (plan.needs()) {
-      case GraphNeeds.OwnGraph own -> new Advice.Ok();
-      case GraphNeeds.Connection connection -> new Advice.Ok();
-      case GraphNeeds.Tree tree -> relay(graph, tree.harmfulDelay());
-      case GraphNeeds.Averaging averaging -> averaging(plan.mixing(), spectrum, averaging.above());
+      case GraphRequirements.OwnGraph own -> new Advice.Ok();
+      case GraphRequirements.Connection connection -> new Advice.Ok();
+      case GraphRequirements.Tree tree -> relay(graph, tree.harmfulDelay());
+      case GraphRequirements.Averaging averaging ->
+          averaging(plan.mixing(), spectrum, averaging.above());
     };
   }
 

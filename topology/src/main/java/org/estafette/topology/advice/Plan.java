@@ -8,9 +8,9 @@ import org.estafette.topology.MixingMatrix;
  *
  * @param needs the method's requirements
  * @param graph the communication graph
- * @param mixing its weights; used for {@link GraphNeeds.Averaging} only
+ * @param mixing its weights; used for {@link GraphRequirements.Averaging} only
  */
-public record Plan(GraphNeeds needs, Graph graph, MixingMatrix mixing) {
+public record Plan(GraphRequirements needs, Graph graph, MixingMatrix mixing) {
   /**
    * Checks the sizes.
    *
@@ -24,7 +24,7 @@ public record Plan(GraphNeeds needs, Graph graph, MixingMatrix mixing) {
   }
 
   /** With Metropolis–Hastings weights. */
-  public static Plan of(GraphNeeds needs, Graph graph) {
+  public static Plan of(GraphRequirements needs, Graph graph) {
     return new Plan(needs, graph, MixingMatrix.metropolisHastings(graph));
   }
 }

@@ -14,18 +14,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class AdvisorTest {
-  private static final GraphNeeds GOSSIP = new GraphNeeds.Averaging();
-  private static final GraphNeeds D2 = new GraphNeeds.Averaging(-1.0 / 3);
-  private static final GraphNeeds EXACT_DIFFUSION =
-      new GraphNeeds.Averaging(Double.NEGATIVE_INFINITY);
-  private static final GraphNeeds RELAY = new GraphNeeds.Tree();
-  private static final GraphNeeds RELAY_GRAD = new GraphNeeds.Tree(1, 4);
+  private static final GraphRequirements GOSSIP = new GraphRequirements.Averaging();
+  private static final GraphRequirements D2 = new GraphRequirements.Averaging(-1.0 / 3);
+  private static final GraphRequirements EXACT_DIFFUSION =
+      new GraphRequirements.Averaging(Double.NEGATIVE_INFINITY);
+  private static final GraphRequirements RELAY = new GraphRequirements.Tree();
+  private static final GraphRequirements RELAY_GRAD = new GraphRequirements.Tree(1, 4);
 
   private static Graph graph(String kind, int n) {
     return Topologies.named(kind, n, TopologyOptions.defaults());
   }
 
-  private static Advice judge(GraphNeeds needs, String kind, int n) {
+  private static Advice judge(GraphRequirements needs, String kind, int n) {
     return Advisor.judge(Plan.of(needs, graph(kind, n)));
   }
 
@@ -85,12 +85,12 @@ final class AdvisorTest {
   @Test
   void shouldRefuseADisconnectedGraphUnlessTheMethodHasItsOwn() {
     Graph parts = Graph.of(4, List.of(new Edge(0, 1), new Edge(2, 3)));
-    for (GraphNeeds needs : List.of(GOSSIP, D2, RELAY, new GraphNeeds.Connection())) {
+    for (GraphRequirements needs : List.of(GOSSIP, D2, RELAY, new GraphRequirements.Connection())) {
       Advice advice = Advisor.judge(Plan.of(needs, parts));
       assertThat(advice.refused()).isTrue();
       assertThat(advice.toString()).contains("2 parts").contains("[0, 1], [2, 3]");
     }
-    assertThat(Advisor.judge(Plan.of(new GraphNeeds.OwnGraph("ring"), parts)))
+    assertThat(Advisor.judge(Plan.of(new GraphRequirements.OwnGraph("ring"), parts)))
         .isEqualTo(new Advice.Ok());
   }
 

@@ -24,7 +24,7 @@ import org.estafette.topology.SpanningTree;
 import org.estafette.topology.TimeVaryingExponential;
 import org.estafette.topology.advice.Advice;
 import org.estafette.topology.advice.Advisor;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 import org.estafette.topology.advice.Plan;
 import org.estafette.topology.spectrum.DelayMatrix;
 import org.estafette.topology.spectrum.EffectiveNeighbours;
@@ -194,7 +194,7 @@ public final class TopologyAnalysis {
           .forEach((name, needs) -> all.put(name, judgement(Advisor.judge(Plan.of(needs, tree)))));
     } else if (spectrum != null) {
       Spectrum known = spectrum;
-      Map<String, GraphNeeds> methods = new LinkedHashMap<>(methods(StrategyKind.RELAY));
+      Map<String, GraphRequirements> methods = new LinkedHashMap<>(methods(StrategyKind.RELAY));
       methods.putAll(methods(StrategyKind.GOSSIP));
       methods.forEach((name, needs) -> {
         Plan plan = new Plan(needs, graph, mixing);
@@ -205,10 +205,10 @@ public final class TopologyAnalysis {
   }
 
   /** What each method without a graph of its own requires, by its name in this report. */
-  private static Map<String, GraphNeeds> methods(StrategyKind strategy) {
-    Map<String, GraphNeeds> all = new TreeMap<>();
+  private static Map<String, GraphRequirements> methods(StrategyKind strategy) {
+    Map<String, GraphRequirements> all = new TreeMap<>();
     for (PeerProvider method : Methods.of(PeerProvider.class, strategy).all()) {
-      if (!(method.graphNeeds() instanceof GraphNeeds.OwnGraph)) {
+      if (!(method.graphNeeds() instanceof GraphRequirements.OwnGraph)) {
         String name = method.methodInfo().name();
         all.put(RELEASED_NAMES.getOrDefault(name, name), method.graphNeeds());
       }

@@ -386,7 +386,7 @@ public final class SimulatedRun implements AutoCloseable {
 
   /** Whether {@link #state} may be called. */
   public boolean atRest() {
-    return !inOneGo() && simulation().atRest();
+    return !cannotResume() && simulation().atRest();
   }
 
   /** The run has ended: reports the effects of faults that are still active. */
@@ -399,7 +399,7 @@ public final class SimulatedRun implements AutoCloseable {
    * server, with overlapped exchange or servers of regions (the workers are never at rest), and
    * with secure aggregation (which keeps secrets).
    */
-  public boolean inOneGo() {
+  public boolean cannotResume() {
     return !faults.isEmpty()
         || overlapped
         || config.exchange().overlap() == RunConfig.Overlap.ON

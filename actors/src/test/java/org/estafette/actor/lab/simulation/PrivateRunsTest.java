@@ -43,7 +43,7 @@ class PrivateRunsTest {
 
   private static RunMonitor run(RunFactory factory) {
     RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
-    monitor.spending(factory.privacySpent());
+    monitor.reportPrivacy(factory.privacySpent());
     try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
       run.start();
       run.run(() -> false, at -> {});

@@ -104,7 +104,7 @@ final class SimulatedPeerRunTest {
   @Test
   void shouldCarryOutAFaultPlanAndContinue() throws Exception {
     String[] settings = {
-      "strategy", "relay", "workers.count", "3", "relay.patience", "100ms",
+      "strategy", "relay", "workers.count", "3", "relay.timeout", "100ms",
     };
     Outcome clean = run(settings);
     Outcome faulty =

@@ -11,7 +11,7 @@ import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * D² (Tang et al., 2018): with u = −Δ, x⁺ = W(x + u + c) and c⁺ = x⁺ − x − u. The corrections c sum
@@ -86,8 +86,8 @@ public final class D2 extends AveragingMethod {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.Averaging(-1.0 / 3);
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.Averaging(-1.0 / 3);
     }
 
     @Override
@@ -106,8 +106,8 @@ public final class D2 extends AveragingMethod {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.Averaging(Double.NEGATIVE_INFINITY);
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.Averaging(Double.NEGATIVE_INFINITY);
     }
 
     @Override

@@ -15,7 +15,7 @@ import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * Stochastic gradient push (Assran et al., 2019) on a doubly stochastic, time-varying graph ({@link
@@ -72,8 +72,8 @@ public final class GradientPush extends AveragingMethod {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.OwnGraph("exponential");
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.OwnGraph("exponential");
     }
 
     @Override

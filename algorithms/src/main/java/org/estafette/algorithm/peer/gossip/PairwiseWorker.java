@@ -39,7 +39,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -493,8 +493,8 @@ public final class PairwiseWorker implements Peer {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.Connection();
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.Connection();
     }
 
     @Override

@@ -20,7 +20,7 @@ import org.estafette.memory.Precision;
 import org.estafette.topology.DirectedGraph;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * Push-sum (Kempe et al., 2003; with gradients Nedić and Olshevsky, 2016, Assran et al., 2019) on
@@ -98,8 +98,8 @@ public final class PushSum extends AbstractPushSum {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.Connection();
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.Connection();
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 
 /**
  * RelaySGD/Grad: pseudo-gradients are relayed instead of models. Worker i sends its neighbour j Δ_i
@@ -154,8 +154,8 @@ public final class RelayGrad implements PeerMethod {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.Tree(1, DEEP);
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.Tree(1, DEEP);
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
-import org.estafette.topology.advice.GraphNeeds;
+import org.estafette.topology.advice.GraphRequirements;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -273,8 +273,8 @@ public final class RelaySgd implements PeerMethod {
     }
 
     @Override
-    public GraphNeeds graphNeeds() {
-      return new GraphNeeds.Tree(2, Integer.MAX_VALUE);
+    public GraphRequirements graphNeeds() {
+      return new GraphRequirements.Tree(2, Integer.MAX_VALUE);
     }
   }
 

@@ -62,7 +62,7 @@ public final class NewtonClaims implements OptimizerClaims {
   }
 
   private static LocalNewton newton(boolean giant, Search search) {
-    return new LocalNewton(giant, search, 9, 1e-3, LocalNewton.usualGrid());
+    return new LocalNewton(giant, search, 9, 1e-3, LocalNewton.defaultGrid());
   }
 
   private static double excess(

@@ -9,12 +9,12 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 
 /** Runs commands in this JVM and captures their output. */
-final class OwnClasses {
+final class InProcessCli {
   static final Path ROOT = Path.of(System.getProperty("estafette.root", "..")).toAbsolutePath();
 
   record Result(int status, String out, String err) {}
 
-  private OwnClasses() {}
+  private InProcessCli() {}
 
   /** As {@code ESTAFETTE_CLASSPATH=folder ./estafette …}. */
   static Result call(Path folder, String... command) throws Exception {

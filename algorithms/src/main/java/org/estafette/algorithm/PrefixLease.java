@@ -9,14 +9,12 @@ import org.estafette.memory.Lease;
  * @param lease holds the whole vector
  * @param elements length of the prefix
  */
-public record FrontOfVector(Lease lease, long elements) implements Lease {
+public record PrefixLease(Lease lease, long elements) implements Lease {
   /** Bytes sent for an unencoded tensor. */
   public static long bytes(Lease tensor) {
     FlatVector vector = tensor.vector();
     long sent =
-        tensor instanceof FrontOfVector f
-            ? Math.min(f.elements(), vector.length())
-            : vector.length();
+        tensor instanceof PrefixLease f ? Math.min(f.elements(), vector.length()) : vector.length();
     return sent * vector.precision().bytes();
   }
 
@@ -26,7 +24,7 @@ public record FrontOfVector(Lease lease, long elements) implements Lease {
   }
 
   @Override
-  public FrontOfVector retain() {
+  public PrefixLease retain() {
     lease.retain();
     return this;
   }

@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
  * Memory that outlives a worker's process. It holds the codec's error buffer, so that the next
  * incarnation can send it.
  */
-public interface LastingMemory {
+public interface PersistentMemory {
   /** Persists nothing. */
-  LastingMemory NONE =
-      new LastingMemory() {
+  PersistentMemory NONE =
+      new PersistentMemory() {
         @Override
-        public @Nullable MemorySegment left() {
+        public @Nullable MemorySegment previous() {
           return null;
         }
 
         @Override
-        public @Nullable MemorySegment make(long bytes) {
+        public @Nullable MemorySegment allocate(long bytes) {
           return null;
         }
 
@@ -26,12 +26,12 @@ public interface LastingMemory {
       };
 
   /** The previous incarnation's memory; null if there is none. */
-  @Nullable MemorySegment left();
+  @Nullable MemorySegment previous();
 
   /**
    * Allocates zeroed memory, aligned to 64 bytes; null if none is available. Called at most once.
    */
-  @Nullable MemorySegment make(long bytes);
+  @Nullable MemorySegment allocate(long bytes);
 
   /** Makes the new memory the one that the next incarnation finds. */
   void publish();

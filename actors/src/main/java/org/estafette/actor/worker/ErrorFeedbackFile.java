@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.estafette.algorithm.codec.LastingMemory;
+import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ShmCheck;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a worker's error-feedback buffer in a shared-memory file. It outlives the worker's process,
  * but not the machine, and is found by the next worker with the same key.
  */
-public final class KeptErrors implements LastingMemory {
-  private static final Logger LOG = LoggerFactory.getLogger(KeptErrors.class);
+public final class ErrorFeedbackFile implements PersistentMemory {
+  private static final Logger LOG = LoggerFactory.getLogger(ErrorFeedbackFile.class);
   private static final String NEW = ".new";
 
   /** Files of other runs are deleted once they are this old and their worker is dead. */
@@ -51,7 +51,7 @@ public final class KeptErrors implements LastingMemory {
    * @param run number of the run
    * @param key of the worker
    */
-  KeptErrors(long run, String key) {
+  ErrorFeedbackFile(long run, String key) {
     this.run = run;
     this.key = key;
     this.file = path(prefix(run) + key);
@@ -67,7 +67,7 @@ public final class KeptErrors implements LastingMemory {
   }
 
   @Override
-  public @Nullable MemorySegment left() {
+  public @Nullable MemorySegment previous() {
     try {
       if (!owned(file)) {
         return null;
@@ -92,7 +92,7 @@ public final class KeptErrors implements LastingMemory {
   }
 
   @Override
-  public @Nullable MemorySegment make(long bytes) {
+  public @Nullable MemorySegment allocate(long bytes) {
     deleteOld();
     ShmCheck space = ShmCheck.of(ShmCheck.sharedMemory(), bytes);
     String why =

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What a worker leaves in shared memory, with runs of this process only. */
-class KeptErrorsTest {
+class ErrorFeedbackFileTest {
   private static final long RUN = 0xE57AL << 32 | ProcessHandle.current().pid();
 
   @AfterEach
   void deleteAll() {
-    KeptErrors.delete(RUN);
+    ErrorFeedbackFile.delete(RUN);
   }
 
   private static List<String> files() throws IOException {
@@ -31,32 +31,32 @@ class KeptErrorsTest {
     }
   }
 
-  private static MemorySegment make(KeptErrors errors, long value) {
-    MemorySegment memory = Objects.requireNonNull(errors.make(5_000_000));
+  private static MemorySegment make(ErrorFeedbackFile errors, long value) {
+    MemorySegment memory = Objects.requireNonNull(errors.allocate(5_000_000));
     memory.set(ValueLayout.JAVA_LONG, 4_999_992, value);
     return memory;
   }
 
   @Test
   void aSuccessorShouldFindWhatWasPublishedAndNothingBefore() throws IOException {
-    KeptErrors first = new KeptErrors(RUN, "worker");
-    assertThat(first.left()).isNull();
+    ErrorFeedbackFile first = new ErrorFeedbackFile(RUN, "worker");
+    assertThat(first.previous()).isNull();
     MemorySegment memory = make(first, 1);
-    assertThat(new KeptErrors(RUN, "worker").left()).isNull();
+    assertThat(new ErrorFeedbackFile(RUN, "worker").previous()).isNull();
     first.publish();
     memory.set(ValueLayout.JAVA_LONG, 0, 7);
 
-    KeptErrors second = new KeptErrors(RUN, "worker");
-    MemorySegment left = Objects.requireNonNull(second.left());
+    ErrorFeedbackFile second = new ErrorFeedbackFile(RUN, "worker");
+    MemorySegment left = Objects.requireNonNull(second.previous());
     assertThat(left.get(ValueLayout.JAVA_LONG, 0)).isEqualTo(7);
     assertThat(left.get(ValueLayout.JAVA_LONG, 4_999_992)).isEqualTo(1);
-    assertThat(new KeptErrors(RUN, "another").left()).isNull();
+    assertThat(new ErrorFeedbackFile(RUN, "another").previous()).isNull();
 
     // The first one was only frozen: it does not write to its successor's memory.
     make(second, 2);
     second.publish();
     memory.set(ValueLayout.JAVA_LONG, 0, 9);
-    MemorySegment newest = Objects.requireNonNull(new KeptErrors(RUN, "worker").left());
+    MemorySegment newest = Objects.requireNonNull(new ErrorFeedbackFile(RUN, "worker").previous());
     assertThat(newest.get(ValueLayout.JAVA_LONG, 0)).isZero();
 
     second.delete();
@@ -65,18 +65,18 @@ class KeptErrorsTest {
 
   @Test
   void theEndOfTheRunShouldLeaveNothing() throws IOException {
-    KeptErrors dead = new KeptErrors(RUN, "dead");
+    ErrorFeedbackFile dead = new ErrorFeedbackFile(RUN, "dead");
     make(dead, 1);
     dead.publish();
-    make(new KeptErrors(RUN, "died earlier"), 1);
+    make(new ErrorFeedbackFile(RUN, "died earlier"), 1);
     assertThat(files()).hasSize(2);
-    KeptErrors.delete(RUN);
+    ErrorFeedbackFile.delete(RUN);
     assertThat(files()).isEmpty();
   }
 
   @Test
   void withoutEnoughSharedMemoryThereShouldBeNone() throws IOException {
-    assertThat(new KeptErrors(RUN, "huge").make(1L << 50)).isNull();
+    assertThat(new ErrorFeedbackFile(RUN, "huge").allocate(1L << 50)).isNull();
     assertThat(files()).isEmpty();
   }
 }

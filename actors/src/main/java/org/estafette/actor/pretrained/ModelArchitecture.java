@@ -18,14 +18,14 @@ import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 
 /** A language model's architecture, as described by a {@code config.json}. */
-public final class ModelForm {
+public final class ModelArchitecture {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ObjectNode json;
   private final DecoderConfig config;
   private final int positions;
 
-  private ModelForm(ObjectNode json, DecoderConfig config, int positions) {
+  private ModelArchitecture(ObjectNode json, DecoderConfig config, int positions) {
     this.json = json;
     this.config = config;
     this.positions = positions;
@@ -36,7 +36,7 @@ public final class ModelForm {
    *
    * @throws UnknownModelException if the model is not supported; the message says why
    */
-  public static ModelForm parse(String text) {
+  public static ModelArchitecture parse(String text) {
     try {
       return of(JSON.readTree(text));
     } catch (JsonProcessingException e) {
@@ -44,7 +44,7 @@ public final class ModelForm {
     }
   }
 
-  private static ModelForm of(JsonNode node) {
+  private static ModelArchitecture of(JsonNode node) {
     if (!(node instanceof ObjectNode json)) {
       throw new UnknownModelException("it is not a JSON object");
     }
@@ -60,10 +60,10 @@ public final class ModelForm {
     }
     if (config.string("model_type", "").equals("gpt2")) {
       GptConfig gpt = GptReader.read(config);
-      return new ModelForm(json, gpt, gpt.context());
+      return new ModelArchitecture(json, gpt, gpt.context());
     }
     LlamaReader reader = LlamaReader.of(config);
-    return new ModelForm(json, reader.read(), reader.positions());
+    return new ModelArchitecture(json, reader.read(), reader.positions());
   }
 
   /** The tensors. */
