@@ -26,9 +26,9 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
    * @throws ConfigException if it is not HOCON
    */
   public static List<ChangedSetting> of(String hocon) {
-    Config own = ShortForms.expand(HoconFile.parse(hocon, "the configuration"), "ms");
+    Config own = HoconFile.parse(hocon, "the configuration");
     Config reference = Reference.CONFIG;
-    Config now = RenamedKeys.ALL.current(own);
+    Config now = ShortForms.expand(RenamedKeys.ALL.current(own), "ms");
     Config defaults = Reference.defaults(now.withFallback(reference)).withFallback(reference);
     List<ChangedSetting> changed = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> e : now.withOnlyPath(ROOT).entrySet()) {

@@ -57,7 +57,7 @@ public final class ConfigReader {
    */
   public static RunConfig recorded(Path file, Map<String, String> settings) {
     Config own = FormerDefaults.complete(HoconFile.parse(file, "configuration", ""));
-    return of(settings(settings, RenamedKeys.ALL).withFallback(RenamedKeys.ALL.current(own)));
+    return of(settings(settings, RenamedKeys.ALL).withFallback(own));
   }
 
   /** Settings that a run keeps even if it is resumed with another configuration. */
@@ -138,8 +138,7 @@ public final class ConfigReader {
       String text, Map<String, String> settings, Consumer<String> unknown) {
     Config own =
         FormerDefaults.complete(
-            Tuning.mergeChoices(
-                RenamedKeys.ALL.current(HoconFile.parse(text, "the coordinator's configuration"))));
+            Tuning.mergeChoices(HoconFile.parse(text, "the coordinator's configuration")));
     for (String key : NODE_LOCAL) {
       own = own.withoutPath(ROOT + "." + key);
     }

@@ -35,9 +35,12 @@ final class FormerDefaults {
     return REMOVED.hasPath(path) && REMOVED.getValue(path).equals(value);
   }
 
-  /** Adds missing keys and units to the configuration of a run folder or coordinator. */
+  /**
+   * Updates the configuration of a run folder or coordinator: renames keys, and adds missing keys
+   * and units.
+   */
   static Config complete(Config written) {
-    Config all = ShortForms.expand(written, "ms");
+    Config all = ShortForms.expand(RenamedKeys.ALL.current(written), "ms");
     for (Map.Entry<String, Object> e : ALL.entrySet()) {
       if (!all.hasPath(e.getKey())) {
         all =

@@ -67,7 +67,10 @@ final class RenamedKeys {
     return current(given, true);
   }
 
-  /** The same for a user's file, in which a former name overrides the files that it includes. */
+  /**
+   * The same for a user's file. Today's name in an included file yields to the former name: files
+   * written for an earlier release include the shipped ones, at any depth, and override them.
+   */
   Config written(Config given, Path file) {
     Config own = given;
     for (Map.Entry<String, String> e : names.entrySet()) {
@@ -132,7 +135,9 @@ final class RenamedKeys {
     for (Map.Entry<String, String> e : names.entrySet()) {
       ConfigValue value = find(all, e.getValue());
       if (value != null) {
-        both = both.withValue(ROOT + e.getKey(), value);
+        List<String> note = List.of("Former name of " + e.getValue() + ".");
+        both =
+            both.withValue(ROOT + e.getKey(), value.withOrigin(value.origin().withComments(note)));
       }
     }
     return both;

@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.estafette.actor.config.ChangedSetting;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 
 /**
  * The report's settings: those that were changed, with the others folded away, or those in which
@@ -112,8 +113,10 @@ final class ReportSettings {
     try {
       Config config = ConfigFactory.parseString(hocon);
       for (Map.Entry<String, ConfigValue> entry : config.entrySet()) {
+        String key = entry.getKey();
         entries.put(
-            entry.getKey(), entry.getValue().render(ConfigRenderOptions.concise().setJson(false)));
+            key.startsWith("estafette.") ? "estafette." + ConfigReader.currentName(key) : key,
+            entry.getValue().render(ConfigRenderOptions.concise().setJson(false)));
       }
     } catch (com.typesafe.config.ConfigException e) {
       entries.put("", hocon);

@@ -29,7 +29,7 @@ import picocli.CommandLine;
  * of a page follow one another, as a reader would call them.
  */
 final class DocumentedCommandsTest {
-  /** Small, whatever the command trains; keys that its model does not have do no harm. */
+  /** Shrinks any run; keys that its model does not use are harmless. */
   private static final List<String> SMALL =
       List.of(
           "model.gpt.layers=1",
@@ -41,6 +41,7 @@ final class DocumentedCommandsTest {
           "model.batch=4",
           "local-steps.count=5",
           "data.max-bytes=300KiB",
+          "data.mixture=async-local-sgd-small",
           "data.images.rows=400",
           "data.images.validation-rows=64",
           "evaluation.batches=2",
@@ -57,7 +58,7 @@ final class DocumentedCommandsTest {
   @TempDir static Path dir;
   private static Path text = Path.of("");
 
-  /** A run that goes on while the commands of the blocks marked {@code live} are called. */
+  /** The active run for the commands in blocks marked {@code live}. */
   private static final class LiveRun {
     private static CompletableFuture<Integer> ended = CompletableFuture.completedFuture(0);
     private static String url = "";
@@ -73,7 +74,7 @@ final class DocumentedCommandsTest {
         args.set(args.indexOf("--tokens") + 1, "1000000000");
         args.addAll(List.of("--set", "management.port=" + port, "--set", "management.writes=true"));
         args.addAll(List.of("--set", "faults.enabled=true"));
-        // It only has to be there, and leaves the processors to the other tests.
+        // It only needs to be alive, so leave the cores to other tests.
         args.addAll(List.of("--set", "workers.speeds=[0.05,0.05]"));
         ended = CompletableFuture.supplyAsync(() -> Main.execute(args.toArray(String[]::new)));
         url = "http://127.0.0.1:" + port;
@@ -140,7 +141,7 @@ final class DocumentedCommandsTest {
   private static void check(String how, String command) throws Exception {
     Matcher call = CALL.matcher(command);
     if (!call.matches()) {
-      // Not ours: what it names of the repository must be there.
+      // Another program: only check that the files it names exist.
       for (String word : command.split("\\s+")) {
         if (word.matches("(dev|conf|docs|actors|algorithms)/[\\w./-]+")) {
           assertThat(InProcessCli.ROOT.resolve(word)).exists();
@@ -207,8 +208,7 @@ final class DocumentedCommandsTest {
   }
 
   /**
-   * The word as it is here: files of the repository by their whole path, all else below a folder of
-   * the test's.
+   * Resolves a path argument: in the repository if it exists there, otherwise in the test's folder.
    */
   private static String place(String word) {
     if (word.contains("=") && !word.startsWith("-")) {

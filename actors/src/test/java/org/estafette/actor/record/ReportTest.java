@@ -206,6 +206,17 @@ class ReportTest {
   }
 
   @Test
+  void aRenamedKeyShouldNotCountAsADifference() {
+    RunRecord before =
+        new RunRecord("before", "estafette { seed = 1, workers.patience = 9s }", null, List.of());
+    RunRecord after =
+        new RunRecord("after", "estafette { seed = 2, workers.timeout = 9s }", null, List.of());
+    assertThat(Report.html(List.of(before, after)))
+        .contains("<code>estafette.seed")
+        .doesNotContain("<code>estafette.workers.");
+  }
+
+  @Test
   void shouldShowTheLastEventsIfThereAreTooMany() {
     List<Metric> many = new ArrayList<>(RUN.metrics());
     for (int i = 0; i < 250; i++) {

@@ -62,8 +62,8 @@ public record Range(double least, boolean above, double most, boolean below) {
   }
 
   private static String number(double x) {
-    return x == Math.rint(x) && Math.abs(x) < 1e15
-        ? String.valueOf((long) x)
-        : BigDecimal.valueOf(x).stripTrailingZeros().toPlainString();
+    return Math.abs(x) < 1e15
+        ? BigDecimal.valueOf(x).stripTrailingZeros().toPlainString()
+        : String.valueOf(x);
   }
 }
