@@ -400,6 +400,8 @@
             <argLine>@${estafette.root}/conf/jvm.options -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=2 -ea -Xmx2g -XX:+UseSerialGC ${test.jit} ${test.argLine}</argLine>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
+            <!-- The same on every file system. The slow packages (channel, cli, cluster) come first, so no JVM finishes late. -->
+            <runOrder>alphabetical</runOrder>
             <environmentVariables>
               <ESTAFETTE_OPTS>${test.children}</ESTAFETTE_OPTS>
             </environmentVariables>

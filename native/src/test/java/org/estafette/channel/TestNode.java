@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.memory.Float32Vector;
@@ -82,7 +83,7 @@ final class TestNode implements ChannelListener, AutoCloseable {
 
   static byte[] bytes(Random random, int length) {
     byte[] bytes = new byte[length];
-    random.nextBytes(bytes);
+    new SplittableRandom(random.nextLong()).nextBytes(bytes); // Many times faster than Random.
     return bytes;
   }
 

@@ -78,17 +78,18 @@ class GemmTest {
     Random random = new Random(seed);
     try (Arena arena = Arena.ofConfined()) {
       for (int[] size : sizes) {
+        int m = size[0];
+        int n = size[1];
+        int k = size[2];
+        // Large enough for either layout.
+        long a = Numbers.random(arena, random, (m + 1) * (k + 1));
+        long b = Numbers.random(arena, random, (n + 2) * (k + 2));
         for (int form = 0; form < 8; form++) {
           boolean ta = (form & 1) != 0;
           boolean tb = (form & 2) != 0;
           float beta = (form & 4) != 0 ? 1f : 0f;
-          int m = size[0];
-          int n = size[1];
-          int k = size[2];
           int lda = (ta ? m : k) + 1;
           int ldb = (tb ? k : n) + 2;
-          long a = Numbers.random(arena, random, (ta ? k : m) * lda);
-          long b = Numbers.random(arena, random, (tb ? n : k) * ldb);
           long c = Numbers.random(arena, random, m * n);
           float[] before = Numbers.read(c, m * n);
           gemm.sgemm(ta, tb, m, n, k, 1f, a, lda, b, ldb, beta, c, n);

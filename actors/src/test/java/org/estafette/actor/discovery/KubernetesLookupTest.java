@@ -60,14 +60,19 @@ final class KubernetesLookupTest {
 
   @TempDir Path dir;
 
-  /** What the process runs: it looks again after Kubernetes has replaced the pod's token. */
+  /**
+   * Arguments: configuration, token file, and selectors. Looks each up before and after the token
+   * is rotated.
+   */
   public static void main(String[] args) throws Exception {
-    try (AddressSource source = AddressSources.parse(args[0], ConfigFactory.parseString(args[1]))) {
-      System.out.println("found " + source.lookUp());
-      Files.writeString(Path.of(args[2]), "next-token-of-the-pod");
-      System.out.println("again " + source.lookUp());
-    } catch (LookupException e) {
-      System.out.println("nothing: " + e.getMessage());
+    for (String join : List.of(args).subList(2, args.length)) {
+      try (AddressSource source = AddressSources.parse(join, ConfigFactory.parseString(args[0]))) {
+        System.out.println("found " + source.lookUp());
+        Files.writeString(Path.of(args[1]), "next-token-of-the-pod");
+        System.out.println("again " + source.lookUp());
+      } catch (LookupException e) {
+        System.out.println("nothing: " + e.getMessage());
+      }
     }
     System.out.flush();
     System.exit(0);
@@ -78,16 +83,18 @@ final class KubernetesLookupTest {
     Queue<String> asked = new ConcurrentLinkedQueue<>();
     HttpsServer api = server(asked);
     try {
-      assertThat(look(api, "kubernetes:app=estafette,role=coordinator"))
-          .contains("found [10.4.0.7:25520]", "again [10.4.0.7:25520]");
+      String output =
+          lookUp(api, "kubernetes:app=estafette,role=coordinator", "kubernetes:app=forbidden");
+      assertThat(output).contains("found [10.4.0.7:25520]", "again [10.4.0.7:25520]");
       assertThat(asked)
           .anySatisfy(request ->
               assertThat(request)
                   .contains("/api/v1/namespaces/training/pods")
                   .contains("labelSelector=app%3Destafette,role%3Dcoordinator")
                   .contains("Bearer token-of-the-pod"))
-          .anySatisfy(request -> assertThat(request).contains("Bearer next-token-of-the-pod"));
-      assertThat(look(api, "kubernetes:app=forbidden"))
+          .anySatisfy(request ->
+              assertThat(request).contains("app%3Destafette", "Bearer next-token-of-the-pod"));
+      assertThat(output)
           .contains("nothing: the Kubernetes API gave no pods for app=forbidden")
           .contains("rbac.yaml");
     } finally {
@@ -95,7 +102,7 @@ final class KubernetesLookupTest {
     }
   }
 
-  private String look(HttpsServer api, String join) throws Exception {
+  private String lookUp(HttpsServer api, String first, String second) throws Exception {
     Path token = Files.writeString(dir.resolve("token"), "token-of-the-pod");
     Path namespace = Files.writeString(dir.resolve("namespace"), "training");
     String config =
@@ -117,9 +124,10 @@ final class KubernetesLookupTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 KubernetesLookupTest.class.getName(),
-                join,
                 config,
-                token.toString()));
+                token.toString(),
+                first,
+                second));
     builder
         .environment()
         .putAll(
