@@ -3,6 +3,7 @@ package org.estafette.actor.mailbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import akka.actor.InternalActorRef;
 import akka.actor.testkit.typed.javadsl.ActorTestKit;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
@@ -265,10 +266,11 @@ final class UpdateMailboxTest {
     for (int i = 1; i <= 10; i++) {
       actor.tell(new Push(push(0, i)));
     }
-    Adapter.toClassic(KIT.system()).stop(Adapter.toClassic(actor));
+    // Not through the classic system: its message would crash the typed guardian.
+    ((InternalActorRef) Adapter.toClassic(actor)).stop();
     gate.countDown();
     await().until(() -> pool.outstanding() == 0);
-    assertThat(seen.size()).isLessThanOrEqualTo(10);
+    assertThat(seen).isEmpty();
   }
 
   @Test
