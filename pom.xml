@@ -77,10 +77,10 @@
     <test.groups.excluded>nightly</test.groups.excluded>
     <test.argLine/>
     <!-- For the JVMs that tests start: most end before the work of the optimising compiler pays. -->
-    <test.children>-XX:TieredStopAtLevel=1 ${test.unverified}</test.children>
-    <!-- For the JVMs of tests: most code stays with the quick compiler, where profiles of calls only cost time. -->
-    <test.jit>${test.unverified} -XX:-C1ProfileCalls -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
-    <test.unverified>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.unverified>
+    <test.children>-XX:TieredStopAtLevel=1 ${test.startup}</test.children>
+    <!-- For the JVMs of tests: most code stays with the quick compiler, where type profiles only cost time. -->
+    <test.jit>${test.startup} -XX:-C1ProfileCalls -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0 -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
+    <test.startup>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=256m -XX:+UseCompactObjectHeaders -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.startup>
     <!-- Each further JVM loads and compiles everything again. -->
     <test.forks>2</test.forks>
     <format.skip>true</format.skip>

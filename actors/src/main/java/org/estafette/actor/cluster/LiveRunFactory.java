@@ -43,9 +43,8 @@ public final class LiveRunFactory {
                     : PreviousRun.of(new RunFolder(home.folder())));
     live.replay(home.past());
     if (!factory.config().guard().outliers()) {
-      live
-          .clearOutlierMarks(); // Outliers are no longer detected, so nothing would clear the
-                                // marks.
+      live.clearOutlierMarks(); // Outliers are no longer detected, so nothing would clear the
+      // marks.
     }
     if (home.resumed() != null) {
       live.checkpoint(home.resumed());

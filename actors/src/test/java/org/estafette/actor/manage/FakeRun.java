@@ -207,7 +207,7 @@ public final class FakeRun implements RunView, RunControl {
   @Override
   public String config() {
     return "# What to run.\n"
-               + "estafette { name = run, outer { rate = 0.7 }, workers.timeout = 60s }\n";
+        + "estafette { name = run, outer { rate = 0.7 }, workers.timeout = 60s }\n";
   }
 
   @Override
