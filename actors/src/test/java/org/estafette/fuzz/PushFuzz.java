@@ -56,7 +56,7 @@ public final class PushFuzz {
   private static void check(MemorySegment m) {
     if (m.get(ValueLayout.JAVA_LONG_UNALIGNED, 0) != GUARD
         || m.get(ValueLayout.JAVA_LONG_UNALIGNED, m.byteSize() - 8) != GUARD) {
-      throw new IllegalStateException("written beside a vector of " + (m.byteSize() - 16) / 4);
+      throw new IllegalStateException("written outside a vector of " + (m.byteSize() - 16) / 4);
     }
   }
 

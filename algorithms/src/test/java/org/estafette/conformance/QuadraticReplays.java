@@ -71,9 +71,9 @@ final class QuadraticReplays {
     return rows;
   }
 
-  /** Every row of a sweep, replayed on the instances that lie beside it. */
+  /** Every row of a sweep, replayed on the instances in its folder. */
   static List<Check> sweep(Path file, JsonNode root, List<String> unknown) throws IOException {
-    List<JsonNode> instances = beside(file);
+    List<JsonNode> instances = instancesNextTo(file);
     Map<String, RandomQuadratics> known = new ConcurrentHashMap<>();
     List<JsonNode> rows = StreamSupport.stream(root.get("sweep").spliterator(), false).toList();
     List<String> missing = java.util.Collections.synchronizedList(new ArrayList<>());
@@ -109,11 +109,11 @@ final class QuadraticReplays {
       }
     }
     throw new IllegalStateException(
-        "no instance with n=%s, zeta2=%s beside %s (expected a file with \"instances\")"
+        "no instance with n=%s, zeta2=%s next to %s (expected a file with \"instances\")"
             .formatted(row.get("n"), row.get("zeta2"), file));
   }
 
-  private static List<JsonNode> beside(Path file) throws IOException {
+  private static List<JsonNode> instancesNextTo(Path file) throws IOException {
     List<JsonNode> found = new ArrayList<>();
     try (Stream<Path> files = Files.list(file.toAbsolutePath().getParent())) {
       for (Path f : files.filter(p -> p.toString().endsWith(".json")).sorted().toList()) {

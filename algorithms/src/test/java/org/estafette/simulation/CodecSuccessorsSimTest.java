@@ -258,7 +258,7 @@ class CodecSuccessorsSimTest {
         new ServerSimulator(
             SimulationPlan.of(WORKERS, new Link(0.02, 0.001)).faulty(faults(seed)),
             new ServerSetup(() -> server(codec), new FifoQueue(QueueOptions.of(8, 1)), 0, 0.7),
-            (slot, life) ->
+            (slot, incarnation) ->
                 new WorkerSetup<>(
                     new EncodingWorker(
                         new Counting(new LocalSgdWorker(1, 3, Double.NaN)),

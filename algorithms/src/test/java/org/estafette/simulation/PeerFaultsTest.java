@@ -45,7 +45,7 @@ class PeerFaultsTest {
     PeerPlan rules = PeerPlan.of(1, 1, rounds).withTimeout(0.5);
     GraphView chain =
         GraphView.relay(RelayTree.of(Topologies.named("chain", N, TopologyOptions.defaults()), 0));
-    VectorPool pool = VectorPool.unbounded("weather", Precision.FLOAT64, 2);
+    VectorPool pool = VectorPool.unbounded("faults", Precision.FLOAT64, 2);
     ReferenceTrainer trainer =
         new ReferenceTrainer(
             2,

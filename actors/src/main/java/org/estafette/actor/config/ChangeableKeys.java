@@ -37,7 +37,7 @@ public final class ChangeableKeys {
     throw new ConfigException(
         (known ? "key " : "unknown key ")
             + path
-            + (known ? " cannot be changed while the run goes on" : "")
+            + (known ? " cannot be changed during a run" : "")
             + "; the nearest that can is "
             + UnknownKeyCheck.nearest(path, KEYS)
             + " (expected one of "

@@ -73,7 +73,7 @@ final class DocumentationTest {
         }
       }
     }
-    // Literals that are put together in the source are one text for whoever reads the message.
+    // Join concatenated literals, as they appear in the message.
     sources = text.toString().replaceAll("\"\\s*(\\.formatted\\([^()]*\\)\\s*)?\\+\\s*\"", "");
     options = new TreeSet<>();
     collect(Main.commandLine());
@@ -364,9 +364,7 @@ final class DocumentationTest {
     }
   }
 
-  /**
-   * Lists of a message that are handed in as a value stand in the sources as a text of their own.
-   */
+  /** A list that is passed into a message is a separate literal in the sources. */
   private static boolean anyOrder(String text) {
     return Stream.of(text.replaceFirst("^expected ", "").split(", or "))
         .allMatch(part -> sources.contains(part.strip()));

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * A page of the documentation in parts that can be checked. A comment right before a fenced block
- * says how: {@code <!-- test: run -->}, {@code parse}, {@code live} (run while a run goes on), or
+ * says how: {@code <!-- test: run -->}, {@code parse}, {@code live} (against an active run), or
  * {@code skip because …}; without one, commands are run and all else is parsed.
  */
 record Markdown(

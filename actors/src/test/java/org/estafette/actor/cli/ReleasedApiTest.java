@@ -17,7 +17,7 @@ final class ReleasedApiTest {
       Path.of("src/test/resources/released/d8cf15c/public-api.list");
 
   private static final String REMEDY =
-      "Classes of users name what is missing. Keep it under its released name beside the new one:"
+      "Classes of users name what is missing. Keep it under its released name next to the new one:"
           + " marked @Deprecated, with a sentence of Javadoc that leads to the new one, and doing"
           + " nothing but call it.";
 

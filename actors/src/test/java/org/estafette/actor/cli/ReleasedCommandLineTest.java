@@ -57,7 +57,7 @@ final class ReleasedCommandLineTest {
         missing.add("estafette " + line);
       }
     }
-    assertThat(missing).as("keep the former name beside the new one").isEmpty();
+    assertThat(missing).as("keep the former name next to the new one").isEmpty();
   }
 
   private static boolean takes(CommandLine command, String option, Range values) {

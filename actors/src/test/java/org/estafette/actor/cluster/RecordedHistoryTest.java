@@ -24,7 +24,7 @@ final class RecordedHistoryTest {
   }
 
   @Test
-  void theHistoryOfARunShouldHoldAgainstThePromises() throws Exception {
+  void theHistoryOfARunShouldKeepTheGuarantees() throws Exception {
     Path folder = Files.createDirectories(dir.resolve("run"));
     RunHistory.Verdict v =
         train(folder, "history.record", "true", "history.vectors", "true").history();

@@ -287,7 +287,7 @@ final class ConfigReaderTest {
     assertThat(config.checkpoint().every()).isEqualTo(Duration.ofMinutes(1));
     assertThat(config.workers().timeout()).isEqualTo(Duration.ofMillis(1500));
     assertThat(ConfigReader.renderForNodes(config)).contains("patience=\"1.5s\"");
-    // Release 0.1.0 took such a number for milliseconds, and its runs go on as they began.
+    // Release 0.1.0 took such a number for milliseconds, and its runs continue as they began.
     Path recorded =
         Files.writeString(
             dir.resolve("c"), "estafette { checkpoint.every = 60000, workers.patience = 5000 }");

@@ -42,7 +42,7 @@ final class DownedNodeTest {
     return Behaviors.same();
   }
 
-  private void putOut() {
+  private void down() {
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(new Join(cluster.selfMember().address()));
     await().until(() -> cluster.selfMember().status().equals(MemberStatus.up()));
@@ -78,14 +78,14 @@ final class DownedNodeTest {
   void shouldReportThatTheNodeWasDownedWhenThatIsKnownMeanwhile() {
     DownedNode.watch(system, result);
     DownedNode.ended(result, stopped, system);
-    putOut();
+    down();
     assertFailsWith(JoinException.class);
   }
 
   @Test
   void shouldReportDowningThoughTheActorSystemDoesNotEnd() {
     DownedNode.watch(system, result);
-    putOut();
+    down();
     assertFailsWith(JoinException.class);
     assertThat(system.getWhenTerminated().toCompletableFuture()).isNotDone();
   }

@@ -169,7 +169,7 @@ class RunHistoryTest {
   }
 
   @Test
-  void brokenPromisesShouldBeNoticed() throws IOException {
+  void violationsShouldBeNoticed() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
       server.serving(0, 1, 0);

@@ -178,7 +178,7 @@ final class MetricsTest {
     Set<String> found = new TreeSet<>();
     Matcher m = Pattern.compile("(?m)^# TYPE (estafette_[a-z_]+) ([a-z]+)$").matcher(text);
     while (m.find()) {
-      // Micrometer's running maximum beside each histogram.
+      // Micrometer's running maximum next to each histogram.
       if (!m.group(1).endsWith("_staleness_max") && !m.group(1).endsWith("_round_seconds_max")) {
         found.add(m.group(1) + " " + m.group(2));
       }

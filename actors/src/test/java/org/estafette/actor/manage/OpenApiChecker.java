@@ -43,7 +43,7 @@ final class OpenApiChecker {
   }
 
   /** Every operation with every status: "GET /estafette/run 200". */
-  Set<String> promised() {
+  Set<String> documented() {
     Set<String> all = new TreeSet<>();
     document
         .path("paths")

@@ -89,14 +89,14 @@ final class OpenApiTest {
     elsewhere(d);
     unauthorized(d);
     foreign(d);
-    Set<String> promised = d.promised();
+    Set<String> documented = d.documented();
     // These would need a hanging node or a one-minute timeout.
-    promised.removeAll(
+    documented.removeAll(
         Set.of("GET /alive 503", "POST /estafette/run/config 408", "POST /estafette/faults 408"));
     if (DashboardFiles.class.getResource("dashboard/index.html") == null) {
-      promised.removeAll(Set.of("GET /estafette/ 200", "GET /estafette/ 304"));
+      documented.removeAll(Set.of("GET /estafette/ 200", "GET /estafette/ 304"));
     }
-    assertThat(d.seen).isEqualTo(promised);
+    assertThat(d.seen).isEqualTo(documented);
   }
 
   private static void reading(OpenApiChecker d, FakeNode node, FakeRun run) throws Exception {
@@ -193,7 +193,7 @@ final class OpenApiTest {
     try (FakeNode worker = FakeNode.worker("http://192.0.2.1:8558");
         FakeNode lost = FakeNode.worker(null)) {
       for (Endpoint e : worker.management.endpoints()) {
-        if (d.promised().contains(e.method() + " " + e.path() + " 404")) {
+        if (d.documented().contains(e.method() + " " + e.path() + " 404")) {
           d.check(
               e.path(),
               e.method().equals("GET") ? worker.get(e.path()) : worker.post(e.path(), "{}"));
@@ -211,9 +211,9 @@ final class OpenApiTest {
             FakeNode.settings(true, OptionalInt.of(0), password.toString()),
             FakeNode.NO_KEYS,
             new FakeRun())) {
-      for (String promise : d.promised()) {
-        if (promise.endsWith(" 401")) {
-          String[] words = promise.split(" ");
+      for (String operation : d.documented()) {
+        if (operation.endsWith(" 401")) {
+          String[] words = operation.split(" ");
           String path = FakeNode.one(words[1]);
           d.check(
               words[1],
@@ -225,8 +225,8 @@ final class OpenApiTest {
 
   private static void foreign(OpenApiChecker d) throws Exception {
     try (FakeNode node = FakeNode.withRun(new FakeRun(), true)) {
-      for (String promise : d.promised()) {
-        String[] words = promise.split(" ");
+      for (String operation : d.documented()) {
+        String[] words = operation.split(" ");
         String path = FakeNode.one(words[1]);
         var nothing = HttpRequest.BodyPublishers.noBody();
         if (words[2].equals("421")) {

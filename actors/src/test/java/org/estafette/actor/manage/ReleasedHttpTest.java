@@ -43,7 +43,7 @@ final class ReleasedHttpTest {
                         e.getKey() + " " + path.getKey(),
                         e.getValue(),
                         now.path("paths").path(path.getKey()).path(e.getKey()))));
-    assertThat(missing).as("keep it, and put what is new beside it").isEmpty();
+    assertThat(missing).as("keep it, and put what is new next to it").isEmpty();
   }
 
   private void operation(String where, JsonNode before, JsonNode after) {

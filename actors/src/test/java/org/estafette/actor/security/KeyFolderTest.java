@@ -78,8 +78,8 @@ final class KeyFolderTest {
             "ca.crt", "tls.crt", "tls.key", "channel.key", "management.password", "ca/ca.key")) {
       assertThat(permissions(keys.resolve(file))).as(file).isEqualTo("rw-------");
     }
-    try (var beside = Files.list(dir)) {
-      assertThat(beside).containsExactly(keys);
+    try (var siblings = Files.list(dir)) {
+      assertThat(siblings).containsExactly(keys);
     }
   }
 

@@ -117,7 +117,7 @@ final class TrainingThreadTest {
     @Override
     public void goOn() {
       start = x;
-      log.add("go on from " + x);
+      log.add("continue from " + x);
     }
 
     @Override
@@ -234,7 +234,7 @@ final class TrainingThreadTest {
             "step of shard 0 to 13.0",
             "step of shard 0 to 14.0",
             "delta leaves",
-            "go on from 14.0",
+            "continue from 14.0",
             "step of shard 1 to 15.0",
             "step of shard 1 to 16.0",
             "base comes",
@@ -253,7 +253,7 @@ final class TrainingThreadTest {
     thread.rebase(1, 2, order(2), lease(100));
     step(1);
     assertThat(done(2, true)).isEqualTo(-4);
-    assertThat(log).endsWith("go on from 104.0", "step of shard 2 to 105.0");
+    assertThat(log).endsWith("continue from 104.0", "step of shard 2 to 105.0");
   }
 
   @Test

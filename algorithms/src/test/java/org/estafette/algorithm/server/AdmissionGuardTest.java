@@ -175,7 +175,7 @@ class AdmissionGuardTest {
           .isInstanceOfSatisfying(
               Outcome.Refused.class,
               r -> assertThat(r.detail()).isEqualTo("good pushes=1 (released after 5 in a row)"));
-      assertThat(rig.effects.lastTo(3).assignment()).as("it goes on training").isNotNull();
+      assertThat(rig.effects.lastTo(3).assignment()).as("it continues training").isNotNull();
       assertThat(push(rig, 0, 1)).as("the others").isInstanceOf(Decision.Applied.class);
     }
   }

@@ -220,7 +220,7 @@ class EncodingServerTest {
     arrive(again);
     assertThat(loaded.segment().mismatch(x.segment())).isEqualTo(-1);
     train();
-    assertThat(EncodedVector.payload(ask().parameters())).as("and go on from there").isNotNull();
+    assertThat(EncodedVector.payload(ask().parameters())).as("and continue from there").isNotNull();
   }
 
   @Test

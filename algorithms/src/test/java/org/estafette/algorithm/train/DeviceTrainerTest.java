@@ -155,18 +155,18 @@ class DeviceTrainerTest {
 
   @Test
   void shouldForgetARoundThatDiverged() {
-    try (DeviceTrainer spoilt = trainer(adam());
+    try (DeviceTrainer diverged = trainer(adam());
         DeviceTrainer fresh = trainer(adam())) {
-      spoilt.train(order(3, 0), () -> false);
+      diverged.train(order(3, 0), () -> false);
       FlatVector wrong = start();
       wrong.set(5, Double.NaN);
-      spoilt.load(wrong);
-      assertThat(spoilt.train(order(3, 3), () -> false).meanLoss()).isNaN();
-      assertThat(delta(spoilt).isFinite()).isFalse();
-      spoilt.load(start());
-      assertThat(spoilt.train(order(3, 6), () -> false))
+      diverged.load(wrong);
+      assertThat(diverged.train(order(3, 3), () -> false).meanLoss()).isNaN();
+      assertThat(delta(diverged).isFinite()).isFalse();
+      diverged.load(start());
+      assertThat(diverged.train(order(3, 6), () -> false))
           .isEqualTo(fresh.train(order(3, 6), () -> false));
-      assertSameBits(delta(spoilt), delta(fresh));
+      assertSameBits(delta(diverged), delta(fresh));
     }
   }
 
@@ -298,7 +298,7 @@ class DeviceTrainerTest {
     }
   }
 
-  private DeviceTrainer beside() {
+  private DeviceTrainer overlapping() {
     DeviceTrainer trainer =
         new DeviceTrainer(device, new Gpt(device, CONFIG, 3), new Cycle(), 3, adam(), true);
     trainer.load(start());
@@ -308,7 +308,7 @@ class DeviceTrainerTest {
   @Test
   void continuingFromAnUnchangedBaseShouldBeOneRoundBitForBit() {
     try (DeviceTrainer whole = trainer(adam());
-        DeviceTrainer parts = beside()) {
+        DeviceTrainer parts = overlapping()) {
       whole.train(order(12, 0), () -> false);
       FlatVector sum = delta(whole);
       parts.train(order(5, 0), () -> false);
@@ -348,8 +348,8 @@ class DeviceTrainerTest {
 
   @Test
   void aBaseThatComesBetweenStepsShouldShiftTheParametersAndKeepTheSteps() {
-    for (boolean beside : new boolean[] {false, true}) {
-      try (DeviceTrainer trainer = beside ? beside() : trainer(adam())) {
+    for (boolean overlapping : new boolean[] {false, true}) {
+      try (DeviceTrainer trainer = overlapping ? overlapping() : trainer(adam())) {
         trainer.train(order(4, 0), () -> false);
         FlatVector y = download(trainer);
         FlatVector first = Precision.FLOAT32.zeros(trainer.dimension());

@@ -79,12 +79,12 @@ class TrainerMemoryTest {
 
   @Test
   void shouldBeOneArenaForTheVectorsAndTheModelWhateverIsDone() {
-    for (boolean beside : new boolean[] {false, true}) {
+    for (boolean overlapping : new boolean[] {false, true}) {
       Allocations allocations = new Allocations(Devices.open("cpu"), Long.MAX_VALUE);
       Gpt gpt = new Gpt(allocations.device(), CONFIG, 3);
-      long vectors = (beside ? 6 : 5) * CONFIG.layout().length();
+      long vectors = (overlapping ? 6 : 5) * CONFIG.layout().length();
       try (DeviceTrainer trainer =
-          new DeviceTrainer(allocations.device(), gpt, DATA, 3, ADAM, beside)) {
+          new DeviceTrainer(allocations.device(), gpt, DATA, 3, ADAM, overlapping)) {
         trainer.load(Float32Vector.allocate(trainer.dimension()));
         trainer.train(new TrainOrder(3, 0, 0, 0, 1), () -> false);
         trainer.validate(1);

@@ -32,7 +32,7 @@ class PeerChaosRunTest {
       faults += v.faults();
       rejoined += v.returns();
       reasons.addAll(v.refused().keySet());
-      v.checks().forEach((promise, n) -> held.merge(promise, n, Long::sum));
+      v.checks().forEach((guarantee, n) -> held.merge(guarantee, n, Long::sum));
     }
     if (one == null) {
       // Runs without faults, or checkers that have nothing to check, would prove nothing.
@@ -61,7 +61,7 @@ class PeerChaosRunTest {
               Guarantee.WEIGHTS_POSITIVE,
               Guarantee.MEAN_CONSERVED,
               Guarantee.CORRECTIONS_CANCEL)
-          .allSatisfy((promise, n) -> assertThat(n).as("%s", promise).isGreaterThan(50));
+          .allSatisfy((guarantee, n) -> assertThat(n).as("%s", guarantee).isGreaterThan(50));
     }
   }
 

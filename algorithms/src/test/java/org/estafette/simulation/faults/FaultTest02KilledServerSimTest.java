@@ -47,7 +47,7 @@ class FaultTest02KilledServerSimTest {
                     .max()
                     .orElse(0);
             assertThat(serving.get(1).version())
-                .as("version that the new server goes on from")
+                .as("version that the new server continues from")
                 .isGreaterThanOrEqualTo(then);
             assertThat(
                     run.facts().stream()

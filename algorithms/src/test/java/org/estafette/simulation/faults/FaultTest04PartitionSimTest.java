@@ -44,7 +44,7 @@ class FaultTest04PartitionSimTest {
           }
           for (int slot = 2; slot < ServerRig.WORKERS; slot++) {
             assertThat(run.applied(slot))
-                .as("%s: worker %d goes on meanwhile", what, slot)
+                .as("%s: worker %d continues meanwhile", what, slot)
                 .anyMatch(at -> at > from + 1 && at < from + seconds);
           }
         });

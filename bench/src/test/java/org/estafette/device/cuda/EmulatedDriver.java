@@ -275,7 +275,7 @@ final class EmulatedDriver implements CudaDriver {
     for (long i = 0; i < MARGIN; i++) {
       if (p.whole().get(JAVA_BYTE, i) != MARK
           || p.whole().get(JAVA_BYTE, MARGIN + p.bytes() + i) != MARK) {
-        throw failed("cuMemFree", 700, "memory beside an arena was written");
+        throw failed("cuMemFree", 700, "memory outside an arena was written");
       }
     }
   }
