@@ -2,6 +2,7 @@ package org.estafette.algorithm.server;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -140,6 +141,10 @@ final class KnownWorkers {
   }
 
   private final Map<Integer, Member> bySlot = new TreeMap<>();
+
+  /** The same members. Searching the tree took a quarter of a large simulation's time. */
+  private final Map<Integer, Member> index = new HashMap<>();
+
   private int live;
 
   // Speeds of all live workers are read at every assignment. They are summed and compared again
@@ -153,12 +158,13 @@ final class KnownWorkers {
   private double slowest = Double.NaN;
 
   @Nullable Member find(PeerId id) {
-    return bySlot.get(id.slot());
+    return index.get(id.slot());
   }
 
   Member add(PeerId id) {
     Member m = new Member(id);
     bySlot.put(id.slot(), m);
+    index.put(id.slot(), m);
     live++;
     summed = false;
     return m;
@@ -300,6 +306,7 @@ final class KnownWorkers {
 
   void restore(List<WorkerRecord> records) {
     bySlot.clear();
+    index.clear();
     live = 0;
     compared = false;
     for (WorkerRecord r : records) {

@@ -2,8 +2,10 @@ package org.estafette.algorithm.server;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.estafette.algorithm.Decision;
@@ -55,7 +57,7 @@ public final class RoundCoordinator extends ModelServer {
   private final double quorumTimeout;
 
   /** Participants of the open round that have not pushed yet. */
-  private final TreeSet<PeerId> expected = new TreeSet<>();
+  private final Set<PeerId> expected = new HashSet<>();
 
   private final TreeMap<PeerId, PseudoGradient> arrived = new TreeMap<>();
 
