@@ -1,7 +1,7 @@
 <configuration>
   <!-- Everything goes to the run's logs/ folder; people see warnings only, on standard error. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
-  <appender name="FILE" class="ch.qos.logback.core.FileAppender">
+  <appender name="ESTAFETTE" class="ch.qos.logback.core.FileAppender">
     <file>${estafette.log:-/dev/null}</file>
     <encoder>
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{24} %msg%n</pattern>
@@ -19,7 +19,7 @@
   </appender>
   <logger name="org.nd4j" level="WARN"/>
   <root level="INFO">
-    <appender-ref ref="FILE"/>
+    <appender-ref ref="ESTAFETTE"/>
     <appender-ref ref="CONSOLE"/>
   </root>
 </configuration>

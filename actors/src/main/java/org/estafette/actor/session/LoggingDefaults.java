@@ -3,10 +3,13 @@ package org.estafette.actor.session;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.core.FileAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.net.URL;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The fallback configuration of Logback: a run's log goes to its folder. A file named {@code
@@ -33,6 +36,21 @@ public final class LoggingDefaults extends ContextAwareBase implements Configura
     } catch (JoranException e) {
       addError("cannot read " + own, e);
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+    }
+  }
+
+  /**
+   * Moves the log to a file, even if loggers exist already. Leaves an application's own
+   * configuration alone.
+   */
+  static synchronized void logTo(String file) {
+    if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context
+        && context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("ESTAFETTE")
+            instanceof FileAppender<?> appender
+        && !file.equals(appender.getFile())) {
+      appender.stop();
+      appender.setFile(file);
+      appender.start();
     }
   }
 }

@@ -10,6 +10,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A run's configuration and its folder.
@@ -52,7 +53,12 @@ public record OpenedRun(
               : RunFolder.create(Path.of(config.runFolder()), config.name(), LocalDateTime.now());
     }
     folder.writeConfig(ConfigReader.render(config));
-    System.setProperty("estafette.log", folder.logs().resolve("estafette.log").toString());
+    String log = folder.logs().resolve("estafette.log").toString();
+    System.setProperty("estafette.log", log);
+    // By name, because an application may have replaced Logback.
+    if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
+      LoggingDefaults.logTo(log);
+    }
     return folder;
   }
 

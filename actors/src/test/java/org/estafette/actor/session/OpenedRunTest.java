@@ -1,0 +1,28 @@
+package org.estafette.actor.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+final class OpenedRunTest {
+  @Test
+  void eachRunShouldGetItsLogEvenIfLoggersExistAlready(@TempDir Path dir) throws Exception {
+    Logger early = LoggerFactory.getLogger(OpenedRunTest.class);
+    for (String name : List.of("first", "second")) {
+      OpenedRun.fresh(ConfigReader.read(null, Map.of()), dir.resolve(name)).begin();
+      early.info("during the {} run", name);
+    }
+    assertThat(dir.resolve("first/logs/estafette.log"))
+        .content()
+        .contains("the first run")
+        .doesNotContain("the second run");
+    assertThat(dir.resolve("second/logs/estafette.log")).content().contains("the second run");
+  }
+}
