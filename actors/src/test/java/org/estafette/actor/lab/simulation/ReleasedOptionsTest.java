@@ -48,6 +48,9 @@ final class ReleasedOptionsTest {
       int at = pair.indexOf('=');
       settings.put(pair.substring(0, at), pair.substring(at + 1));
     }
+    if (line.equals("outer.rule=adamw")) {
+      settings.put("outer.rate", "1"); // The release's default, which diverges and was corrected.
+    }
     return settings;
   }
 
@@ -78,9 +81,11 @@ final class ReleasedOptionsTest {
         .as("virtual seconds")
         .isCloseTo(Double.parseDouble(expected[3]), withinPercentage(0.001));
     // Processors round differently, which some optimizers amplify: 0.12 % between two of AMD.
+    // With exchange.bits, answers are now rounded at random too: up to 2.2 % in either direction.
+    double percent = line.contains("exchange.bits") ? 3 : 0.3;
     assertThat(end.validationLoss())
         .as("loss")
-        .isCloseTo(Double.parseDouble(expected[4]), withinPercentage(0.3));
+        .isCloseTo(Double.parseDouble(expected[4]), withinPercentage(percent));
   }
 
   private static RunMonitor.Snapshot simulate(RunFactory factory) {
