@@ -38,7 +38,7 @@ public final class ChangeableKeys {
         (known ? "key " : "unknown key ")
             + path
             + (known ? " cannot be changed during a run" : "")
-            + "; the nearest that can is "
+            + "; the closest key that can be changed is "
             + UnknownKeyCheck.nearest(path, KEYS)
             + " (expected one of "
             + list()

@@ -77,7 +77,7 @@ public final class ConfigReader {
                   + top
                   + " ("
                   + own.root().get(top).origin().description()
-                  + "); the keys of a run stand in a section 'estafette { … }'");
+                  + "); a run's keys belong in the section 'estafette { … }'");
         }
       }
     }
@@ -209,7 +209,7 @@ public final class ConfigReader {
     try {
       return config.resolve();
     } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException("the configuration is not HOCON: " + e.getMessage());
+      throw new ConfigException("the configuration is not valid HOCON: " + e.getMessage());
     }
   }
 
@@ -256,7 +256,7 @@ public final class ConfigReader {
             + value.render()
             + " ("
             + value.origin().description()
-            + "): it is a section with keys of its own, not a value");
+            + "): this key is a section, not a value");
   }
 
   private static RunConfig of(Config own) {

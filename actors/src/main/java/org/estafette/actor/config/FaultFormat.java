@@ -76,7 +76,7 @@ public final class FaultFormat {
         PeerId from = s.who("from");
         PeerId to = s.who("to");
         if (from.equals(to)) {
-          throw s.invalid("to", "another than from");
+          throw s.invalid("to", "a participant other than 'from'");
         }
         Fault one = new Fault.Cut(from, to, duration(s));
         yield s.flag("both", false)
@@ -164,7 +164,7 @@ public final class FaultFormat {
     try {
       return read("fault", ConfigFactory.parseString(text).root(), Set.of()).getFirst();
     } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException("a fault is not HOCON: " + e.getMessage());
+      throw new ConfigException("the fault is not valid HOCON: " + e.getMessage());
     }
   }
 }

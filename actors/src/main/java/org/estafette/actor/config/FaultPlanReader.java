@@ -134,7 +134,7 @@ public final class FaultPlanReader {
     FaultSection s = new FaultSection(path, section, section.keySet());
     boolean inPlan = Double.isNaN(now);
     if (s.has("at") == s.has("at-version") && (inPlan || s.has("at"))) {
-      throw s.invalid("at", "seconds since the run began; or at-version, and not both");
+      throw s.invalid("at", "seconds since the run began, or else at-version, but not both");
     }
     for (Fault fault : faults) {
       if (s.has("at-version")) {

@@ -45,7 +45,7 @@ final class HoconFile {
               : ConfigFactory.parseString(text, options(file)))
           .resolve();
     } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException(file + " is not HOCON: " + e.getMessage());
+      throw new ConfigException(file + " is not valid HOCON: " + e.getMessage());
     } catch (IOException e) {
       throw new ConfigException(file + " cannot be read: " + e.getMessage(), e);
     }
@@ -56,7 +56,7 @@ final class HoconFile {
     try {
       return ConfigFactory.parseString(text).resolve();
     } catch (com.typesafe.config.ConfigException e) {
-      throw new ConfigException(what + " is not HOCON: " + e.getMessage());
+      throw new ConfigException(what + " is not valid HOCON: " + e.getMessage());
     }
   }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.data.DatasetProvider;
@@ -92,7 +93,7 @@ public final class MethodKind<P extends MethodProvider> {
       new MethodKind<>("exchange.codec", CodecProvider.class);
 
   /** Mailbox policies. Unlike other methods, each has its own section of options. */
-  static final Methods<MailboxProvider> MAILBOXES = Methods.of(MailboxProvider.class);
+  public static final Methods<MailboxProvider> MAILBOXES = Methods.of(MailboxProvider.class);
 
   /** All kinds. */
   static final List<MethodKind<?>> ALL =
@@ -214,11 +215,9 @@ public final class MethodKind<P extends MethodProvider> {
 
   /** The method with that name and its configured options. */
   MethodChoice choose(SectionReader v, StrategyKind strategy, String name) {
-    for (Option<?> option : methods.options()) {
-      v.check(section() + "." + option.name(), option);
-    }
     Map<String, String> own = v.map(ownSection());
     P registered = methods.find(name).orElse(null);
+    checkOtherOptions(v, registered == null ? List.of() : registered.methodInfo().options());
     if (registered == null) {
       if (!name.contains(".") && !UserClasses.exists(name)) {
         throw v.invalid(
@@ -234,7 +233,7 @@ public final class MethodKind<P extends MethodProvider> {
     }
     MethodInfo info = registered.methodInfo();
     if (!info.strategies().contains(strategy)) {
-      throw v.invalid(key, "another with strategy = " + strategy + ": " + info.summary());
+      throw v.invalid(key, expectedFor(strategy, methods));
     }
     Map<String, Object> given = new TreeMap<>();
     for (Option<?> option : info.options()) {
@@ -249,6 +248,22 @@ public final class MethodKind<P extends MethodProvider> {
     return new MethodChoice(name, OptionValues.of(info.options(), given), own);
   }
 
+  /** Checks the options of methods that were not chosen: at least one must accept each value. */
+  private void checkOtherOptions(SectionReader v, List<Option<?>> chosen) {
+    Map<String, List<Option<?>>> others = Reference.options(this);
+    chosen.forEach(option -> others.remove(option.name()));
+    others.forEach((name, declarations) -> v.checkAny(section() + "." + name, declarations));
+  }
+
+  /** Names the methods that work with a strategy, for an error message. */
+  public static String expectedFor(StrategyKind strategy, Methods<?> methods) {
+    return methods.all().stream()
+        .map(MethodProvider::methodInfo)
+        .filter(method -> method.strategies().contains(strategy))
+        .map(MethodInfo::name)
+        .collect(Collectors.joining(", ", "one that works with strategy = " + strategy + ": ", ""));
+  }
+
   /**
    * If {@code key} is an option that the chosen method does not have: the setting that it needs to
    * have an effect, such as "outer.rule = adamw"; otherwise null.
@@ -261,7 +276,9 @@ public final class MethodKind<P extends MethodProvider> {
         String option = key.substring(kind.section().length() + 1);
         List<String> users = kind.having(option);
         String chosen = all.getString(kind.key);
-        if (!users.isEmpty() && !users.contains(chosen) && kind.methods.names().contains(chosen)) {
+        if (Reference.options(kind).containsKey(option)
+            && !users.contains(chosen)
+            && kind.methods.names().contains(chosen)) {
           return kind.key + " = " + String.join(" or ", users);
         }
       }

@@ -3,8 +3,8 @@ package org.estafette.actor.config;
 /** Libraries that a release leaves out, because few need them: ND4J, for SameDiff models. */
 public final class OptionalLibraries {
   private static final String ND4J =
-      "; a release leaves ND4J out: unpack nd4j-for-estafette-VERSION.tar.gz in the same folder as"
-          + " the release (docs/bring-your-own.md)";
+      "; releases do not include ND4J: unpack nd4j-for-estafette-VERSION.tar.gz in the same folder"
+          + " as the release (docs/bring-your-own.md)";
 
   private OptionalLibraries() {}
 

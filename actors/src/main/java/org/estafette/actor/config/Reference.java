@@ -9,8 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.estafette.algorithm.mailbox.MailboxProvider;
+import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
 import org.estafette.algorithm.method.Methods;
@@ -23,19 +26,34 @@ import org.estafette.algorithm.method.Option;
  * of {@code # @options KEY}.
  */
 final class Reference {
+  private static final String TEMPLATE = template();
+  private static final Config FIXED = ConfigFactory.parseString(TEMPLATE).getConfig("estafette");
+
   static final Config CONFIG = ConfigFactory.parseString(text());
 
   private Reference() {}
 
   /** The whole text as a valid configuration file. */
   static String text() {
+    return TEMPLATE.lines().map(Reference::expanded).collect(Collectors.joining("\n"));
+  }
+
+  private static String template() {
     try (InputStream in = Reference.class.getResourceAsStream("/estafette-reference.conf")) {
-      String template =
-          new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
-      return template.lines().map(Reference::expanded).collect(Collectors.joining("\n"));
+      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * The options that a kind's methods add to its section, by name. A method may also declare a key
+   * that the section has anyway, such as {@code inner.rate}; that affects only runs that choose it.
+   */
+  static Map<String, List<Option<?>>> options(MethodKind<?> kind) {
+    Map<String, List<Option<?>>> options = kind.methods().options();
+    options.keySet().removeIf(name -> FIXED.hasPathOrNull(kind.section() + "." + name));
+    return options;
   }
 
   /**
@@ -69,13 +87,15 @@ final class Reference {
     }
     String indent = line.substring(0, line.indexOf('#'));
     if (words[2].equals("mailbox")) {
-      return names(indent, MethodKind.MAILBOXES);
+      return words[1].equals("@methods")
+          ? names(indent, MethodKind.MAILBOXES)
+          : mailboxOptions(indent);
     }
     MethodKind<?> kind = MethodKind.of(words[2]);
     return switch (words[1]) {
       case "@names" -> indent + "# \"" + String.join("\", \"", kind.methods().names()) + "\".";
       case "@methods" -> names(indent, kind.methods());
-      default -> options(indent, kind);
+      default -> keys(indent, kind);
     };
   }
 
@@ -86,24 +106,42 @@ final class Reference {
         .collect(Collectors.joining("\n"));
   }
 
-  private static String options(String indent, MethodKind<?> kind) {
-    List<String> lines = new ArrayList<>();
-    for (Option<?> option : kind.methods().options()) {
-      lines.add(indent + "# " + option.meaning());
-      String users = users(kind, option);
-      if (!users.isEmpty()) {
-        lines.add(indent + "# " + users);
-      }
-      lines.add(indent + option.name() + " = " + option.literal());
+  /** Only comments: each policy has a section of its own, in which any key is allowed. */
+  private static String mailboxOptions(String indent) {
+    List<String> lines = new ArrayList<>(List.of(describe("NAME", QueueOptions.CAPACITY)));
+    for (MailboxProvider provider : MethodKind.MAILBOXES.all()) {
+      MethodInfo policy = provider.methodInfo();
+      policy.options().forEach(option -> lines.add(describe(policy.name(), option)));
     }
+    return lines.stream().map(line -> indent + "# " + line).collect(Collectors.joining("\n"));
+  }
+
+  private static String describe(String section, Option<?> option) {
+    return section + "." + option.name() + " = " + option.literal() + ": " + option.meaning();
+  }
+
+  private static String keys(String indent, MethodKind<?> kind) {
+    List<String> lines = new ArrayList<>();
+    options(kind)
+        .forEach((name, declarations) -> {
+          Option<?> common = declarations.getFirst();
+          for (String meaning : declarations.stream().map(Option::meaning).distinct().toList()) {
+            lines.add(indent + "# " + meaning);
+            String users = users(kind, common, meaning);
+            if (!users.isEmpty()) {
+              lines.add(indent + "# " + users);
+            }
+          }
+          lines.add(indent + name + " = " + common.literal());
+        });
     return String.join("\n", lines);
   }
 
   /**
-   * The methods that have the option, with their defaults if these differ. Empty if all have it, or
-   * if its name says so, as in {@code gpt.layers}.
+   * The methods for which the option has that meaning, with their defaults if these differ. Empty
+   * if all have it, or if its name says so, as in {@code gpt.layers}.
    */
-  private static String users(MethodKind<?> kind, Option<?> option) {
+  private static String users(MethodKind<?> kind, Option<?> option, String meaning) {
     List<String> users = new ArrayList<>();
     for (MethodProvider provider : kind.methods().all()) {
       MethodInfo method = provider.methodInfo();
@@ -111,7 +149,7 @@ final class Reference {
         return "";
       }
       for (Option<?> own : method.options()) {
-        if (own.name().equals(option.name())) {
+        if (own.name().equals(option.name()) && own.meaning().equals(meaning)) {
           boolean same = own.literal().equals(option.literal());
           users.add(method.name() + (same ? "" : " (" + own.literal() + ")"));
         }

@@ -94,7 +94,7 @@ final class RenamedKeys {
     names.forEach((former, now) -> {
       ConfigValue value = find(all, now);
       if (value != null && value.origin().description().endsWith(FORMERLY + former)) {
-        hints.add(former + " is called " + now + " now; the former name still works");
+        hints.add(former + " was renamed to " + now + "; the old name still works");
       }
     });
     return hints;

@@ -295,7 +295,7 @@ public record RunConfig(
       return Math.multiplyExact(batch, accumulate);
     }
 
-    /** Whether only processes of the user's own can compute the model. */
+    /** Whether only the user's processes can compute the model. */
     public boolean external() {
       return kind.name().equals(ProcessModel.KIND);
     }

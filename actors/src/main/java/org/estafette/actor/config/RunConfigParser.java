@@ -10,6 +10,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.outer.OuterProvider;
@@ -96,12 +98,13 @@ final class RunConfigParser {
     List<Double> speeds = new ArrayList<>();
     for (double speed : v.numbers("workers.speeds")) {
       if (!(speed > 0 && speed <= 1)) {
-        throw v.invalid("workers.speeds", "numbers, 0 < speed <= 1, the fastest worker's 1");
+        throw v.invalid("workers.speeds", "numbers, 0 < speed <= 1, with 1 for the fastest worker");
       }
       speeds.add(speed);
     }
     if (!speeds.isEmpty() && speeds.size() != count) {
-      throw v.invalid("workers.speeds", "as many as workers.count = " + count + ", or none");
+      throw v.invalid(
+          "workers.speeds", "one per worker, with workers.count = " + count + ", or none");
     }
     return new RunConfig.Workers(
         count, speeds, v.above0("workers.step-seconds"), v.durationAbove0("workers.timeout"));
@@ -127,7 +130,7 @@ final class RunConfigParser {
     if (bits != 32 && strategy != StrategyKind.ASYNC && strategy != StrategyKind.SYNC) {
       throw v.invalid(
           "exchange.bits",
-          "32 with strategy = " + strategy + ": models of neighbours travel as they are");
+          "32 with strategy = " + strategy + ": messages between neighbours are not quantized");
     }
     String name =
         bits != 32 && v.is("exchange.codec", "none") ? bits + "-bit" : v.text("exchange.codec");
@@ -271,7 +274,7 @@ final class RunConfigParser {
     if (!several) {
       throw v.invalid(
           "outer.aggregation.rule",
-          "mean: others need several pushes at a time, that is strategy = sync, or async with"
+          "mean: other rules combine several pushes, so they need strategy = sync, or async with"
               + " outer.rule = "
               + String.join(
                   " or ",
@@ -280,12 +283,12 @@ final class RunConfigParser {
                       .toList()));
     }
     if (averaging() != RoundCoordinator.Averaging.UNIFORM) {
-      throw v.invalid("outer.averaging", "uniform: only the mean weighs pushes");
+      throw v.invalid(
+          "outer.averaging", "uniform: only outer.aggregation.rule = mean weights pushes");
     }
     if (clipping().active()) {
       throw v.invalid(
-          "outer.aggregation.rule",
-          "mean where outer.clip is on: clipping is of the mean's pushes");
+          "outer.aggregation.rule", "mean while outer.clip is on: other rules do not clip");
     }
     return rule;
   }
@@ -395,8 +398,16 @@ final class RunConfigParser {
               + String.join(", ", registered)
               + ", or the name of a section of estafette.mailboxes that has a 'policy' class");
     }
-    if (section.containsKey("capacity")) {
-      v.count("mailboxes." + mailbox.name() + ".capacity", 1);
+    List<Option<?>> options = new ArrayList<>(List.of(QueueOptions.CAPACITY));
+    if (!section.containsKey("policy")) {
+      MethodKind.MAILBOXES
+          .find(mailbox.name())
+          .ifPresent(policy -> options.addAll(policy.methodInfo().options()));
+    }
+    for (Option<?> option : options) {
+      if (section.containsKey(option.name())) {
+        v.check("mailboxes." + mailbox.name() + "." + option.name(), option);
+      }
     }
     return mailbox;
   }
@@ -519,7 +530,7 @@ final class RunConfigParser {
     String plan = v.text("faults.plan");
     boolean enabled = v.flag("faults.enabled");
     if (!plan.isEmpty() && !enabled) {
-      throw v.invalid("faults.enabled", "true where faults.plan names a plan");
+      throw v.invalid("faults.enabled", "true if faults.plan is set");
     }
     return new RunConfig.Faults(enabled, plan);
   }

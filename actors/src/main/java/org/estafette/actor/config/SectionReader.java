@@ -52,8 +52,16 @@ final class SectionReader {
     return given;
   }
 
+  /** Checks that one of these options accepts the value; the message is that of the first. */
+  void checkAny(String key, List<Option<?>> options) {
+    Object given = raw(key).unwrapped();
+    if (given == null || options.stream().allMatch(option -> option.read(given) == null)) {
+      throw invalid(key, options.getFirst().expected());
+    }
+  }
+
   String text(String key) {
-    return get(key, "a text", () -> config.getString(key));
+    return get(key, "a string", () -> config.getString(key));
   }
 
   boolean flag(String key) {
@@ -142,7 +150,8 @@ final class SectionReader {
   }
 
   List<String> texts(String key) {
-    return get(key, "a list of texts, for example [\"layers.1\"]", () -> config.getStringList(key));
+    return get(
+        key, "a list of strings, for example [\"layers.1\"]", () -> config.getStringList(key));
   }
 
   /** Pairs of whole numbers from 0, as {@code [[0, 1], [1, 2]]}. */

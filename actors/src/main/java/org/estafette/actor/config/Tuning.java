@@ -70,11 +70,12 @@ final class Tuning {
           Map.entry("inner.optimizer", "needs at most half of AdamW's steps"),
           Map.entry("inner.rate", "higher with more workers, lower for wider models"),
           Map.entry(
-              "local-steps.schedule", "as few steps as the exchange allows, which learns best"),
+              "local-steps.schedule",
+              "short rounds learn best, so they are as short as the network allows"),
           Map.entry("outer.rule", "momentum overshoots in rounds this short"),
           Map.entry("outer.weight", "more workers make a step better, not longer"),
           Map.entry("grace.window", "workers that finish together continue from the same model"),
-          Map.entry("relay.form", "the old models of distant workers hold a step back less"),
+          Map.entry("relay.form", "stale models of distant workers slow training less"),
           Map.entry("exchange.codec", "compresses only on slow links"));
 
   private Tuning() {}
@@ -83,7 +84,7 @@ final class Tuning {
   static List<String> reasons(RunConfig config) {
     Config all = config.source();
     return REASONS.stream()
-        // Processes have optimizers of their own.
+        // External processes bring their own optimizers.
         .filter(r -> !config.model().external() || !r.getKey().startsWith("inner."))
         .filter(r -> chose(all, "estafette." + r.getKey()))
         .map(r ->
@@ -178,7 +179,7 @@ final class Tuning {
     Config chosen = chosen(given, all);
     Config counted = own;
     if (isAuto(all, COUNT)) {
-      // Also without tuning. Other nodes and the run's folder get the number.
+      // "auto" is resolved even without tuning; other nodes and the run's folder get a number.
       counted =
           (isAuto(all, SCHEDULE) ? own.withoutPath(SCHEDULE) : own)
               .withoutPath(COUNT)
@@ -202,7 +203,7 @@ final class Tuning {
     if (given != null && given.containsKey("relay")) {
       exchange = exchange.withoutPath("estafette.relay");
     }
-    // The learning rate is the chosen optimizer's.
+    // The tuned learning rate suits only the tuned optimizer.
     boolean ownOptimizer = given != null && given.toConfig().hasPath("inner.optimizer");
     return ownOptimizer ? exchange : exchange.withFallback(inner(all));
   }
@@ -230,7 +231,7 @@ final class Tuning {
       }
     }
     if (rest.hasPath(SENT + ".exchange.overlap")) {
-      // Their workers may get prefetched rounds too, and need the buffers.
+      // Workers on those nodes may get prefetched rounds too, and need the buffers.
       rest = rest.withValue("estafette.exchange.overlap", ConfigValueFactory.fromAnyRef(true));
     }
     return rest.withValue(KEY, ConfigValueFactory.fromAnyRef("off"));

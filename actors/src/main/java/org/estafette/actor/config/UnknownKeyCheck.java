@@ -101,7 +101,7 @@ final class UnknownKeyCheck {
                   + value.render()
                   + " ("
                   + value.origin().description()
-                  + "): it is a section with keys of its own, not a value");
+                  + "): this key is a section, not a value");
         } else if (section) {
           check(path + ".", (ConfigObject) value, reference, known, problems);
         }

@@ -53,8 +53,8 @@ public final class UserClasses {
     } catch (NoSuchMethodException | IllegalAccessException | InstantiationException e) {
       throw new ConfigException(
           given
-              + " cannot be made; expected a public class, not abstract, with a public constructor"
-              + " ("
+              + " cannot be instantiated; expected a public class, not abstract, with a public"
+              + " constructor ("
               + names(parameters, ", ")
               + ")");
     } catch (InvocationTargetException e) {
@@ -87,7 +87,7 @@ public final class UserClasses {
     try {
       T made = call.get();
       if (made == null) {
-        throw new ConfigException(given + " gave null");
+        throw new ConfigException(given + " returned null");
       }
       return made;
     } catch (IllegalArgumentException e) {

@@ -2,7 +2,7 @@
  * Configuration: reads HOCON into checked records. {@code estafette-reference.conf} lists every key
  * with its default, unit and range; an unknown key is an error that names the nearest known one.
  *
- * <p>May enter: Typesafe Config. May not enter: actors, files other than the configuration's.
+ * <p>Allowed here: Typesafe Config. Not allowed: actors, and files other than configurations.
  */
 @NullMarked
 package org.estafette.actor.config;

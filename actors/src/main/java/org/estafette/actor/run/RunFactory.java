@@ -17,7 +17,6 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
-import org.estafette.actor.config.WholeNumber;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.process.TrainerPlan;
@@ -27,10 +26,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.mailbox.MailboxProvider;
-import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
-import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.peer.Peer;
@@ -503,29 +499,7 @@ public final class RunFactory implements AutoCloseable {
    * @throws ConfigException if its class cannot be used, or an option is wrong
    */
   public UpdateQueue newMailbox() {
-    String name = config.mailbox().name();
-    if (name.equals("auto")) {
-      name = ConfiguredPeers.delivery(config).defaultProvider().methodInfo().name();
-    }
-    Map<String, String> section = config.mailbox().section(name);
-    QueueOptions options =
-        new QueueOptions(
-            (int) WholeNumber.parse(section.getOrDefault("capacity", "1024")),
-            ConfiguredMethods.mailboxPeriod(config),
-            section);
-    String policy = section.get("policy");
-    if (policy == null) {
-      MailboxProvider registered = Methods.of(MailboxProvider.class).get(name);
-      return UserClasses.call("mailbox", name, () -> registered.create(options));
-    }
-    return (UpdateQueue)
-        UserClasses.instantiate(
-            policy,
-            "mailboxes." + name + ".policy",
-            "",
-            new Class<?>[] {UpdateQueue.class},
-            new Class<?>[] {QueueOptions.class},
-            options);
+    return ConfiguredMailbox.create(config);
   }
 
   /**
@@ -610,7 +584,7 @@ public final class RunFactory implements AutoCloseable {
    *     messages that the method needs
    */
   public void checkMailbox() {
-    ConfiguredPeers.checkMailbox(config, newMailbox());
+    ConfiguredMailbox.check(config);
   }
 
   /** Whether workers without a server proceed without waiting for each other. */

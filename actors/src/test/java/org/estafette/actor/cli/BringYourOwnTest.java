@@ -100,13 +100,13 @@ final class BringYourOwnTest {
       value = {
         "model.kind | wrong.None | expected convnet, gpt, llama, logistic, mlp, pretrained,"
             + " process, or a class on the class path",
-        "model.kind | wrong.Hidden | cannot be made; expected a public class, not abstract, with a"
-            + " public constructor ()",
+        "model.kind | wrong.Hidden | cannot be instantiated; expected a public class, not abstract,"
+            + " with a public constructor ()",
         "model.kind | wrong.Failing | its constructor failed: java.lang.IllegalStateException: no"
             + " licence",
         "model.kind | wrong.Static | its static initializer failed:"
             + " java.lang.NumberFormatException",
-        "model.kind | wrong.Nothing | gave null",
+        "model.kind | wrong.Nothing | returned null",
         "model.kind | wrong.Refusing | depth=0 (expected >= 1)",
         "model.kind | other.Nothing | cannot be loaded",
         "model.kind | org.example.Halving | does not implement"

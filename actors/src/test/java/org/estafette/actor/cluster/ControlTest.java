@@ -357,7 +357,7 @@ final class ControlTest {
       assertThat(unknown).isInstanceOf(Outcome.Invalid.class);
       assertThat(unknown.detail())
           .contains("unknown key checkpoint.evry")
-          .contains("nearest that can is checkpoint.every")
+          .contains("closest key that can be changed is checkpoint.every")
           .contains("evaluation.batches");
       assertThat(outcome(coordinator.control().change(Map.of("outer.rate", "2"), "ada")).detail())
           .contains("outer.rate cannot be changed");

@@ -59,6 +59,6 @@ final class ChangedSettingTest {
   void shouldSayWhatIsNoConfiguration() {
     assertThatExceptionOfType(ConfigException.class)
         .isThrownBy(() -> ChangedSetting.of("x = {"))
-        .withMessageStartingWith("the configuration is not HOCON: ");
+        .withMessageStartingWith("the configuration is not valid HOCON: ");
   }
 }

@@ -125,7 +125,7 @@ final class ConfigReaderTest {
   void shouldSayThatAFileIsNotHocon(@TempDir Path dir) {
     assertThatThrownBy(() -> of(dir, "estafette { tokens = "))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("run.conf is not HOCON");
+        .hasMessageContaining("run.conf is not valid HOCON");
     assertThatThrownBy(() -> ConfigReader.read(dir.resolve("none.conf"), Map.of()))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("none.conf does not exist");
@@ -159,7 +159,7 @@ final class ConfigReaderTest {
         "workers.speeds | x | a list of numbers",
         "workers.speeds | [1, x] | a list of numbers",
         "workers.speeds | [1, 2] | 0 < speed <= 1",
-        "workers.speeds | [1] | as many as workers.count = 2",
+        "workers.speeds | [1] | one per worker, with workers.count = 2",
         "workers.timeout | 0s | a duration > 0",
         "checkpoint.every | 0s | a duration > 0",
         "checkpoint.every | soon | a duration",

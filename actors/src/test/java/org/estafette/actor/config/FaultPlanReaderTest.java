@@ -101,7 +101,7 @@ final class FaultPlanReaderTest {
         "{kind=kill, who=worker-4, at=1} | worker-4 | one of 4 workers",
         "{kind=kill, who=me, at=1} | who = me | server, or worker-0",
         "{kind=poison, who=worker-0, venom=arsenic, at=1, seconds=1} | arsenic | nan, infinite",
-        "{kind=cut, from=worker-1, to=worker-1, at=1, seconds=1} | to = worker-1 | another than",
+        "{kind=cut, from=worker-1, to=worker-1, at=1, seconds=1} | to = worker-1 | other than",
         "{kind=partition, side=[], at=1, seconds=1} | side | a list of participants",
         "5 | faults.list | a list of faults",
       })
@@ -122,7 +122,7 @@ final class FaultPlanReaderTest {
         "faults { random { kinds = [kill] } } | mean-between is missing | seconds",
         "faults { random { kinds = [kull], mean-between = 1 } } | kull | kill, freeze",
         "faults { random { mean-between = 1 } } | kinds is missing | a list of kinds",
-        "faults { list = [ | not HOCON | ",
+        "faults { list = [ | not valid HOCON | ",
       })
   void shouldRefuseWhatIsNoPlan(String text, String where, String expected) {
     var thrown = assertThatThrownBy(() -> FaultPlanReader.parse(text, 4));

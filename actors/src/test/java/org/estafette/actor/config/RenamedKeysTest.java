@@ -33,7 +33,7 @@ final class RenamedKeysTest {
     assertThat(config.source().getInt("estafette.guard.probation")).isEqualTo(7);
     assertThat(config.source().hasPath("estafette.speed")).isFalse();
     assertThat(renamed.hints(config.source()))
-        .contains("speed is called outer.rate now; the former name still works");
+        .contains("speed was renamed to outer.rate; the old name still works");
     assertThat(renamed.hints(read(dir, "estafette.outer.rate = 0.5", Map.of()).source())).isEmpty();
   }
 

@@ -2,6 +2,7 @@ package org.estafette.algorithm.mailbox;
 
 import java.util.Map;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
 
 /**
  * What a mailbox policy can know about the run.
@@ -11,6 +12,10 @@ import org.estafette.algorithm.method.Option;
  * @param values other keys of the mailbox's configuration section
  */
 public record QueueOptions(int capacity, int period, Map<String, String> values) {
+  /** The option that every mailbox has. */
+  public static final Option<Integer> CAPACITY =
+      Option.whole("capacity", 1024, Range.atLeast(1), "Updates that may wait.");
+
   /**
    * @throws IllegalArgumentException if capacity or period is below 1
    */
@@ -30,6 +35,10 @@ public record QueueOptions(int capacity, int period, Map<String, String> values)
    * @throws IllegalArgumentException if the given value is not allowed
    */
   public <T> T get(Option<T> option) {
+    return get(values, option);
+  }
+
+  private static <T> T get(Map<String, String> values, Option<T> option) {
     String given = values.get(option.name());
     T value = given == null ? option.defaultValue() : option.read(given);
     if (value == null) {
@@ -37,6 +46,15 @@ public record QueueOptions(int capacity, int period, Map<String, String> values)
           option.name() + "=" + given + " (expected " + option.expected() + ")");
     }
     return value;
+  }
+
+  /**
+   * The options in a mailbox's configuration section.
+   *
+   * @throws IllegalArgumentException if its capacity is not allowed
+   */
+  public static QueueOptions of(Map<String, String> section, int period) {
+    return new QueueOptions(get(section, CAPACITY), period, section);
   }
 
   /** With this capacity and period, and no other keys. */

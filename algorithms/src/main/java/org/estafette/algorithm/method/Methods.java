@@ -2,12 +2,14 @@ package org.estafette.algorithm.method;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.estafette.topology.NameSuggestion;
 
@@ -93,17 +95,22 @@ public final class Methods<P extends MethodProvider> {
   }
 
   /**
-   * The options of all methods; if several methods have an option of the same name, the first one
-   * with the common default.
+   * The options of all methods, by name. Methods may declare the same name with different types or
+   * defaults; the declaration that most of them share comes first.
    */
-  public List<Option<?>> options() {
-    TreeMap<String, Option<?>> options = new TreeMap<>();
+  public SortedMap<String, List<Option<?>>> options() {
+    SortedMap<String, List<Option<?>>> options = new TreeMap<>();
     for (P provider : all()) {
       for (Option<?> option : provider.methodInfo().options()) {
-        options.merge(
-            option.name(), option, (one, other) -> one.changed() && !other.changed() ? other : one);
+        options.computeIfAbsent(option.name(), name -> new ArrayList<>()).add(option);
       }
     }
-    return new ArrayList<>(options.values());
+    for (List<Option<?>> declarations : options.values()) {
+      List<String> meanings = declarations.stream().map(Option::meaning).toList();
+      declarations.sort(
+          Comparator.<Option<?>>comparingInt(o -> -Collections.frequency(meanings, o.meaning()))
+              .thenComparing(Option::overridesDefault));
+    }
+    return options;
   }
 }

@@ -24,7 +24,7 @@ public final class Option<T> {
   private final String range;
   private final String meaning;
   private final Function<Object, @Nullable T> reader;
-  private final boolean changed;
+  private final boolean overridesDefault;
 
   private Option(
       String name,
@@ -45,8 +45,8 @@ public final class Option<T> {
       String range,
       String meaning,
       Function<Object, @Nullable T> reader,
-      boolean changed) {
-    this.changed = changed;
+      boolean overridesDefault) {
+    this.overridesDefault = overridesDefault;
     this.name = name;
     this.defaultValue = defaultValue;
     this.literal = literal;
@@ -95,7 +95,7 @@ public final class Option<T> {
   /** Any text. */
   public static Option<String> text(String name, String defaultValue, String meaning) {
     return new Option<>(
-        name, defaultValue, literal(defaultValue), "a text", "", meaning, String::valueOf);
+        name, defaultValue, literal(defaultValue), "a string", "", meaning, String::valueOf);
   }
 
   /** A number of bytes, such as 64MiB. */
@@ -199,8 +199,8 @@ public final class Option<T> {
   }
 
   /** Whether it is another method's option {@linkplain #withDefault with another default}. */
-  boolean changed() {
-    return changed;
+  boolean overridesDefault() {
+    return overridesDefault;
   }
 
   /** Its key below the section of its kind, such as {@code momentum} or {@code gpt.width}. */

@@ -1,0 +1,63 @@
+package org.estafette.actor.run;
+
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.UserClasses;
+import org.estafette.algorithm.mailbox.QueueOptions;
+import org.estafette.algorithm.mailbox.UpdateQueue;
+
+/** Creates the mailbox that a configuration names: a registered policy, or a user's class. */
+final class ConfiguredMailbox {
+  /** The key of a mailbox's section that names a class. */
+  private static final String POLICY = "policy";
+
+  private ConfiguredMailbox() {}
+
+  static UpdateQueue create(RunConfig config) {
+    String name = name(config);
+    Map<String, String> section = config.mailbox().section(name);
+    int period = ConfiguredMethods.mailboxPeriod(config);
+    QueueOptions options =
+        UserClasses.call("mailbox", name, () -> QueueOptions.of(section, period));
+    String policy = section.get(POLICY);
+    if (policy == null) {
+      return UserClasses.call(
+          "mailbox", name, () -> MethodKind.MAILBOXES.get(name).create(options));
+    }
+    return (UpdateQueue)
+        UserClasses.instantiate(
+            policy,
+            "mailboxes." + name + "." + POLICY,
+            "",
+            new Class<?>[] {UpdateQueue.class},
+            new Class<?>[] {QueueOptions.class},
+            options);
+  }
+
+  /** Checks that the mailbox can be created, and suits the strategy and method. */
+  static void check(RunConfig config) {
+    ConfiguredPeers.checkMailbox(config, create(config));
+    String name = name(config);
+    if (!config.mailbox().section(name).containsKey(POLICY)
+        && !MethodKind.MAILBOXES
+            .get(name)
+            .methodInfo()
+            .strategies()
+            .contains(config.strategyKind())) {
+      throw new ConfigException(
+          "estafette.mailbox = "
+              + name
+              + "; expected "
+              + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
+    }
+  }
+
+  private static String name(RunConfig config) {
+    String name = config.mailbox().name();
+    return name.equals("auto")
+        ? ConfiguredPeers.delivery(config).defaultProvider().methodInfo().name()
+        : name;
+  }
+}
