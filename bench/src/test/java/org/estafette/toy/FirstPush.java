@@ -1,12 +1,13 @@
 package org.estafette.toy;
 
 import com.google.auto.service.AutoService;
+import java.util.Arrays;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.AggregationProvider;
 
-/** An aggregation rule: the first push is as good as any. */
+/** An aggregation rule that keeps only the first push of a round. */
 @AutoService(AggregationProvider.class)
 public final class FirstPush implements AggregationProvider {
   @Override
@@ -17,7 +18,7 @@ public final class FirstPush implements AggregationProvider {
   @Override
   public Aggregation create(OptionValues options) {
     return (into, deltas, weights, count) -> {
-      java.util.Arrays.fill(weights, 0, count, 0);
+      Arrays.fill(weights, 0, count, 0);
       weights[0] = 1;
       into.copyFrom(deltas[0]);
     };

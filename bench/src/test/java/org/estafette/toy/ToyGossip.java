@@ -19,14 +19,14 @@ import org.estafette.memory.Precision;
 final class ToyGossip implements PeerMethod {
   private final double part;
   private final FlatVector own;
-  private final FlatVector heard;
+  private final FlatVector received;
   private int count;
-  private double apart = Double.NaN;
+  private double distance = Double.NaN;
 
   ToyGossip(long length, Precision precision, double part) {
     this.part = part;
     this.own = precision.zeros(length);
-    this.heard = precision.zeros(length);
+    this.received = precision.zeros(length);
   }
 
   @Override
@@ -56,7 +56,7 @@ final class ToyGossip implements PeerMethod {
   @Override
   public void receive(PeerId from, int part, double mass, Lease values) {
     try (values) {
-      heard.axpy(1, values.vector());
+      received.axpy(1, values.vector());
       count++;
     }
   }
@@ -65,11 +65,11 @@ final class ToyGossip implements PeerMethod {
   public boolean average(FlatVector x) {
     x.copyFrom(own);
     if (count > 0) {
-      heard.axpy(-count, own);
-      heard.scale(1.0 / count);
-      apart = Math.sqrt(heard.squaredNorm());
-      x.axpy(part, heard);
-      heard.fill(0);
+      received.axpy(-count, own);
+      received.scale(1.0 / count);
+      distance = Math.sqrt(received.squaredNorm());
+      x.axpy(part, received);
+      received.fill(0);
       count = 0;
     }
     return false;
@@ -77,7 +77,7 @@ final class ToyGossip implements PeerMethod {
 
   @Override
   public double spread() {
-    return apart;
+    return distance;
   }
 
   @Override

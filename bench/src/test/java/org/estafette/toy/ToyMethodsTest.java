@@ -1,58 +1,91 @@
 package org.estafette.toy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.lab.simulation.SimulatedRun;
+import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.train.DeviceTrainer;
-import org.estafette.algorithm.train.TrainOrder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each method of this package is one file, and the configuration knows it by its name. */
+/** Each toy is chosen by its name alone, and trains. {@link SignCodecTest} covers the codec. */
 final class ToyMethodsTest {
-  private static RunConfig with(String... pairs) {
-    Map<String, String> settings = new LinkedHashMap<>();
-    settings.put("data.kind", "two-heaps");
-    settings.put("model.kind", "stump");
-    for (int i = 0; i < pairs.length; i += 2) {
-      settings.put(pairs[i], pairs[i + 1]);
+  private static final String TASK =
+      "data.kind=blobs model.kind=linear workers.count=4 local-steps.count=4 tokens=10000"
+          + " inner.rate=0.02 evaluation.every=1";
+
+  /** Opens a run with settings of the form "key=value key=value". */
+  private static RunFactory open(String settings) throws Exception {
+    Map<String, String> values = new LinkedHashMap<>();
+    for (String setting : (TASK + " " + settings).strip().split(" ")) {
+      String[] pair = setting.split("=", 2);
+      values.put(pair[0], pair[1]);
     }
-    return ConfigReader.read(null, settings);
+    return RunFactory.open(ConfigReader.read(null, values), ReadProgress.NONE, notice -> {});
+  }
+
+  private static double finalLoss(String settings) throws Exception {
+    try (RunFactory factory = open(settings)) {
+      factory.checkMailbox();
+      RunMonitor monitor = new RunMonitor(factory.config().tokens(), metric -> {});
+      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+        run.start();
+        run.run(() -> false, at -> {});
+      }
+      return monitor.now().trainLoss();
+    }
+  }
+
+  /** Simulations repeat bit for bit, so a different loss shows that the toy was used. */
+  @ParameterizedTest
+  @CsvSource({
+    "outer.rule=damped, outer.rule=sgd",
+    "outer.share=0.25, outer.rule=damped",
+    "outer.aggregation.rule=first, strategy=sync",
+    "inner.optimizer=sign, strategy=async",
+    "schedule.kind=step, strategy=async",
+    "local-steps.schedule=growing, strategy=async",
+    "gossip.method=toy, strategy=gossip",
+    "relay.form=toy, strategy=relay",
+    "mailbox=lifo, mailbox=fifo simulation.server-seconds=3s",
+    "mailboxes.lifo.oldest-first=true, mailbox=lifo simulation.server-seconds=3s",
+    "data.blobs.radius=3, data.kind=blobs",
+    "model.kind=linear, model.kind=mlp"
+  })
+  void shouldLearnAndChangeTheResult(String toy, String baseline) throws Exception {
+    double without = finalLoss(baseline);
+    assertThat(finalLoss(baseline)).isEqualTo(without);
+    assertThat(finalLoss(baseline + " " + toy)).isNotEqualTo(without).isLessThan(Math.log(2) / 2);
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "inner.optimizer, sign, async",
-    "schedule.kind, halving, async",
-    "local-steps.schedule, more-and-more, async",
-    "outer.aggregation.rule, first, sync",
-    "outer.rule, shy, async"
-  })
-  void aMethodOfEachKindShouldTrain(String key, String name, String strategy) throws Exception {
-    RunConfig config = with(key, name, "strategy", strategy);
-    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, notice -> {});
-        DeviceTrainer trainer = factory.newTrainer()) {
-      trainer.load(factory.initialParameters());
-      double before = trainer.validate(1);
-      trainer.train(new TrainOrder(50, 0, 0, 0, 1), () -> false);
-      assertThat(trainer.validate(1)).isLessThan(before);
-      try (var server = factory.newServer(1, factory.initialParameters())) {
-        assertThat(server).isNotNull();
-      }
-    }
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "outer.rule=dampd | did you mean damped?",
+        "outer.rule=damped outer.share=2 | 0 < share < 1",
+        "mailbox=lifo mailboxes.lifo.oldest-first=maybe | expected true or false",
+        "strategy=gossip exchange.codec=sign | one that works with strategy = gossip: none"
+      })
+  void errorsShouldFollowFromTheDeclarations(String settings, String message) {
+    assertThatThrownBy(() -> open(settings))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message);
   }
 
   @Test
-  void optionsOfANewMethodShouldBeKeysOfItsSection() throws Exception {
-    RunConfig config = with("outer.rule", "shy", "outer.share", "0.25", "outer.weight", "1");
-    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, notice -> {})) {
-      assertThat(factory.gain()).isEqualTo(2 * 0.25);
-    }
+  void referenceShouldDescribeEveryOption() {
+    assertThat(ConfigReader.reference().root().render())
+        .contains(
+            "\"damped\": SGD with shorter steps.",
+            "Share of each step that is taken. [0 < share < 1]",
+            "lifo.oldest-first = false: Delivers the oldest update first.");
   }
 }

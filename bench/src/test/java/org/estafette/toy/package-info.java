@@ -1,4 +1,4 @@
-/** A method of each kind, each one file: what it costs to add one. */
+/** A minimal method of each kind, and a command. Each is one file that no other refers to. */
 @NullMarked
 package org.estafette.toy;
 

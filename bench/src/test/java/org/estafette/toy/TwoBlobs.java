@@ -9,22 +9,22 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 
-/** A dataset: two heaps of points. */
+/** A dataset: two Gaussian blobs. */
 @AutoService(DatasetProvider.class)
-public final class TwoHeaps implements DatasetProvider {
-  private static final Option<Double> APART =
-      Option.number("two-heaps.apart", 2.0, Range.above(0), "How far the heaps are apart.");
+public final class TwoBlobs implements DatasetProvider {
+  private static final Option<Double> RADIUS =
+      Option.number("blobs.radius", 2.0, Range.above(0), "Norm of each centre.");
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("two-heaps", "Two heaps of points.", APART);
+    return MethodInfo.of("blobs", "Two Gaussian blobs.", RADIUS);
   }
 
   @Override
   public Dataset open(DatasetRequest request) {
     long seed = request.seed();
     return new MixtureTask(
-            4, 2, 1, request.get(APART), 0.5, 400, 100, MixtureTask.Validation.HELD_OUT, seed)
+            4, 2, 1, request.get(RADIUS), 0.5, 400, 100, MixtureTask.Validation.HELD_OUT, seed)
         .dataset(request.shards(), request.partition(), seed);
   }
 }

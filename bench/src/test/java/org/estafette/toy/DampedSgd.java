@@ -10,15 +10,15 @@ import org.estafette.algorithm.outer.OuterOptions;
 import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.Rules;
 
-/** An outer optimizer: plain steps, of which only a share is taken. */
+/** An outer optimizer: SGD that takes only a share of each step. */
 @AutoService(OuterProvider.class)
-public final class ShyOuter implements OuterProvider {
+public final class DampedSgd implements OuterProvider {
   private static final Option<Double> SHARE =
       Option.number("share", 0.5, Range.between(0, 1), "Share of each step that is taken.");
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("shy", "Steps that are too short.", OuterOptions.RATE, SHARE);
+    return MethodInfo.of("damped", "SGD with shorter steps.", OuterOptions.RATE, SHARE);
   }
 
   @Override

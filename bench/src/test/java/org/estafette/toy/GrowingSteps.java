@@ -6,12 +6,12 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.pace.LocalStepsProvider;
 
-/** A schedule of local steps: from one to H over the run. */
+/** A local-step schedule that grows from one to H over the run. */
 @AutoService(LocalStepsProvider.class)
-public final class MoreAndMore implements LocalStepsProvider {
+public final class GrowingSteps implements LocalStepsProvider {
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("more-and-more", "From one step to all over the run.");
+    return MethodInfo.of("growing", "Grows from one step to the count over the run.");
   }
 
   @Override

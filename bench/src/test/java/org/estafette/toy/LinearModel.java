@@ -10,10 +10,10 @@ import org.estafette.algorithm.model.ModelProvider;
 
 /** A model: one linear layer. */
 @AutoService(ModelProvider.class)
-public final class Stump implements ModelProvider {
+public final class LinearModel implements ModelProvider {
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("stump", "One linear layer.");
+    return MethodInfo.of("linear", "One linear layer.");
   }
 
   @Override

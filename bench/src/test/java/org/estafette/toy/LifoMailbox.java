@@ -13,15 +13,15 @@ import org.estafette.algorithm.method.Option;
 import org.jspecify.annotations.Nullable;
 
 /** A mailbox policy in one file: the newest update first, or the oldest. */
-final class ToyMailbox implements UpdateQueue {
+final class LifoMailbox implements UpdateQueue {
   private static final Option<Boolean> OLDEST_FIRST =
-      Option.flag("oldest-first", false, "Hands out the oldest update first.");
+      Option.flag("oldest-first", false, "Delivers the oldest update first.");
 
   private final ArrayDeque<Update> waiting = new ArrayDeque<>();
   private final int capacity;
   private final boolean oldestFirst;
 
-  ToyMailbox(QueueOptions options) {
+  LifoMailbox(QueueOptions options) {
     this.capacity = options.capacity();
     this.oldestFirst = options.get(OLDEST_FIRST);
   }
@@ -51,17 +51,17 @@ final class ToyMailbox implements UpdateQueue {
     return waiting.size();
   }
 
-  /** {@code estafette.mailbox = "toy"}. */
+  /** {@code estafette.mailbox = "lifo"}. */
   @AutoService(MailboxProvider.class)
   public static final class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("toy", "The newest update first.", OLDEST_FIRST);
+      return MethodInfo.of("lifo", "The newest update first.", OLDEST_FIRST);
     }
 
     @Override
     public UpdateQueue create(QueueOptions options) {
-      return new ToyMailbox(options);
+      return new LifoMailbox(options);
     }
   }
 }

@@ -6,12 +6,12 @@ import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.schedule.LearningRateProvider;
 import org.estafette.algorithm.train.LearningRate;
 
-/** A learning-rate schedule: half of it in the second half. */
+/** A learning-rate schedule that halves the rate halfway through the run. */
 @AutoService(LearningRateProvider.class)
-public final class Halving implements LearningRateProvider {
+public final class StepDecay implements LearningRateProvider {
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of("halving", "The peak, and half of it in the second half.");
+    return MethodInfo.of("step", "Halves the rate halfway through the run.");
   }
 
   @Override

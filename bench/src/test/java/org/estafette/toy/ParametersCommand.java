@@ -1,0 +1,30 @@
+package org.estafette.toy;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.run.RunFactory;
+import org.estafette.algorithm.data.ReadProgress;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** A command. A built-in one also needs its line in {@code Main}. */
+@Command(name = "parameters", description = "Prints the length of a run's parameter vector.")
+final class ParametersCommand implements Callable<Integer> {
+  @Spec private CommandSpec command;
+
+  @Parameters(description = "The run's configuration.")
+  private Path file;
+
+  @Override
+  public Integer call() throws Exception {
+    try (RunFactory factory =
+        RunFactory.open(ConfigReader.read(file, Map.of()), ReadProgress.NONE, notice -> {})) {
+      command.commandLine().getOut().println(factory.layout().length());
+    }
+    return 0;
+  }
+}
