@@ -10,7 +10,7 @@
   <name>Estafette: actors</name>
   <properties>
     <!-- These tests wait much of their time: for timeouts, for processes, for each other. -->
-    <test.forks>4</test.forks>
+    <test.forks>3</test.forks>
   </properties>
   <dependencies>
     <dependency>

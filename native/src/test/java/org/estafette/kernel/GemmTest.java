@@ -84,6 +84,8 @@ class GemmTest {
         // Large enough for either layout.
         long a = Numbers.random(arena, random, (m + 1) * (k + 1));
         long b = Numbers.random(arena, random, (n + 2) * (k + 2));
+        float[] left = Numbers.read(a, (m + 1) * (k + 1));
+        float[] right = Numbers.read(b, (n + 2) * (k + 2));
         for (int form = 0; form < 8; form++) {
           boolean ta = (form & 1) != 0;
           boolean tb = (form & 2) != 0;
@@ -93,19 +95,23 @@ class GemmTest {
           long c = Numbers.random(arena, random, m * n);
           float[] before = Numbers.read(c, m * n);
           gemm.sgemm(ta, tb, m, n, k, 1f, a, lda, b, ldb, beta, c, n);
-          for (int at = 0; at < m * n; at++) {
-            double sum = beta * before[at];
-            for (int l = 0; l < k; l++) {
-              sum +=
-                  (double) Lanes.get(a + 4L * (ta ? l * lda + at / n : at / n * lda + l))
-                      * Lanes.get(b + 4L * (tb ? at % n * ldb + l : l * ldb + at % n));
+          float[] expected = new float[m * n];
+          for (int i = 0; i < m; i++) {
+            for (int j = 0; j < n; j++) {
+              double sum = beta * before[i * n + j];
+              for (int l = 0; l < k; l++) {
+                sum +=
+                    (double) left[ta ? l * lda + i : i * lda + l]
+                        * right[tb ? j * ldb + l : l * ldb + j];
+              }
+              expected[i * n + j] = (float) sum;
             }
-            assertThat((double) Lanes.get(c + 4L * at))
-                .as(
-                    "%s seed=%d m=%d n=%d k=%d ta=%s tb=%s beta=%s at %d",
-                    gemm.name(), seed, m, n, k, ta, tb, beta, at)
-                .isCloseTo(sum, within(1e-4));
           }
+          assertThat(Numbers.read(c, m * n))
+              .as(
+                  "%s seed=%d m=%d n=%d k=%d ta=%s tb=%s beta=%s",
+                  gemm.name(), seed, m, n, k, ta, tb, beta)
+              .containsExactly(expected, within(1e-4f));
         }
       }
     }

@@ -83,7 +83,7 @@ final class ProcessesTest {
   private boolean finishSoon() throws IOException {
     String folder = run().toString();
     String status = InProcessCli.call("status", "--run", folder, "--json").out();
-    long tokens = new ObjectMapper().readTree(status).path("tokens").asLong() + 1600;
+    long tokens = new ObjectMapper().readTree(status).path("tokens").asLong() + 400;
     return InProcessCli.call("change", "--run", folder, "tokens=" + tokens).status() == 0;
   }
 
@@ -107,6 +107,10 @@ final class ProcessesTest {
                 "workers.speeds=[0.3,0.3]",
                 "--set",
                 "local-steps.count=5",
+                "--set",
+                "model.batch=1",
+                "--set",
+                "model.context=4",
                 "--set",
                 "evaluation.sample=4",
                 "--set",

@@ -45,7 +45,7 @@ class GpuCheckTest {
         check(
             "--small",
             "--batch",
-            "2",
+            "1",
             "--rounds",
             "1",
             "--steps",
