@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 import org.estafette.algorithm.codec.OrqLevels;
-import org.estafette.simulation.experiment.compression.BinGrad;
 import org.estafette.simulation.experiment.compression.Compressors;
 
 /** Levels to which one vector is rounded, and their errors. */

@@ -7,7 +7,6 @@ import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.streaming.StreamingFragments;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
-import org.estafette.simulation.experiment.compression.Compressors;
 import org.estafette.simulation.experiment.compression.LossySender;
 import org.estafette.simulation.experiment.compression.Sender;
 
@@ -95,7 +94,7 @@ final class StreamingReplays {
       Float64Vector delta = Float64Vector.zeros(length);
       streaming.pseudoGradient(f, cut(worker, f), delta);
       Sender sender =
-          rounded ? LossySender.plain(length, Compressors.floatingPoint()) : Sender.WHOLE;
+          rounded ? LossySender.plain(length, CompressionReplays.e3m0()) : Sender.WHOLE;
       sender.send(delta, 0);
       means[f].axpy(1.0 / workers.size(), delta);
     }

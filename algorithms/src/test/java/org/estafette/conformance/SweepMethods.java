@@ -158,7 +158,7 @@ record SweepMethods(
           step);
     }
     String kind = Topologies.canonical(topology);
-    if (!Topologies.known(kind)) {
+    if (!Topologies.kinds().contains(kind)) {
       return null;
     }
     Graph graph = Topologies.named(kind, n, TopologyOptions.defaults());

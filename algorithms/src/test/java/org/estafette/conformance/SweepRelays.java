@@ -70,7 +70,7 @@ final class SweepRelays {
 
   private static @Nullable GraphView tree(String topology, int n) {
     String kind = Topologies.canonical(topology);
-    return Topologies.known(kind)
+    return Topologies.kinds().contains(kind)
         ? SweepMethods.gossiping(Topologies.named(kind, n, TopologyOptions.defaults()))
         : null;
   }

@@ -85,11 +85,10 @@ final class TopologyReplays {
       return;
     }
     String kind = Topologies.canonical(m.group(1));
-    if (Topologies.known(kind)
+    if (Topologies.kinds().contains(kind)
         && !Set.of("random-regular", "erdos-renyi", "edges").contains(kind)) {
-      TopologyOptions options =
-          TopologyOptions.defaults()
-              .withRoot(m.group(2) == null ? 0 : Integer.parseInt(m.group(2)));
+      int root = m.group(2) == null ? 0 : Integer.parseInt(m.group(2));
+TopologyOptions options = new TopologyOptions(0, 0, 0, 0, root, List.of());
       flag(c, "built as " + kind, stated.equals(Topologies.named(kind, stated.size(), options)));
     }
   }

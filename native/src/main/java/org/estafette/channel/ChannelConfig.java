@@ -198,7 +198,7 @@ public record ChannelConfig(
     private int maxMetaBytes = 1 << 20;
     private int queueFrames = 16;
     private Duration connectTimeout = Duration.ofSeconds(10);
-    private Duration peerTimeout = Duration.ofSeconds(30);
+    private final Duration peerTimeout = Duration.ofSeconds(30);
     private Duration clientTimeout = Duration.ofSeconds(10);
     private Duration driverTimeout = Duration.ofSeconds(10);
     private Duration leaseTimeout = Duration.ofSeconds(60);
@@ -280,12 +280,6 @@ public record ChannelConfig(
     /** See {@link ChannelConfig#connectTimeout}. */
     public Builder connectTimeout(Duration value) {
       connectTimeout = value;
-      return this;
-    }
-
-    /** See {@link ChannelConfig#peerTimeout}. */
-    public Builder peerTimeout(Duration value) {
-      peerTimeout = value;
       return this;
     }
 

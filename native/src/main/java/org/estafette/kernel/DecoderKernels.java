@@ -18,9 +18,6 @@ public interface DecoderKernels {
     return LayerKernelsProvider.SCALAR_DECODER;
   }
 
-  /** Name, for logs and benchmarks. */
-  String name();
-
   /**
    * RMS norm: out = in·rstd·gamma per row, with rstd = 1/√(mean in² + epsilon); rstd, one value per
    * row, is saved for the gradient.

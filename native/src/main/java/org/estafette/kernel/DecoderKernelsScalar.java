@@ -11,11 +11,6 @@ final class DecoderKernelsScalar implements DecoderKernels {
   }
 
   @Override
-  public String name() {
-    return "scalar";
-  }
-
-  @Override
   public void rmsNorm(
       long out, long rstd, long in, long gamma, int rows, int width, float epsilon) {
     for (int r = 0; r < rows; r++) {

@@ -9,11 +9,6 @@ import jdk.incubator.vector.VectorMask;
  */
 final class DecoderKernelsVector implements DecoderKernels {
   @Override
-  public String name() {
-    return "vector";
-  }
-
-  @Override
   public void rmsNorm(
       long out, long rstd, long in, long gamma, int rows, int width, float epsilon) {
     for (int r = 0; r < rows; r++) {

@@ -19,9 +19,6 @@ public interface ImageKernels {
     return LayerKernelsProvider.SCALAR_IMAGE;
   }
 
-  /** Name, for logs and benchmarks. */
-  String name();
-
   /**
    * im2col: copies the windows {@code from} … {@code from + count − 1}, counted over all images,
    * into the rows of a matrix, with zeros for the padding.

@@ -14,11 +14,6 @@ final class ImageKernelsScalar implements ImageKernels {
     set(base, index, get(base, index) + value);
   }
 
-  @Override
-  public String name() {
-    return "scalar";
-  }
-
   /** Receives each element of a window with its index in the image, or −1 for padding. */
   private interface ElementConsumer {
     void accept(int element, long index);

@@ -14,11 +14,6 @@ final class ImageKernelsVector implements ImageKernels {
   private static final double EPSILON = RowKernelsScalar.EPSILON;
 
   @Override
-  public String name() {
-    return "vector";
-  }
-
-  @Override
   public void unfold(long patches, long in, Windows windows, long from, int count) {
     int outWidth = windows.outWidth();
     int outHeight = windows.outHeight();

@@ -28,14 +28,6 @@ public interface OuterKernels {
     return OuterKernelsProvider.SCALAR;
   }
 
-  /**
-   * Why {@link #best} is not the fast implementation and what to do about it; empty if it is. Shown
-   * at startup and by {@code doctor}.
-   */
-  static String remark() {
-    return OuterKernelsProvider.REMARK;
-  }
-
   /** Name, for logs and benchmarks. */
   String name();
 

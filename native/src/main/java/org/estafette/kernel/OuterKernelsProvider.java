@@ -3,11 +3,7 @@ package org.estafette.kernel;
 /** Selects the implementation of {@link OuterKernels}. */
 final class OuterKernelsProvider {
   static final OuterKernels SCALAR = new OuterKernelsScalar();
-  static final String REMARK =
-      VectorModule.refusal().isEmpty()
-          ? ""
-          : "outer kernels are not vectorised: " + VectorModule.refusal();
-  static final OuterKernels BEST = REMARK.isEmpty() ? Vectorized.create() : SCALAR;
+  static final OuterKernels BEST = VectorModule.refusal().isEmpty() ? Vectorized.create() : SCALAR;
 
   private OuterKernelsProvider() {}
 

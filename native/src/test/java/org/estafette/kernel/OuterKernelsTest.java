@@ -35,7 +35,7 @@ class OuterKernelsTest {
         2047, 2048, 2049, 4096, 4099, 10_007
       })
   void operationsShouldBeBitIdentical(int n) {
-    assertThat(vector).as(OuterKernels.remark()).isInstanceOf(OuterKernelsVector.class);
+    assertThat(vector).as(VectorModule.refusal()).isInstanceOf(OuterKernelsVector.class);
     check("fill", n, (k, p) -> k.fill(p[0], n, 0.1f));
     check("scale", n, (k, p) -> k.scale(p[0], n, -1.7f));
     check("axpy", n, (k, p) -> k.axpy(p[0], p[1], n, 0.37f));

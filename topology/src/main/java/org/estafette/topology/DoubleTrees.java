@@ -24,9 +24,4 @@ public record DoubleTrees(Graph a, Graph b) {
   public static DoubleTrees binary(int n) {
     return new DoubleTrees(StandardGraphs.binaryTree(n), StandardGraphs.reversedBinaryTree(n));
   }
-
-  /** The tree that relays a coordinate of the flat vector: a for even ones, b for odd ones. */
-  public Graph treeOf(long coordinate) {
-    return coordinate % 2 == 0 ? a : b;
-  }
 }

@@ -68,24 +68,6 @@ public final class MixingMatrix {
   }
 
   /**
-   * Every node takes the plain mean of itself and its neighbours: W_ij = 1 / (1 + deg_i). Row
-   * stochastic; on a graph of unequal degrees not symmetric, so that the average drifts towards
-   * nodes with many neighbours.
-   */
-  public static MixingMatrix uniform(Graph graph) {
-    int n = graph.size();
-    double[] w = new double[n * n];
-    for (int i = 0; i < n; i++) {
-      double weight = 1.0 / (1 + graph.degree(i));
-      w[i * n + i] = weight;
-      for (int k = 0; k < graph.degree(i); k++) {
-        w[i * n + graph.neighbour(i, k)] = weight;
-      }
-    }
-    return new MixingMatrix(n, w);
-  }
-
-  /**
    * Push-sum: node j keeps, and sends to each of its targets, the share P_ij = 1 / (1 +
    * outdegree_j). Every column sums to 1, so that no mass is lost.
    */
@@ -138,29 +120,6 @@ public final class MixingMatrix {
       half[k] = weights[k] / 2 + (k / size == k % size ? 0.5 : 0);
     }
     return new MixingMatrix(size, half);
-  }
-
-  /**
-   * The matrix after a node dies: its weight is added to each neighbour's self-weight, so that a
-   * symmetric W stays symmetric and doubly stochastic. The dead node keeps its index and is
-   * isolated.
-   */
-  public MixingMatrix without(int dead) {
-    double[] w = weights.clone();
-    for (int i = 0; i < size; i++) {
-      w[i * size + i] += w[i * size + dead];
-      w[i * size + dead] = 0;
-    }
-    Arrays.fill(w, dead * size, (dead + 1) * size, 0);
-    w[dead * size + dead] = 1;
-    return new MixingMatrix(size, w);
-  }
-
-  /** The weights, [size][size]; a copy. */
-  public double[][] toArray() {
-    double[][] rows = new double[size][];
-    Arrays.setAll(rows, i -> Arrays.copyOfRange(weights, i * size, (i + 1) * size));
-    return rows;
   }
 
   /** The largest difference of W from its transpose. */

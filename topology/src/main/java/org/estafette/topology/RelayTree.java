@@ -254,11 +254,6 @@ public final class RelayTree {
     return hops;
   }
 
-  /** τ_ij: age in rounds of j's model when it is averaged into i's. */
-  public int delay(int i, int j, RelayTiming timing) {
-    return timing.delay(distance(i, j));
-  }
-
   /** τ_max: after that many rounds every node's sum includes all others. */
   public int maxDelay(RelayTiming timing) {
     return timing.delay(diameter());

@@ -30,42 +30,12 @@ public record TimeVaryingExponential(int n) {
     return 1 << Math.floorMod(averaging, period());
   }
 
-  /**
-   * The offset of averaging {@code j} of round {@code t}: 2^((t·perRound + j) mod log₂ n), every
-   * offset in turn.
-   *
-   * @param t round, from 0
-   * @param j averaging within the round, from 0
-   * @param perRound averagings per round
-   */
-  public int offset(long t, int j, int perRound) {
-    return offset(t * perRound + j);
-  }
-
-  /**
-   * What the deep-learning code published with RelaySGD computes: 2^((t·(perRound + j)) mod log₂
-   * n), an operator-precedence bug that uses the offsets unevenly. Only for reproducing its runs.
-   */
-  public int offsetAsPublished(long t, int j, int perRound) {
-    return offset(t * (perRound + j));
-  }
-
-  /** A node's receiver at an offset. */
-  public int target(int node, int offset) {
-    return Math.floorMod(node + offset, n);
-  }
-
-  /** A node's sender at an offset. */
-  public int source(int node, int offset) {
-    return Math.floorMod(node - offset, n);
-  }
-
   /** x_i ← (x_i + x_{i−offset}) / 2 as a matrix. Doubly stochastic, not symmetric. */
   public MixingMatrix matrix(int offset) {
     double[] weights = new double[n * n];
     for (int i = 0; i < n; i++) {
       weights[i * n + i] += 0.5;
-      weights[i * n + source(i, offset)] += 0.5;
+      weights[i * n + Math.floorMod(i - offset, n)] += 0.5;
     }
     return MixingMatrix.of(n, weights);
   }

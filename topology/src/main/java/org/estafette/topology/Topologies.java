@@ -56,11 +56,6 @@ public final class Topologies {
     return List.copyOf(KINDS.keySet());
   }
 
-  /** Whether {@link #named} knows the kind. */
-  public static boolean known(String kind) {
-    return KINDS.containsKey(canonical(kind));
-  }
-
   /** Normalises a name and resolves aliases to a name in {@link #kinds()}. */
   public static String canonical(String kind) {
     String name = kind.strip().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -24,34 +24,4 @@ public record TopologyOptions(
   public static TopologyOptions defaults() {
     return new TopologyOptions(1, 3, 0, 0, 0, List.of());
   }
-
-  /** A copy with another seed. */
-  public TopologyOptions withSeed(long other) {
-    return new TopologyOptions(other, degree, probability, rows, root, edges);
-  }
-
-  /** A copy with another degree. */
-  public TopologyOptions withDegree(int other) {
-    return new TopologyOptions(seed, other, probability, rows, root, edges);
-  }
-
-  /** A copy with another probability. */
-  public TopologyOptions withProbability(double other) {
-    return new TopologyOptions(seed, degree, other, rows, root, edges);
-  }
-
-  /** A copy with another number of rows. */
-  public TopologyOptions withRows(int other) {
-    return new TopologyOptions(seed, degree, probability, other, root, edges);
-  }
-
-  /** A copy with another root. */
-  public TopologyOptions withRoot(int other) {
-    return new TopologyOptions(seed, degree, probability, rows, other, edges);
-  }
-
-  /** A copy with explicit edges. */
-  public TopologyOptions withEdges(List<Edge> other) {
-    return new TopologyOptions(seed, degree, probability, rows, root, other);
-  }
 }

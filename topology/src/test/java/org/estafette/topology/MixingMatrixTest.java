@@ -18,8 +18,7 @@ final class MixingMatrixTest {
         List.of(
             MixingMatrix.metropolisHastings(graph),
             MixingMatrix.maxDegree(graph),
-            MixingMatrix.metropolisHastings(graph).lazy(),
-            MixingMatrix.metropolisHastings(graph).without((int) seed))) {
+            MixingMatrix.metropolisHastings(graph).lazy())) {
       assertThat(w.asymmetry()).as("seed " + seed).isZero();
       assertThat(w.rowStochastic()).as("seed " + seed).isTrue();
       assertThat(w.columnStochastic()).as("seed " + seed).isTrue();
@@ -33,7 +32,6 @@ final class MixingMatrixTest {
     }
     MixingMatrix push = MixingMatrix.columnStochastic(DirectedGraph.of(graph));
     assertThat(push.columnStochastic()).as("seed " + seed).isTrue();
-    assertThat(MixingMatrix.uniform(graph).rowStochastic()).as("seed " + seed).isTrue();
   }
 
   @Test
@@ -48,11 +46,12 @@ final class MixingMatrixTest {
                 new DirectedEdge(2, 0),
                 new DirectedEdge(3, 0)));
     double third = 1.0 / 3;
-    assertThat(MixingMatrix.columnStochastic(graph).toArray())
-        .isDeepEqualTo(
-            new double[][] {
-              {0.5, 0, 0.5, 0.5}, {0.5, third, 0, 0}, {0, third, 0.5, 0}, {0, third, 0, 0.5}
-            });
+    assertThat(MixingMatrix.columnStochastic(graph)).isEqualTo(MixingMatrix.of(4, new double[] {
+0.5, 0, 0.5, 0.5, // to node 0
+0.5, third, 0, 0, // to node 1
+0, third, 0.5, 0, // to node 2
+0, third, 0, 0.5 // to node 3
+}));
     assertThat(graph.stronglyConnected()).isTrue();
     assertThat(
             DirectedGraph.of(3, List.of(new DirectedEdge(0, 1), new DirectedEdge(1, 2)))
@@ -60,13 +59,6 @@ final class MixingMatrixTest {
         .isFalse();
     assertThat(DirectedGraph.exponential(8).targets(6)).containsExactly(0, 2, 7);
     assertThat(DirectedGraph.exponential(8).sources(0)).containsExactly(4, 6, 7);
-  }
-
-  @Test
-  void shouldGiveADeadNodesWeightBackToItsNeighbours() {
-    Graph chain = Topologies.named("chain", 3, TopologyOptions.defaults());
-    MixingMatrix w = MixingMatrix.metropolisHastings(chain).without(1);
-    assertThat(w.toArray()).isDeepEqualTo(new double[][] {{1, 0, 0}, {0, 1, 0}, {0, 0, 1}});
   }
 
   @Test

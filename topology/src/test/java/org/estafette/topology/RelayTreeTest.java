@@ -70,8 +70,8 @@ final class RelayTreeTest {
         for (int j = 0; j < n; j++) {
           assertThat(delay - rounds[i][j])
               .as("seed " + seed + " " + timing + " τ from " + j + " to " + i)
-              .isEqualTo(tree.delay(i, j, timing));
-          sum += tree.delay(i, j, timing);
+              .isEqualTo(timing.delay(tree.distance(i, j)));
+          sum += timing.delay(tree.distance(i, j));
         }
       }
       assertThat(tree.correction(timing)).isCloseTo(1 + sum / n / n, within(1e-12));

@@ -9,10 +9,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class TopologiesTest {
-  private static final TopologyOptions DEFAULTS = TopologyOptions.defaults();
-
   private static Graph named(String kind, int n) {
-    return Topologies.named(kind, n, DEFAULTS);
+    return Topologies.named(kind, n, TopologyOptions.defaults());
+  }
+
+  private static Graph torus(int n, int rows) {
+    return Topologies.named("torus", n, new TopologyOptions(0, 0, 0, rows, 0, List.of()));
+  }
+
+  private static Graph regular(int n, int degree, long seed) {
+    return Topologies.named("random-regular", n, new TopologyOptions(seed, degree, 0, 0, 0, List.of()));
+  }
+
+  private static Graph erdosRenyi(int n, double probability, long seed) {
+    return Topologies.named("erdos-renyi", n, new TopologyOptions(seed, 0, probability, 0, 0, List.of()));
   }
 
   @ParameterizedTest
@@ -44,7 +54,7 @@ final class TopologiesTest {
   void shouldSayWhichSizesAKindHas() {
     assertThatThrownBy(() -> named("hypercube", 12)).hasMessageContaining("8 or 16");
     assertThatThrownBy(() -> named("torus", 7)).hasMessageContaining("rows × columns = n");
-    assertThatThrownBy(() -> Topologies.named("torus", 12, DEFAULTS.withRows(5)))
+    assertThatThrownBy(() -> torus(12, 5))
         .hasMessageContaining("rows=5");
     assertThatThrownBy(() -> named("social", 16)).hasMessageContaining("expected 32");
     assertThatThrownBy(() -> named("ring", 0)).hasMessageContaining("n=0");
@@ -53,32 +63,31 @@ final class TopologiesTest {
   @Test
   void shouldDefaultToTheMostSquareTorus() {
     assertThat(named("torus", 12).neighbours(0)).containsExactly(1, 3, 4, 8);
-    assertThat(Topologies.named("torus", 12, DEFAULTS.withRows(4)).neighbours(0))
+    assertThat(torus(12, 4).neighbours(0))
         .containsExactly(1, 2, 3, 9);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void shouldDrawTheSameConnectedGraphFromTheSameSeed(long seed) {
-    TopologyOptions options = DEFAULTS.withSeed(seed).withDegree(4);
-    Graph regular = Topologies.named("random-regular", 33, options);
-    assertThat(regular).isEqualTo(Topologies.named("random-regular", 33, options));
+    Graph regular = regular(33, 4, seed);
+    assertThat(regular).isEqualTo(regular(33, 4, seed));
     assertThat(regular.connected()).isTrue();
     for (int i = 0; i < 33; i++) {
       assertThat(regular.degree(i)).as("seed " + seed).isEqualTo(4);
     }
-    Graph any = Topologies.named("erdos-renyi", 40, options.withProbability(0.15));
-    assertThat(any).isEqualTo(Topologies.named("erdos-renyi", 40, options.withProbability(0.15)));
+    Graph any = erdosRenyi(40, 0.15, seed);
+    assertThat(any).isEqualTo(erdosRenyi(40, 0.15, seed));
     assertThat(any.connected()).isTrue();
     assertThat(regular)
-        .isNotEqualTo(Topologies.named("random-regular", 33, options.withSeed(seed + 1)));
+        .isNotEqualTo(regular(33, 4, seed + 1));
   }
 
   @Test
   void shouldReachTheDensestAndTheSparsestRegularGraph() {
-    assertThat(Topologies.named("random-regular", 6, DEFAULTS.withDegree(5)))
+    assertThat(regular(6, 5, 1))
         .isEqualTo(named("complete", 6));
-    Graph ring = Topologies.named("random-regular", 9, DEFAULTS.withDegree(2));
+    Graph ring = regular(9, 2, 1);
     assertThat(ring.connected()).isTrue();
     assertThat(ring.maxDegree()).isEqualTo(2);
   }
@@ -86,9 +95,9 @@ final class TopologiesTest {
   @Test
   void shouldRefuseImpossibleRandomGraphs() {
     assertThatThrownBy(() -> named("random-regular", 7)).hasMessageContaining("n × degree even");
-    assertThatThrownBy(() -> Topologies.named("random-regular", 4, DEFAULTS.withDegree(4)))
+    assertThatThrownBy(() -> regular(4, 4, 1))
         .hasMessageContaining("degree < n");
-    assertThatThrownBy(() -> Topologies.named("erdos-renyi", 50, DEFAULTS.withProbability(0.001)))
+    assertThatThrownBy(() -> erdosRenyi(50, 0.001, 1))
         .hasMessageContaining("no connected graph")
         .hasMessageContaining("ln n / n");
   }
@@ -98,7 +107,7 @@ final class TopologiesTest {
     List<Edge> edges = EdgeList.parse(List.of("# mine", "0 1", " 2,1  # and", "", "2 - 3"));
     assertThat(edges).containsExactly(new Edge(0, 1), new Edge(1, 2), new Edge(2, 3));
     assertThat(EdgeList.nodes(edges)).isEqualTo(4);
-    assertThat(Topologies.named("edges", 4, DEFAULTS.withEdges(edges)))
+    assertThat(Topologies.named("edges", 4, new TopologyOptions(0, 0, 0, 0, 0, edges)))
         .isEqualTo(named("chain", 4));
     assertThatThrownBy(() -> EdgeList.parse(List.of("0 1", "one two")))
         .hasMessageContaining("line 2")
@@ -129,19 +138,12 @@ final class TopologiesTest {
       bothInner += trees.a().degree(i) > 1 && trees.b().degree(i) > 1 ? 1 : 0;
     }
     assertThat(bothInner).isZero();
-    assertThat(trees.treeOf(6)).isSameAs(trees.a());
-    assertThat(trees.treeOf(7)).isSameAs(trees.b());
   }
 
   @Test
-  void shouldUseEveryOffsetInTurnUnlessAsPublished() {
+  void shouldUseEveryOffsetInTurn() {
     TimeVaryingExponential graph = new TimeVaryingExponential(8);
-    assertThat(List.of(graph.offset(0, 0, 2), graph.offset(0, 1, 2), graph.offset(1, 0, 2)))
-        .containsExactly(1, 2, 4);
-    assertThat(List.of(graph.offsetAsPublished(1, 0, 2), graph.offsetAsPublished(1, 1, 2)))
-        .containsExactly(4, 1); // 2^(1·2 mod 3), 2^(1·3 mod 3)
-    assertThat(graph.source(0, 4)).isEqualTo(4);
-    assertThat(graph.target(7, 2)).isEqualTo(1);
+assertThat(List.of(graph.offset(0), graph.offset(1), graph.offset(2), graph.offset(3))).containsExactly(1, 2, 4, 1);
     assertThatThrownBy(() -> new TimeVaryingExponential(12)).hasMessageContaining("power of two");
   }
 }

@@ -85,27 +85,6 @@ record ChaosCase(
         "");
   }
 
-  /** The same run, but asynchronous and with overlap. */
-  ChaosCase overlapped() {
-    return new ChaosCase(
-        seed, workers, false, timeout, grace, secondsPerUpdate, saveEvery, faults, true, codec);
-  }
-
-  /** The same run in which nothing goes wrong. */
-  ChaosCase withoutFaults() {
-    return new ChaosCase(
-        seed,
-        workers,
-        synchronous,
-        timeout,
-        grace,
-        secondsPerUpdate,
-        saveEvery,
-        FaultPlan.NONE,
-        overlap,
-        codec);
-  }
-
   /** The same run with a random codec, for half of the seeds. */
   ChaosCase encoded() {
     long key = CounterRandom.key(seed, 0xC0DEC);

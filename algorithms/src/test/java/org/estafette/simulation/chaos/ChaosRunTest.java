@@ -65,11 +65,11 @@ class ChaosRunTest {
     double sum = 0;
     double worst = 0;
     for (long seed = 0; seed < runs; seed++) {
-      Verdict stableFrom = ChaosRun.of(ChaosCase.of(seed).encoded().withoutFaults());
-      assertThat(stableFrom.refused())
+      Verdict faultFree = ChaosRun.of(ChaosCases.withoutFaults(ChaosCase.of(seed).encoded()));
+      assertThat(faultFree.refused())
           .as("a healthy run, seed %d", seed)
           .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.QUARANTINED, Refusal.DIVERGED);
-      double ratio = disturbed(seed).loss() / stableFrom.loss();
+      double ratio = disturbed(seed).loss() / faultFree.loss();
       sum += ratio;
       worst = Math.max(worst, ratio);
     }

@@ -15,7 +15,7 @@ class OverlappedChaosTest {
     int refused = 0;
     int wasted = 0;
     for (long seed = one == null ? 0 : one; seed < (one == null ? SEEDS : one + 1); seed++) {
-      Verdict v = ChaosRun.of(ChaosCase.of(seed).overlapped());
+      Verdict v = ChaosRun.of(ChaosCases.overlapped(seed));
       assertThat(v.good())
           .as(
               "%s%nreplay: mvn test -pl algorithms -am -Dtest=OverlappedChaosTest"
@@ -36,11 +36,11 @@ class OverlappedChaosTest {
   @Test
   void noStepsShouldBeWastedWithoutFaults() {
     for (long seed = 0; seed < 50; seed++) {
-      Verdict stableFrom = ChaosRun.of(ChaosCase.of(seed).overlapped().withoutFaults());
-      assertThat(stableFrom.good()).as("%s", stableFrom).isTrue();
+      Verdict faultFree = ChaosRun.of(ChaosCases.withoutFaults(ChaosCases.overlapped(seed)));
+      assertThat(faultFree.good()).as("%s", faultFree).isTrue();
       // A full mailbox refuses without faults too.
-      if (stableFrom.refused().isEmpty()) {
-        assertThat(stableFrom.wasted()).as("seed %d", seed).isZero();
+      if (faultFree.refused().isEmpty()) {
+        assertThat(faultFree.wasted()).as("seed %d", seed).isZero();
       }
     }
   }
@@ -48,7 +48,7 @@ class OverlappedChaosTest {
   @Test
   void theSameSeedShouldGiveTheSameVerdict() {
     for (long seed = 0; seed < 20; seed++) {
-      ChaosCase run = ChaosCase.of(seed).overlapped();
+      ChaosCase run = ChaosCases.overlapped(seed);
       assertThat(ChaosRun.of(run)).isEqualTo(ChaosRun.of(run));
     }
   }
@@ -58,8 +58,8 @@ class OverlappedChaosTest {
     double sum = 0;
     int runs = 60;
     for (long seed = 0; seed < runs; seed++) {
-      ChaosCase stableFrom = ChaosCase.of(seed).overlapped().withoutFaults();
-      sum += ChaosRun.of(ChaosCase.of(seed).overlapped()).loss() / ChaosRun.of(stableFrom).loss();
+      ChaosCase faultFree = ChaosCases.withoutFaults(ChaosCases.overlapped(seed));
+      sum += ChaosRun.of(ChaosCases.overlapped(seed)).loss() / ChaosRun.of(faultFree).loss();
     }
     assertThat(sum / runs).as("mean loss over that of the undisturbed run").isLessThan(1.1);
   }

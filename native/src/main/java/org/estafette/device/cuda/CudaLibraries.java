@@ -40,7 +40,7 @@ final class CudaLibraries {
   /** Oldest version with all required functions. */
   private static final int OLDEST = 12;
 
-  private static final int ANY = Integer.MAX_VALUE;
+  static final int ANY = Integer.MAX_VALUE;
   private static final int UNKNOWN = 0;
 
   private final Map<String, String> environment;
@@ -176,11 +176,6 @@ final class CudaLibraries {
    */
   Found nvrtc(int max) throws CudaUnavailableException {
     return toolkit("NVRTC", "nvrtc", "libnvrtc.so", "libnvrtc-builtins.so", max);
-  }
-
-  /** cuBLAS in any version. */
-  Found cublas() throws CudaUnavailableException {
-    return cublas(ANY);
   }
 
   /** cuBLAS; see {@link #nvrtc(int)}. */

@@ -24,11 +24,10 @@ public final class KernelReport {
    * Resource usage of one kernel on one architecture.
    *
    * @param registers registers per thread
-   * @param stack bytes of local memory per thread
    * @param spilled bytes of register spills, stores and loads
    * @param shared bytes of static shared memory
    */
-  public record Row(int registers, int stack, int spilled, int shared) {}
+  public record Row(int registers,  int spilled, int shared) {}
 
   private KernelReport(String compiler, Map<String, Map<Integer, Row>> rows) {
     this.compiler = compiler;
@@ -65,7 +64,7 @@ public final class KernelReport {
           while (m.find()) {
             int spilled = number(m, 3) + number(m, 4);
             rows.computeIfAbsent(m.group(1), k -> new TreeMap<>())
-                .put(architecture, new Row(number(m, 5), number(m, 2), spilled, number(m, 6)));
+                .put(architecture, new Row(number(m, 5), spilled, number(m, 6)));
           }
         }
       }
@@ -82,11 +81,6 @@ public final class KernelReport {
   /** Resource usage by kernel and architecture. */
   public Map<String, Map<Integer, Row>> rows() {
     return rows;
-  }
-
-  /** Names of all kernels. */
-  public static List<String> kernels() {
-    return KernelSources.FILES.stream().flatMap(f -> KernelSources.kernels(f).stream()).toList();
   }
 
   /** The report as a Markdown table. */

@@ -44,7 +44,7 @@ class CudaLibrariesTest {
         Map.of(
             "CUDA_HOME", home.resolve("toolkit").toString(),
             "LD_LIBRARY_PATH", home.resolve("elsewhere").toString());
-    assertThat(new CudaLibraries(environment, home, null).cublas().name())
+    assertThat(new CudaLibraries(environment, home, null).cublas(CudaLibraries.ANY).name())
         .isEqualTo(first.toString());
   }
 
@@ -55,7 +55,7 @@ class CudaLibrariesTest {
     Map<String, String> environment = Map.of("CUDA_HOME", home.resolve("toolkit").toString());
     CudaLibraries libraries =
         new CudaLibraries(environment, home, home.resolve("named").toString());
-    assertThat(libraries.cublas().name()).isEqualTo(first.toString());
+    assertThat(libraries.cublas(CudaLibraries.ANY).name()).isEqualTo(first.toString());
   }
 
   @Test
@@ -73,7 +73,7 @@ class CudaLibrariesTest {
   void pipPackagesShouldBeFoundInAVirtualEnvironment() throws Exception {
     Path found = file("env/lib/python3.12/site-packages/nvidia/cublas/lib/libcublas.so.12");
     Map<String, String> environment = Map.of("VIRTUAL_ENV", home.resolve("env").toString());
-    assertThat(new CudaLibraries(environment, home, null).cublas().name())
+    assertThat(new CudaLibraries(environment, home, null).cublas(CudaLibraries.ANY).name())
         .isEqualTo(found.toString());
   }
 
@@ -86,7 +86,7 @@ class CudaLibrariesTest {
     Files.createSymbolicLink(home.resolve("tools/bin/python3"), python);
     for (String bin : new String[] {"torch/.venv/bin", "tools/bin"}) {
       Map<String, String> environment = Map.of("PATH", "/nowhere/bin:" + home.resolve(bin) + ":");
-      assertThat(new CudaLibraries(environment, home, null).cublas().name())
+      assertThat(new CudaLibraries(environment, home, null).cublas(CudaLibraries.ANY).name())
           .as(bin)
           .isEqualTo(found.toString());
     }
@@ -112,7 +112,7 @@ class CudaLibrariesTest {
   void openShouldReportALibraryThatCannotBeLoaded() throws Exception {
     file("l/libcublas.so.13");
     Map<String, String> environment = Map.of("LD_LIBRARY_PATH", home.resolve("l").toString());
-    CudaLibraries.Found found = new CudaLibraries(environment, home, null).cublas();
+    CudaLibraries.Found found = new CudaLibraries(environment, home, null).cublas(CudaLibraries.ANY);
     assertThatThrownBy(found::open)
         .isInstanceOf(CudaUnavailableException.class)
         .hasMessageStartingWith(home + "/l/libcublas.so.13 cannot be loaded (")
@@ -134,7 +134,7 @@ class CudaLibrariesTest {
     String before = System.getProperty("estafette.cache");
     System.setProperty("estafette.cache", home.resolve("cache").toString());
     try {
-      CudaLibraries.Found found = new CudaLibraries(Map.of(), home, null).cublas();
+      CudaLibraries.Found found = new CudaLibraries(Map.of(), home, null).cublas(CudaLibraries.ANY);
       assertThat(found.where()).endsWith("(of cuda-redist-13.1-linux-x86_64.jar)");
       assertThat(Files.size(Path.of(found.name()))).isEqualTo(3);
     } finally {

@@ -25,7 +25,9 @@ class NvrtcTest {
   void everyKernelShouldCompileForEveryArchitectureWithoutSpilling() {
     List<Integer> architectures = List.of(80, 90, 100);
     KernelReport report = KernelReport.of(architectures);
-    assertThat(report.rows().keySet()).containsAll(KernelReport.kernels());
+    for (String file : KernelSources.FILES) {
+assertThat(report.rows().keySet()).containsAll(KernelSources.kernels(file));
+}
     report
         .rows()
         .forEach((kernel, row) -> {

@@ -15,7 +15,7 @@ class RealBlasTest {
   @BeforeEach
   void look() {
     try {
-      blas = CudaBlasLibrary.open(CudaLibraries.ofProcess().cublas());
+      blas = CudaBlasLibrary.open(CudaLibraries.ofProcess().cublas(CudaLibraries.ANY));
     } catch (CudaUnavailableException e) {
       abort("skipped: " + e.getMessage());
     }

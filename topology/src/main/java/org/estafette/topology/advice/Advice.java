@@ -35,9 +35,4 @@ public sealed interface Advice {
       return "refused: " + reason + "; " + remedy;
     }
   }
-
-  /** Whether the plan must not start. */
-  default boolean refused() {
-    return this instanceof Refused;
-  }
 }

@@ -56,11 +56,6 @@ public final class Spectrum {
     return new Spectrum(values, shares);
   }
 
-  /** Number of nodes. */
-  public int size() {
-    return values.length;
-  }
-
   /** The eigenvalues, ascending; a copy. */
   public double[] values() {
     return values.clone();

@@ -51,7 +51,7 @@ final class AdvisorTest {
     Plan plan = new Plan(D2, ring, MixingMatrix.edgeWeight(ring, 1.0 / 3 - 0.01));
     assertThat(Advisor.judge(plan)).isEqualTo(new Advice.Ok());
     Plan exact = new Plan(D2, ring, MixingMatrix.edgeWeight(ring, 1.0 / 3));
-    assertThat(Advisor.judge(exact).refused()).isTrue();
+    assertThat(Advisor.judge(exact)).isInstanceOf(Advice.Refused.class);
   }
 
   @Test
@@ -64,7 +64,7 @@ final class AdvisorTest {
   @Test
   void shouldSendRelaysToASpanningTree() {
     Advice advice = judge(RELAY, "ring", 8);
-    assertThat(advice.refused()).isTrue();
+    assertThat(advice).isInstanceOf(Advice.Refused.class);
     assertThat(advice.toString()).contains("expected 7 edges").contains("spanning tree");
     assertThat(judge(RELAY, "chain", 8)).isEqualTo(new Advice.Ok());
     assertThat(judge(RELAY_GRAD, "star", 32)).isEqualTo(new Advice.Ok());
@@ -76,10 +76,10 @@ final class AdvisorTest {
   @Test
   void shouldKeepEvenRingsFromD2() {
     for (int n = 4; n <= 64; n += 2) {
-      assertThat(judge(D2, "ring", n).refused()).as("n=" + n).isTrue();
+      assertThat(judge(D2, "ring", n)).as("n=" + n).isInstanceOf(Advice.Refused.class);
     }
-    assertThat(judge(D2, "ring", 9).refused()).isFalse();
-    assertThat(judge(D2, "star", 32).refused()).isFalse();
+    assertThat(judge(D2, "ring", 9)).isNotInstanceOf(Advice.Refused.class);
+    assertThat(judge(D2, "star", 32)).isNotInstanceOf(Advice.Refused.class);
   }
 
   @Test
@@ -87,7 +87,7 @@ final class AdvisorTest {
     Graph parts = Graph.of(4, List.of(new Edge(0, 1), new Edge(2, 3)));
     for (GraphRequirements needs : List.of(GOSSIP, D2, RELAY, new GraphRequirements.Connection())) {
       Advice advice = Advisor.judge(Plan.of(needs, parts));
-      assertThat(advice.refused()).isTrue();
+      assertThat(advice).isInstanceOf(Advice.Refused.class);
       assertThat(advice.toString()).contains("2 parts").contains("[0, 1], [2, 3]");
     }
     assertThat(Advisor.judge(Plan.of(new GraphRequirements.OwnGraph("ring"), parts)))
@@ -97,7 +97,7 @@ final class AdvisorTest {
   @Test
   void shouldLookAtTheWeightsOfGossip() {
     Graph star = graph("star", 5);
-    Plan drifting = new Plan(GOSSIP, star, MixingMatrix.uniform(star));
+    Plan drifting = new Plan(GOSSIP, graph("chain", 2), MixingMatrix.of(2, new double[] {0.5, 0.5, 0.25, 0.75}));
     assertThat(Advisor.judge(drifting)).isInstanceOf(Advice.Warning.class);
     Plan losing =
         new Plan(

@@ -98,7 +98,7 @@ final class SpectrumTest {
     double gamma = 0.9;
     double[][] cov = new double[8][8];
     for (int k = 0; k < 900; k++) {
-      double[][] w = graph.matrix(graph.offset(k)).toArray();
+      double[][] w = rows(graph.matrix(graph.offset(k)));
       for (double[] row : cov) {
         Arrays.setAll(row, j -> gamma * row[j]);
       }
@@ -113,8 +113,8 @@ final class SpectrumTest {
 
   @Test
   void shouldRefuseWhatIsNotSymmetric() {
-    Graph star = Topologies.named("star", 5, TopologyOptions.defaults());
-    assertThatThrownBy(() -> Spectrum.of(MixingMatrix.uniform(star)))
+    MixingMatrix asymmetric = MixingMatrix.of(2, new double[] {0.5, 0.5, 0.25, 0.75});
+    assertThatThrownBy(() -> Spectrum.of(asymmetric))
         .hasMessageContaining("differs from its transpose");
   }
 
@@ -149,6 +149,16 @@ final class SpectrumTest {
     assertThat(delays.size()).isEqualTo(size);
     assertThat(delays.second()).as("seed " + seed).isCloseTo(Krylov.spectralRadius(rest), EXACT);
     assertThat(delays.mixing().p()).isBetween(0.0, delays.second());
+  }
+
+  private static double[][] rows(MixingMatrix w) {
+    double[][] rows = new double[w.size()][w.size()];
+    for (int i = 0; i < w.size(); i++) {
+      for (int j = 0; j < w.size(); j++) {
+        rows[i][j] = w.weight(i, j);
+      }
+    }
+    return rows;
   }
 
   private static double[][] times(double[][] a, double[][] b) {

@@ -113,28 +113,4 @@ public final class Compressors {
       coordinates((c, i) -> drawn[i], unbiased ? (double) v.length / k : 1).compress(v, call);
     };
   }
-
-  /**
-   * E3M0, the four bits of Streaming DiLoCo (arXiv 2501.18512): a sign, and 0, ¼, ½, 1, 2, 4, 8 or
-   * 16 times the smallest power of two s with max |v| ≤ 16·s. Rounds to the nearest, ties towards
-   * zero.
-   */
-  public static Compressor floatingPoint() {
-    return (v, call) -> {
-      double largest = Arrays.stream(v).map(Math::abs).max().orElse(0);
-      double scale = largest == 0 ? 0 : Math.scalb(1.0, Math.getExponent(largest) - 4);
-      scale = 16 * scale < largest ? 2 * scale : scale;
-      for (int i = 0; i < v.length; i++) {
-        double size = Math.abs(v[i]);
-        double below = 0;
-        for (double level = scale / 4; level <= 16 * scale && level > below; level *= 2) {
-          if (size - below <= level - size) {
-            break;
-          }
-          below = level;
-        }
-        v[i] = Math.copySign(below, v[i]);
-      }
-    };
-  }
 }

@@ -1,4 +1,4 @@
-package org.estafette.simulation.experiment.compression;
+package org.estafette.conformance;
 
 import java.util.Arrays;
 
@@ -10,14 +10,14 @@ import java.util.Arrays;
  * @param low mean of the lower side
  * @param high mean of the upper side
  */
-public record BinGrad(double threshold, double low, double high) {
+record BinGrad(double threshold, double low, double high) {
   /** The cheap choice: split at the mean. */
-  public static BinGrad atMean(double[] v) {
+  static BinGrad atMean(double[] v) {
     return at(v, Arrays.stream(v).average().orElseThrow());
   }
 
   /** The least squared error: the threshold is halfway between both means. */
-  public static BinGrad best(double[] v) {
+  static BinGrad best(double[] v) {
     BinGrad before;
     BinGrad now = atMean(v);
     do {
@@ -38,7 +38,7 @@ public record BinGrad(double threshold, double low, double high) {
    * BinGrad-pb has levels ±b, random rounding between them and clipping outside. The b with the
    * least error is Σ |v|/n over all |v| > b.
    */
-  public static double symmetric(double[] v) {
+  static double symmetric(double[] v) {
     double low = 0;
     double high = Arrays.stream(v).map(Math::abs).max().orElseThrow();
     for (int i = 0; i < 60; i++) {
@@ -54,7 +54,7 @@ public record BinGrad(double threshold, double low, double high) {
   }
 
   /** What an element becomes. */
-  public double of(double element) {
+  double of(double element) {
     return element < threshold ? low : high;
   }
 }
