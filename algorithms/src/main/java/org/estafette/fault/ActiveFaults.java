@@ -109,7 +109,7 @@ public final class ActiveFaults {
     return over;
   }
 
-  /** How often that fault has taken effect since the last call; 0 if it is unknown. */
+  /** How often a fault has taken effect since the last call; 0 if it is unknown. */
   public long takeEffectCount(long id) {
     for (Active a : active) {
       if (a.id == id) {
@@ -146,7 +146,7 @@ public final class ActiveFaults {
         }
         case Fault.Lose l when chance < l.probability() -> {
           a.effectCount++;
-          return lost("lost on the way");
+          return lost("lost in transit");
         }
         case Fault.Corrupt c when chance < c.probability() -> {
           a.effectCount++;

@@ -15,7 +15,8 @@ public sealed interface Fault {
   }
 
   /**
-   * A participant dies at once; its replacement comes after {@code downtime}, never if infinite.
+   * A participant dies at once; it is replaced after {@code downtime}, or never if that is
+   * infinite.
    */
   record Kill(PeerId who, double downtime) implements Fault {
     public Kill {
@@ -54,7 +55,7 @@ public sealed interface Fault {
 
   /** All messages between {@code side} and the other participants are lost, in both directions. */
   record Partition(SortedSet<PeerId> side, double seconds) implements Fault {
-    /** Copies the set and checks the number. */
+    /** Copies the set and validates the arguments. */
     public Partition {
       side = Collections.unmodifiableSortedSet(new TreeSet<>(side));
       if (side.isEmpty()) {
@@ -68,7 +69,7 @@ public sealed interface Fault {
       this(new TreeSet<>(side), seconds);
     }
 
-    /** Whether it separates the two. */
+    /** Whether the two participants are on different sides. */
     public boolean separates(PeerId one, PeerId other) {
       return side.contains(one) != side.contains(other);
     }
@@ -136,7 +137,7 @@ public sealed interface Fault {
     }
   }
 
-  /** The shared memory that tensors travel through is full. */
+  /** The shared memory of the tensor channel is full. */
   record FillShm(double seconds) implements Fault {
     public FillShm {
       checkDuration("seconds", seconds);

@@ -14,13 +14,13 @@ import java.util.Locale;
 public record FaultEvent(long id, Fault fault, Phase phase, String text, long met) {
   /** The phase of a fault. */
   public enum Phase {
-    /** It is now active. */
+    /** The fault is now active. */
     BEGAN,
-    /** It has had an effect. */
+    /** The fault has had an effect. */
     EFFECT,
-    /** It is over. */
+    /** The fault has ended. */
     ENDED,
-    /** This kind of run does not support it; nothing has happened. */
+    /** This kind of run does not support the fault, so it was not injected. */
     NOT_CARRIED_OUT;
 
     /** Its name in records: {@code not-carried-out}. */

@@ -7,27 +7,27 @@ import org.estafette.algorithm.PeerId;
 /** The kinds of faults, as named in plans, events and counters. */
 public enum FaultKind {
   /** {@link Fault.Kill}. */
-  KILL("times back"),
+  KILL("restarts"),
   /** {@link Fault.Freeze}. */
-  FREEZE("times held"),
+  FREEZE("pauses"),
   /** {@link Fault.Slow}. */
-  SLOW("times slowed down"),
+  SLOW("slowdowns"),
   /** {@link Fault.Cut}. */
-  CUT("messages cut off"),
+  CUT("messages blocked"),
   /** {@link Fault.Partition}. */
-  PARTITION("messages cut off"),
+  PARTITION("messages blocked"),
   /** {@link Fault.Lose}. */
   LOSE("messages lost"),
   /** {@link Fault.Delay}. */
   DELAY("messages delayed"),
   /** {@link Fault.Duplicate}. */
-  DUPLICATE("messages doubled"),
+  DUPLICATE("messages duplicated"),
   /** {@link Fault.Reorder}. */
   REORDER("messages held back"),
   /** {@link Fault.Corrupt}. */
-  CORRUPT("messages damaged"),
+  CORRUPT("messages corrupted"),
   /** {@link Fault.Poison}. */
-  POISON("pseudo-gradients spoiled"),
+  POISON("pseudo-gradients corrupted"),
   /** {@link Fault.FillDisk}. */
   FILL_DISK("writes refused"),
   /** {@link Fault.FillShm}. */
@@ -74,7 +74,7 @@ public enum FaultKind {
     };
   }
 
-  /** Participants that a fault names. */
+  /** The participants that a fault refers to. */
   public static List<PeerId> named(Fault fault) {
     return switch (fault) {
       case Fault.Kill f -> List.of(f.who());
@@ -100,9 +100,11 @@ public enum FaultKind {
     return switch (fault) {
       case Fault.Kill f ->
           f.who()
-              + " is killed; its replacement comes "
-              + (Double.isInfinite(f.downtime()) ? "never" : "after " + seconds(f.downtime()));
-      case Fault.Freeze f -> f.who() + " does nothing for " + seconds(f.seconds());
+              + " is killed and "
+              + (Double.isInfinite(f.downtime())
+                  ? "not replaced"
+                  : "replaced after " + seconds(f.downtime()));
+      case Fault.Freeze f -> f.who() + " is frozen for " + seconds(f.seconds());
       case Fault.Slow f ->
           f.who()
               + "'s steps take "
@@ -110,9 +112,14 @@ public enum FaultKind {
               + " times as long for "
               + seconds(f.seconds());
       case Fault.Cut f ->
-          "nothing from " + f.from() + " reaches " + f.to() + " for " + seconds(f.seconds());
+          "messages from "
+              + f.from()
+              + " to "
+              + f.to()
+              + " are blocked for "
+              + seconds(f.seconds());
       case Fault.Partition f ->
-          f.side() + " and the others are cut off from each other for " + seconds(f.seconds());
+          f.side() + " is partitioned from the others for " + seconds(f.seconds());
       case Fault.Lose f -> share(f.probability()) + " lost for " + seconds(f.seconds());
       case Fault.Delay f ->
           "messages take up to " + seconds(f.most()) + " longer for " + seconds(f.seconds());
@@ -124,14 +131,14 @@ public enum FaultKind {
               + seconds(f.most())
               + " for "
               + seconds(f.seconds());
-      case Fault.Corrupt f -> share(f.probability()) + " damaged for " + seconds(f.seconds());
+      case Fault.Corrupt f -> share(f.probability()) + " corrupted for " + seconds(f.seconds());
       case Fault.Poison f ->
           f.who()
-              + "'s pseudo-gradients are spoiled ("
+              + "'s pseudo-gradients are corrupted ("
               + f.venom().name().toLowerCase(Locale.ROOT)
               + ") for "
               + seconds(f.seconds());
-      case Fault.FillDisk f -> "the disk under the checkpoints is full for " + seconds(f.seconds());
+      case Fault.FillDisk f -> "the checkpoint disk is full for " + seconds(f.seconds());
       case Fault.FillShm f -> "shared memory is full for " + seconds(f.seconds());
       case Fault.KillDriver f -> "the media driver of " + f.who() + "'s node is killed";
       case Fault.SkewClock f ->

@@ -13,7 +13,7 @@ import org.estafette.algorithm.PeerId;
  * @param versioned in the order of their versions
  */
 public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned) {
-  /** Nothing goes wrong. */
+  /** The plan without faults. */
   public static final FaultPlan NONE = new FaultPlan(0, List.of());
 
   /**
@@ -74,7 +74,7 @@ public record FaultPlan(long seed, List<Timed> faults, List<AtVersion> versioned
   /**
    * Refuses a plan that names a worker that the run does not have.
    *
-   * @throws IllegalArgumentException that names the fault
+   * @throws IllegalArgumentException with a description of the fault
    */
   public void check(int workers) {
     all()

@@ -39,7 +39,7 @@ public final class FaultTracker {
     this.next = first;
   }
 
-  /** A fault begins; returns its number. */
+  /** Reports the start of a fault and returns its number. */
   public long began(double at, Fault fault) {
     long id = next++;
     open.put(id, new Entry(fault));
@@ -80,7 +80,7 @@ public final class FaultTracker {
         id,
         fault,
         FaultEvent.Phase.EFFECT,
-        FaultKind.of(fault).describeEffects(times) + ", told of late",
+        FaultKind.of(fault).describeEffects(times) + ", reported late",
         times);
   }
 
@@ -99,7 +99,7 @@ public final class FaultTracker {
     }
   }
 
-  /** A participant has joined, which ends the fault that killed it, if any. */
+  /** Ends the fault that killed a participant, if any, now that it has joined again. */
   public void joined(double at, PeerId who, int incarnation) {
     Death death = dead.remove(who);
     if (death == null) {

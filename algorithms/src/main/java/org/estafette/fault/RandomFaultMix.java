@@ -10,9 +10,9 @@ import org.estafette.algorithm.random.CounterRandom;
  * Generates faults of the given kinds as a Poisson process; a pure function of the seed.
  *
  * @param workers number of slots that faults can affect
- * @param from seconds before which none begins
+ * @param from time in seconds before which no fault begins
  * @param seconds length of the interval in which faults begin
- * @param meanBetween mean seconds between two of them
+ * @param meanBetween mean seconds between two faults
  * @param least minimum duration or downtime of a fault
  * @param most maximum duration or downtime of a fault
  * @param server whether the server may be killed, frozen and cut off too
@@ -54,7 +54,7 @@ public record RandomFaultMix(
     }
   }
 
-  /** The plan of that seed. */
+  /** Generates the plan for a seed. */
   public FaultPlan plan(long seed) {
     long key = CounterRandom.key(seed, 0xFA17);
     List<FaultPlan.Timed> faults = new ArrayList<>();

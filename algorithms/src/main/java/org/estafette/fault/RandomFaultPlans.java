@@ -10,7 +10,7 @@ import org.estafette.algorithm.random.CounterRandom;
  *
  * @param workers number of slots that faults can affect
  * @param seconds length of the interval in which faults begin
- * @param meanBetween mean seconds between two faults; they come as a Poisson process
+ * @param meanBetween mean seconds between two faults; arrivals are a Poisson process
  * @param server whether the server may be killed, frozen and cut off too
  * @param poison whether workers may be poisoned
  */
@@ -31,7 +31,7 @@ public record RandomFaultPlans(
     }
   }
 
-  /** The plan of that seed. */
+  /** Generates the plan for a seed. */
   public FaultPlan plan(long seed) {
     long key = CounterRandom.key(seed, 0xFA);
     List<FaultPlan.Timed> faults = new ArrayList<>();

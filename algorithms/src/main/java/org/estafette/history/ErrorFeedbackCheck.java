@@ -64,7 +64,7 @@ public final class ErrorFeedbackCheck {
     this.run = run;
   }
 
-  /** Wraps a worker in one that encodes its pushes, and watches both. */
+  /** Wraps a worker so that its pushes are encoded, and observes them before and after encoding. */
   public ServerWorker watch(int slot, ServerWorker worker, PushEncoder encoder) {
     Account account = accounts.computeIfAbsent(slot, s -> new Account());
     if (account.pushed.length == 0) {
@@ -188,7 +188,7 @@ public final class ErrorFeedbackCheck {
   private static final class Counting extends ForwardingWorker {
     private final Account account;
 
-    /** Pushes that were counted. */
+    /** Number of pushes checked. */
     private long pushes;
 
     Counting(ServerWorker worker, Account account) {
@@ -249,13 +249,15 @@ public final class ErrorFeedbackCheck {
         if (status == Status.RETURNED && at != null) {
           all.add(
               new Violation(
-                  Guarantee.MASS_CONSERVED, at, push + " was applied, and sent again with others"));
+                  Guarantee.MASS_CONSERVED,
+                  at,
+                  push + " was applied, but was also resent as part of a later push"));
         } else if (status == Status.APPLIED && !everApplied.contains(push)) {
           all.add(
               new Violation(
                   Guarantee.MASS_CONSERVED,
                   Double.NaN,
-                  push + " was never applied, but its worker no longer keeps it"));
+                  push + " was never applied, but its worker has discarded it"));
         }
       });
     }

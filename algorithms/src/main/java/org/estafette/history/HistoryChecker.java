@@ -35,7 +35,7 @@ public final class HistoryChecker {
   /**
    * Checks a history.
    *
-   * @param oneByOne whether each push makes a version of its own; false for synchronous rounds
+   * @param oneByOne whether each push produces a new version; false for synchronous rounds
    * @param inFlight pushes still in flight at the end, listed once per copy
    */
   public static List<Violation> check(History history, boolean oneByOne, List<PushId> inFlight) {
@@ -112,7 +112,7 @@ public final class HistoryChecker {
               + " of epoch "
               + f.epoch()
               + " was applied (expected "
-              + (serving ? "epoch " + epoch : "nothing: no server is up")
+              + (serving ? "epoch " + epoch : "none: no server is running")
               + ")");
     }
     boolean same = !oneByOne && !lineage.isEmpty() && lineage.getLast().turn() == f.turn();
@@ -121,7 +121,7 @@ public final class HistoryChecker {
       violation(
           Guarantee.VERSIONS_INCREASE,
           f.at(),
-          f.name() + " made version " + f.version() + " (expected " + expected + ")");
+          f.name() + " produced version " + f.version() + " (expected " + expected + ")");
     }
     version = f.version();
     lineage.add(f);
@@ -134,9 +134,9 @@ public final class HistoryChecker {
           f.at(),
           "a server of epoch "
               + f.epoch()
-              + " accepts (expected > "
+              + " accepts pushes (expected epoch > "
               + epoch
-              + (serving ? ", and the former one gone)" : ")"));
+              + (serving ? ", and the previous server to have stopped)" : ")"));
     }
     if (f.version() > version) {
       violation(
@@ -168,7 +168,7 @@ public final class HistoryChecker {
                 + c.sent
                 + ", applied, refused or lost "
                 + c.ended
-                + ", under way "
+                + ", in flight "
                 + known
                 + " (expected the first to be the sum of the others)");
       }

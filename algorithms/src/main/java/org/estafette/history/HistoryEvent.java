@@ -7,31 +7,31 @@ public sealed interface HistoryEvent {
   /** The time of the event. */
   double at();
 
-  /** What happens to one push. */
+  /** An event that concerns one push. */
   sealed interface OfPush extends HistoryEvent {
     /** The push concerned. */
     PushId name();
   }
 
   /**
-   * A worker passed it to the channel; recorded again for each retransmission.
+   * A worker passed the push to the channel; recorded again for each retransmission.
    *
    * @param base version that its round began from
    * @param digest of its vector
    */
   record Sent(double at, PushId name, long base, long digest) implements OfPush {}
 
-  /** The network duplicated it. */
+  /** The network duplicated the push. */
   record Duplicated(double at, PushId name) implements OfPush {}
 
-  /** It will not arrive, or the server died before processing it. */
+  /** The push was lost in transit, or the server died before processing it. */
   record Lost(double at, PushId name, String why) implements OfPush {}
 
-  /** It has reached the server's mailbox. */
+  /** The push reached the server's mailbox. */
   record Received(double at, PushId name, long digest) implements OfPush {}
 
   /**
-   * It was applied.
+   * The server applied the push.
    *
    * @param epoch the server epoch known to its sender
    * @param version of the model after it
@@ -41,7 +41,7 @@ public sealed interface HistoryEvent {
   record Applied(double at, PushId name, long epoch, long version, double weight, long turn)
       implements OfPush {}
 
-  /** It was refused. */
+  /** The server refused the push. */
   record Refused(double at, PushId name, Refusal reason) implements OfPush {}
 
   /** A server starts accepting pushes, at that version. */

@@ -10,21 +10,22 @@ package org.estafette.history;
 public record Violation(Guarantee guarantee, double at, String detail) {
   /** What Estafette guarantees for a run. */
   public enum Guarantee {
-    /** A push changes the model once, or not at all; so does a message between workers. */
+    /** A push, or a message between workers, changes the model at most once. */
     APPLIED_AT_MOST_ONCE,
-    /** What is applied was sent, and arrived. */
+    /** Every applied update was sent and received. */
     APPLIED_ONLY_WHAT_CAME,
-    /** What is applied is what was sent, bit for bit. */
+    /** An applied update is bit-identical to the one that was sent. */
     UNALTERED,
     /** Versions increase by one, except when a server resumes from a saved state. */
     VERSIONS_INCREASE,
     /**
-     * One server accepts at a time, each under a higher epoch, and only pushes of its own epoch.
+     * Only one server accepts pushes at a time, and only those of its own epoch; each successor has
+     * a higher epoch.
      */
     ONE_EPOCH_ACCEPTS,
     /** Every push was applied, refused with a reason, lost with a reason, or is in flight. */
     ACCOUNTED_FOR,
-    /** The parameters are those that the applied pushes, or the averaged messages, give. */
+    /** The parameters equal a replay of the applied pushes or the averaged messages. */
     PARAMETERS_ARE_THE_REPLAY,
     /** Between workers: only messages of the current epoch, sent along an edge, are averaged. */
     EPOCHS_FENCE,
@@ -34,7 +35,7 @@ public record Violation(Guarantee guarantee, double at, String detail) {
     COUNTED_ONCE,
     /** RelaySum: once faults have ceased, every sum contains every worker's contribution. */
     ALL_COUNTED,
-    /** RelaySum: sums and averages are those of the contributions in them. */
+    /** RelaySum: each sum and average matches the contributions that it contains. */
     SUMS_OF_CONTRIBUTIONS,
     /**
      * Push-sum and pairwise averaging: a worker's mass is what it kept plus what it received. Error
@@ -43,9 +44,9 @@ public record Violation(Guarantee guarantee, double at, String detail) {
     MASS_CONSERVED,
     /** Push-sum: weights stay above 0. */
     WEIGHTS_POSITIVE,
-    /** Gossip in which nothing is lost: the mean of all models stays where it is. */
+    /** Gossip without message loss: the mean of all models is preserved. */
     MEAN_CONSERVED,
-    /** D² and gradient tracking in which nothing is lost: corrections sum to 0. */
+    /** D² and gradient tracking without message loss: corrections sum to 0. */
     CORRECTIONS_CANCEL
   }
 }

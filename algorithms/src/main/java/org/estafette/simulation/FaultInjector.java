@@ -33,7 +33,7 @@ final class FaultInjector {
     }
   }
 
-  /** The model has reached this version: faults that wait for it come next. */
+  /** Schedules the faults that are triggered by this model version. */
   void versionReached(long version) {
     for (Fault fault : triggers.reached(version)) {
       simulator.schedule(simulator.now, PeerId.SERVER, 0, new ScheduledEvent.Mishap(fault));
@@ -45,7 +45,7 @@ final class FaultInjector {
     double now = simulator.now;
     switch (fault) {
       case Fault.Kill k when !simulator.node(k.who()).live ->
-          tracker.refused(now, k, k.who() + " is dead already");
+          tracker.refused(now, k, k.who() + " is already dead");
       case Fault.Kill k -> {
         tracker.began(now, k);
         simulator.die(k.who(), k.downtime());
@@ -55,7 +55,7 @@ final class FaultInjector {
         simulator.freeze(f.who(), now + f.seconds());
       }
       case Fault.FillDisk f when !simulator.saves() ->
-          tracker.refused(now, f, "no state of the server is saved");
+          tracker.refused(now, f, "the server's state is never saved");
       case Fault.FillShm f -> tracker.refused(now, f, "the simulator has no shared memory");
       case Fault.KillDriver f -> tracker.refused(now, f, "the simulator has no media driver");
       case Fault.SkewClock f -> tracker.refused(now, f, "the simulator has no wall clock");

@@ -6,8 +6,8 @@ import org.estafette.algorithm.random.CounterRandom;
  * Which messages are lost or arrive twice: a pure function of (seed, sender, receiver, sequence).
  *
  * @param lost probability that a message is lost, in [0, 1)
- * @param duplicated probability that one that arrives does so twice, in [0, 1)
- * @param seed decides which
+ * @param duplicated probability that a delivered message arrives twice, in [0, 1)
+ * @param seed selects the affected messages
  */
 public record MessageLoss(double lost, double duplicated, long seed) {
   /** Every message arrives once. */

@@ -9,7 +9,7 @@ import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
 import org.estafette.fault.ActiveFaults;
 
-/** Delivers, delays, loses and duplicates messages as the plan and the active faults say. */
+/** Delivers, delays, loses and duplicates messages according to the plan and the active faults. */
 final class Network {
   private final Simulator<?> simulator;
   private long pushBytes;
@@ -39,7 +39,7 @@ final class Network {
       long number = message.header().sequence();
       int sender = from.id.slot() + plan.workers() * (from.incarnation - 1);
       if (plan.losses().loses(sender, to.slot(), number)) {
-        lose(to, update, "lost on the way");
+        lose(to, update, "lost in transit");
         return;
       }
       if (!fate.arrives()) {

@@ -30,7 +30,7 @@ public final class PeerSimulator extends Simulator<Peer> {
   /**
    * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's length and precision
+   * @param leases supplies vectors of the model's length and precision
    */
   public PeerSimulator(
       SimulationPlan plan,
@@ -43,7 +43,7 @@ public final class PeerSimulator extends Simulator<Peer> {
   /**
    * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's length and precision
+   * @param leases supplies vectors of the model's length and precision
    * @param history records each message
    * @param faultListener is notified of each fault
    * @throws IllegalArgumentException if a fault names the server
@@ -162,7 +162,7 @@ public final class PeerSimulator extends Simulator<Peer> {
    */
   public Peer peer(int slot) {
     if (!live(slot)) {
-      throw new IllegalStateException("nobody is in slot " + slot + " at t=" + now);
+      throw new IllegalStateException("no live worker in slot " + slot + " at t=" + now);
     }
     return nodes.get(slot).setup().participant();
   }

@@ -41,7 +41,7 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
   /** A worker dies; a replacement comes after {@code downtime} seconds, never if it is infinite. */
   public record Death(double downtime) implements What {}
 
-  /** A replacement takes the slot. */
+  /** A replacement worker starts in the slot. */
   public record Rebirth() implements What {}
 
   /** The server learns which workers are live, or a worker learns of a new server. */

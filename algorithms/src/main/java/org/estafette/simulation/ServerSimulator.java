@@ -34,7 +34,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
   /**
    * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's length and precision
+   * @param leases supplies vectors of the model's length and precision
    */
   public ServerSimulator(
       SimulationPlan plan,
@@ -48,10 +48,10 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
   /**
    * Creates a simulation; {@link #start} starts it.
    *
-   * @param leases gives vectors of the model's length and precision
+   * @param leases supplies vectors of the model's length and precision
    * @param history records each push
    * @param faultListener is notified of each fault
-   * @throws IllegalArgumentException if the plan has losses of its own besides the faults
+   * @throws IllegalArgumentException if the plan has message losses other than those of its faults
    */
   public ServerSimulator(
       SimulationPlan plan,
@@ -118,7 +118,8 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
   void undeliverable(SimulatedNode<ServerWorker> node, ScheduledEvent p) {
     super.undeliverable(node, p);
     if (node != serverNode && !node.live && p.message() != null) {
-      // A worker may die before the server knows it. The missing acknowledgement reveals it then.
+      // If the server has not learnt of a worker's death yet, the missing acknowledgement reveals
+      // it.
       announceDeath();
     }
   }

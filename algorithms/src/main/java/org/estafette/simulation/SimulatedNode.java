@@ -32,7 +32,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
   int incarnation;
   boolean live;
 
-  /** The incarnation that others know and send to. */
+  /** The incarnation to which the others address their messages. */
   int knownIncarnation;
 
   double frozenUntil;
@@ -191,7 +191,10 @@ final class SimulatedNode<P extends Participant> implements Effects {
     SimulatedOverlap c = overlapped;
     if (c == null || c.round != round || !c.awaitsBase()) {
       throw new IllegalStateException(
-          id + " got the base of round " + round + ", which it has not begun provisionally");
+          id
+              + " received the base parameters of round "
+              + round
+              + ", which it has not started provisionally");
     }
     c.baseArrived(simulator.now, prefetched);
     if (c.stalled) {

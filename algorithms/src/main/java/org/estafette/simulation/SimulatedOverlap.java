@@ -49,7 +49,7 @@ final class SimulatedOverlap {
     return provisional && stepsBeforeBase < 0;
   }
 
-  /** Its base parameters have arrived at virtual second {@code now}. */
+  /** Records that its base parameters arrived at virtual second {@code now}. */
   void baseArrived(double now, @Nullable TrainOrder next) {
     stepsBeforeBase = stepsBy(now);
     prefetched = next;
@@ -61,7 +61,7 @@ final class SimulatedOverlap {
     return stalled ? order.steps() : (int) Math.clamp(Math.ceil(steps - 1e-9), 0, order.steps());
   }
 
-  /** When that many steps are done. */
+  /** The time at which that many steps are done. */
   double doneAt(int steps) {
     return began + end.seconds() * steps / order.steps();
   }

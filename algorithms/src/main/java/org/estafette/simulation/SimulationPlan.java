@@ -5,7 +5,7 @@ import java.util.Locale;
 import org.estafette.fault.FaultPlan;
 
 /**
- * What is simulated besides the participants.
+ * The environment of a simulated run.
  *
  * @param workers number of slots
  * @param links how long messages take; the server's slot is −1
@@ -14,7 +14,7 @@ import org.estafette.fault.FaultPlan;
  * @param detection seconds after which the others, or the server, learn of a death
  * @param deaths workers that die
  * @param joins workers that join after the start
- * @param faults what else goes wrong
+ * @param faults other faults to inject
  */
 public record SimulationPlan(
     int workers,
@@ -61,7 +61,7 @@ public record SimulationPlan(
     }
     if (joins.stream().map(Join::slot).distinct().count() == workers) {
       throw new IllegalArgumentException(
-          "all " + workers + " workers join later (expected one at the start)");
+          "all " + workers + " workers join later (expected at least one from the start)");
     }
     faults.check(workers);
   }
@@ -79,7 +79,7 @@ public record SimulationPlan(
     }
   }
 
-  /** Nobody dies, nothing is lost. */
+  /** A plan without deaths or message loss. */
   public static SimulationPlan of(int workers, Link link) {
     return new SimulationPlan(
         workers, Links.uniform(link), MessageLoss.NONE, 0, List.of(), List.of(), FaultPlan.NONE);

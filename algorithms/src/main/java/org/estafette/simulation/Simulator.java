@@ -158,7 +158,7 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       case ScheduledEvent.Membership m -> announceMembers(node);
       case ScheduledEvent.Save s -> save();
       case ScheduledEvent.Mishap m ->
-          throw new IllegalStateException("a fault is injected before this");
+          throw new IllegalStateException("faults are handled before dispatch");
     }
   }
 

@@ -6,7 +6,7 @@ public interface StepTime {
   /** Seconds that {@code steps} local steps of round {@code round} take. */
   double seconds(long round, int steps);
 
-  /** Each step takes the same. */
+  /** Every step takes the same time. */
   static StepTime constant(double secondsPerStep) {
     if (!(secondsPerStep > 0)) {
       throw new IllegalArgumentException("secondsPerStep=" + secondsPerStep + " (expected > 0)");

@@ -2,7 +2,7 @@ package org.estafette.simulation;
 
 import org.estafette.algorithm.Participant;
 
-/** Makes workers: the first of a slot, and the replacements of those that died. */
+/** Creates the first worker of each slot, and its replacements. */
 @FunctionalInterface
 public interface WorkerFactory<P extends Participant> {
   /** Creates the worker of a slot; incarnations count from 1. */

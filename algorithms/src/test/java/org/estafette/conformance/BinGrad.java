@@ -53,7 +53,7 @@ record BinGrad(double threshold, double low, double high) {
     return (low + high) / 2;
   }
 
-  /** What an element becomes. */
+  /** The quantized value of an element. */
   double of(double element) {
     return element < threshold ? low : high;
   }

@@ -7,7 +7,7 @@ package org.estafette.conformance;
  * @param worst largest difference seen, relative to max(1, |expected|); infinite if the form
  *     differs
  * @param tolerance what is allowed
- * @param remark where the worst was seen, or why the trace was not replayed
+ * @param remark where the largest difference occurred, or why the trace was not replayed
  */
 record Check(String name, double worst, double tolerance, String remark) {
   boolean ok() {

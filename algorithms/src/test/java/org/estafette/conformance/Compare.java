@@ -3,7 +3,7 @@ package org.estafette.conformance;
 import com.fasterxml.jackson.databind.JsonNode;
 import org.estafette.memory.FlatVector;
 
-/** Keeps the largest difference between what a trace says and what was computed. */
+/** Tracks the largest difference between a trace's values and the computed ones. */
 final class Compare {
   private final String name;
   private final double tolerance;

@@ -145,7 +145,7 @@ final class CompressionReplays {
     Compare c = t.compare(" " + name);
     List<double[]> a = rows(t.inputs().get("A"));
     List<double[]> b = rows(t.inputs().get("b"));
-    // One worker alone has everybody's data.
+    // A single worker that has all the data.
     boolean all = senders.size() < a.size();
     ReferenceTrainer.Objective objective =
         (k, step, x, gradient) -> {
@@ -160,16 +160,16 @@ final class CompressionReplays {
         };
     Float64Vector x = Trace.vector(t.inputs().get("x0"));
     List<double[]> sent = new ArrayList<>();
-    List<Sender> heard = new ArrayList<>();
+    List<Sender> recorded = new ArrayList<>();
     List<ReferenceTrainer> workers = new ArrayList<>();
     for (LossySender sender : senders) {
-      heard.add(new Listener(sender, sent));
+      recorded.add(new Listener(sender, sent));
       workers.add(
           new ReferenceTrainer(
               (int) x.length(), objective, s -> rate, new Momentum(momentum, false, 0)));
     }
     LinearOuter server = new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT64);
-    CompressedRounds run = new CompressedRounds(x, workers, heard, server);
+    CompressedRounds run = new CompressedRounds(x, workers, recorded, server);
     boolean shifted = name.endsWith("_bias_corrected");
     for (int step = 0; step < expected.size(); step++) {
       if (averagedEvery > 0 && (step + 1) % averagedEvery == 0) {
@@ -186,7 +186,7 @@ final class CompressionReplays {
       c.vector(at + " x", state.get("x"), x);
       for (int k = 0; k < senders.size(); k++) {
         c.vector(at + " error " + k, state.get("e").get(k), senders.get(k).error());
-        if (!shifted) { // There, what arrives includes the shift.
+        if (!shifted) { // In these traces, the received vector includes the shift.
           c.vector(at + " sent " + k, state.get("sent").get(k), sent.get(k));
         }
       }

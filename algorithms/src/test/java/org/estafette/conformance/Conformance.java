@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Replays every trace file of a folder. One line a trace: file, name, worst difference, tolerance,
- * ok or FAIL. Nothing is keyed to the values of a file: other files of the same form are replayed
- * alike.
+ * Replays every trace file of a folder. Prints one line per trace: file, name, worst difference,
+ * tolerance, ok or FAIL. No replay depends on a file's particular values, so any file of the same
+ * format can be replayed.
  */
 public final class Conformance {
   private static final double TOLERANCE = 1e-9;

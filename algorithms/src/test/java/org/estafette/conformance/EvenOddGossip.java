@@ -15,7 +15,7 @@ import org.estafette.memory.Lease;
 
 /**
  * A gossip method over two graphs at once, the even coordinates over one and the odd ones over the
- * other: two methods of whole vectors, of each of which half the coordinates count.
+ * other: it runs two methods on full vectors and uses half of the coordinates of each.
  */
 final class EvenOddGossip implements PeerMethod {
   private final PeerMethod even;
@@ -56,7 +56,7 @@ final class EvenOddGossip implements PeerMethod {
     return all;
   }
 
-  /** Both graphs over each other; weights stay with the methods. */
+  /** The union of both graphs; each method keeps its own weights. */
   static GraphView both(GraphView a, GraphView b) {
     return (self, live, round, exchange) -> {
       SortedSet<PeerId> all = new TreeSet<>(a.around(self, live, round, exchange).to());
@@ -114,7 +114,9 @@ final class EvenOddGossip implements PeerMethod {
     return a;
   }
 
-  /** Puts the odd coordinates of the second into the first, which counts for the even ones only. */
+  /**
+   * Copies the odd coordinates of the second vector into the first, which supplies the even ones.
+   */
   private static void join(FlatVector into, FlatVector odds) {
     for (long k = 1; k < into.length(); k += 2) {
       into.set(k, odds.get(k));

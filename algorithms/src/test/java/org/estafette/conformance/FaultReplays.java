@@ -29,9 +29,7 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.testing.RecordedEffects;
 
-/**
- * Traces of faults: a server restarted from its state, a push that comes twice, one that is lost.
- */
+/** Traces of faults: a server restarted from its state, a duplicated push, and a lost one. */
 final class FaultReplays {
   private FaultReplays() {}
 
@@ -105,7 +103,7 @@ final class FaultReplays {
     return checks;
   }
 
-  /** The rule that the name says, with the rates of the rule trace of the same N and c. */
+  /** The rule given in the trace's name, with the rates of the rule trace of the same N and c. */
   private static OuterRule rule(Trace t, String name) {
     int n = (int) RunReplays.number(name, "_N([0-9]+)", 1);
     double c = RunReplays.number(name, "_c([0-9.]+)", 0);

@@ -34,7 +34,7 @@ import org.estafette.memory.TensorSpec;
 
 /** Traces of the servers of federated learning. */
 final class FederatedReplays {
-  /** Such as {@code fedadam_eta0p1_v0_tau2}: the method, its rate, and what is special. */
+  /** Such as {@code fedadam_eta0p1_v0_tau2}: the method, its rate, and its variant. */
   private static final Pattern SERVER = Pattern.compile("([a-z_]+?)_eta(\\d+(?:p\\d+)?)(_.*)?");
 
   private static final Pattern BETA = Pattern.compile("_(?:b1_|beta|b)(\\d+(?:p\\d+)?)");
@@ -350,7 +350,7 @@ final class FederatedReplays {
     return checks;
   }
 
-  /** The running mean of given parameters; the name says how it begins. */
+  /** The running mean of given parameters; the trace's name gives its initialisation. */
   static List<Check> average(Trace t) {
     AveragingOuter.Start start =
         switch (t.name()) {
@@ -400,7 +400,7 @@ final class FederatedReplays {
     return List.of(c.done());
   }
 
-  /** Gradients that arrive late, and what those of a few samples say about batches. */
+  /** Delayed gradients, and batch statistics estimated from a few samples' gradients. */
   static List<Check> delays(Trace t) {
     Compare c = t.compare();
     JsonNode out = t.outputs();

@@ -90,8 +90,8 @@ final class GossipReplays {
   }
 
   /**
-   * The order of offsets in the code published with RelaySGD, where brackets are missing, so that
-   * not every one is used equally often: one trace for each number of averagings.
+   * The order of offsets in the code published with RelaySGD, where missing parentheses make the
+   * offsets unevenly used: one trace for each number of averagings.
    */
   static List<Check> publishedOffsets(Trace t) {
     List<Check> checks = new ArrayList<>();

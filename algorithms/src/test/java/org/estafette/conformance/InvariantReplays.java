@@ -14,7 +14,7 @@ import org.estafette.memory.Precision;
 
 /** Identities that the rules satisfy, and differences that they must have. */
 final class InvariantReplays {
-  /** What an identity may differ by in float64. */
+  /** Tolerance of an identity in float64. */
   private static final double EXACT = 1e-12;
 
   private InvariantReplays() {}

@@ -33,12 +33,12 @@ final class LevelReplays {
             Compressors.scaledSign().compress(signs, 0);
             c.number(name, expected, error(v, x -> Math.signum(x) * Math.abs(signs[0])));
           } else {
-            // Levels at equal distances: three, or as many as the name says.
+            // Evenly spaced levels: three, or the number in the trace's name.
             int count =
                 name.startsWith("terngrad") ? 3 : Integer.parseInt(name.replaceAll("\\D", ""));
-            double most = Arrays.stream(v).map(Math::abs).max().orElseThrow();
+            double max = Arrays.stream(v).map(Math::abs).max().orElseThrow();
             double[] levels = new double[count];
-            Arrays.setAll(levels, i -> most * (2.0 * i / (count - 1) - 1));
+            Arrays.setAll(levels, i -> max * (2.0 * i / (count - 1) - 1));
             c.number(name, expected, randomError(v, levels));
           }
         });

@@ -135,7 +135,7 @@ final class LocalMethodReplays {
     return List.of(c.done());
   }
 
-  /** Where one worker's local steps lead. */
+  /** The parameters after one worker's local steps. */
   private static Float64Vector local(
       Quadratics task,
       int shard,
@@ -195,7 +195,7 @@ final class LocalMethodReplays {
     return List.of(c.done());
   }
 
-  /** Cuts the largest elements down; returns to what. */
+  /** Clips the largest elements; returns the threshold. */
   private static double clip(Float64Vector v, double fraction) {
     long larger = (long) Math.ceil(fraction * v.length());
     double tau = new CoordinateClipping.Threshold().below(v, larger);
@@ -313,7 +313,7 @@ final class LocalMethodReplays {
     return new Quadratics(new double[][][] {a}, new double[1][h.length]);
   }
 
-  /** A long walk without noise ends where the spring holds it. */
+  /** Without noise, a long inner loop ends at the equilibrium with the coupling term. */
   static List<Check> entropyGradient(Trace t) {
     double gamma = t.inputs().get("gamma").asDouble();
     double x = t.inputs().get("x").asDouble();

@@ -5,7 +5,7 @@ import java.util.List;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.peer.Neighbourhood;
 
-/** Weights of small graphs, and a worker's place in them. */
+/** Weights of small graphs, and a worker's neighbourhood in them. */
 public final class Mixing {
   private Mixing() {}
 
@@ -65,7 +65,10 @@ public final class Mixing {
     return w;
   }
 
-  /** Worker i's place: it hears j where W_ij is not 0 and sends to j where W_ji is not 0. */
+  /**
+   * Worker i's neighbourhood: it receives from j where W_ij is not 0 and sends to j where W_ji is
+   * not 0.
+   */
   public static Neighbourhood around(double[][] w, int i) {
     List<PeerId> to = new ArrayList<>();
     List<PeerId> from = new ArrayList<>();

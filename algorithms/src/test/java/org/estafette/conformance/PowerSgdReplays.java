@@ -94,7 +94,10 @@ final class PowerSgdReplays {
     return List.of(c.done());
   }
 
-  /** As in the authors' package: one side in each iteration, and what it covers leaves at once. */
+  /**
+   * As in the authors' package: one side in each iteration, and its approximation is subtracted at
+   * once.
+   */
   static List<Check> alternating(Trace t) {
     Compare c = new Compare(t.name(), FLOAT32);
     JsonNode base = t.inputs().get("base");

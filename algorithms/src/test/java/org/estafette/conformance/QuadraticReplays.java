@@ -33,7 +33,7 @@ final class QuadraticReplays {
     return root.path("sweep").isArray() && root.path("sweep").path(0).has("fixed_lr_error");
   }
 
-  /** What a file of instances says of itself. */
+  /** Checks the properties that a file of instances states. */
   static List<Check> tasks(JsonNode root) {
     List<Check> checks = new ArrayList<>();
     for (Map.Entry<String, JsonNode> instance : root.get("instances").properties()) {

@@ -30,7 +30,7 @@ import org.estafette.simulation.WorkerSetup;
 
 /** Simulated runs on diagonal quadratics f_i = ½ Σ A_i (x − B_i)²: one per worker. */
 final class QuadraticRun {
-  /** What a push or a round left. */
+  /** The state after a push or a round. */
   record Point(
       double time, int worker, long staleness, long version, long localSteps, double[] params) {}
 

@@ -63,7 +63,7 @@ final class RegionReplays {
         .with(GuardPlan.LENIENT);
   }
 
-  /** A server with what its workers send by hand. */
+  /** A server whose workers' messages are sent by the test. */
   private static final class ManualServer implements AutoCloseable {
     final PooledEffects effects;
     final Participant server;
@@ -242,7 +242,7 @@ final class RegionReplays {
     return List.of(c.done());
   }
 
-  /** Who is merged together when a server waits for some, and then a little longer. */
+  /** Which pushes are merged when a server waits for a quorum and then for a grace period. */
   static List<Check> quorum(Trace t) {
     Compare c = t.compare();
     int row = 0;
@@ -313,7 +313,7 @@ final class RegionReplays {
     return into;
   }
 
-  /** Fragments that are merged from whoever is there. */
+  /** Fragments that are merged from the workers that are available. */
   static List<Check> fragments(Trace t) {
     JsonNode e = t.entry();
     List<Check> checks = new ArrayList<>();
@@ -364,7 +364,7 @@ final class RegionReplays {
         new RoundReport(push.get("steps").asInt(), push.get("tokens").asLong(), 1, 1, 0));
   }
 
-  /** Decoupled DiLoCo: what a learner's push weighs. */
+  /** Decoupled DiLoCo: the weight of a learner's push. */
   static List<Check> weights(Trace t) {
     Compare c = t.compare();
     for (JsonNode push : t.entry()) {

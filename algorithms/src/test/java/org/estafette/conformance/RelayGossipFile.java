@@ -170,7 +170,7 @@ final class RelayGossipFile {
       return Topologies.named(kind, workers(), TopologyOptions.defaults());
     }
     List<Edge> edges = new ArrayList<>();
-    // Behind the semicolon there are further words, numbers among them.
+    // The text after the semicolon is a description, which may contain numbers.
     Matcher m = Pattern.compile("(\\d+)-(\\d+)").matcher(drawn.asText().split(";", 2)[0]);
     while (m.find()) {
       edges.add(new Edge(Integer.parseInt(m.group(1)), Integer.parseInt(m.group(2))));

@@ -16,12 +16,12 @@ final class RunReplays {
 
   /** Local steps of the given number for each worker, which no measured speed changes. */
   private static LocalSteps given(double[] secondsPerStep, long[] steps) {
-    int most = (int) java.util.Arrays.stream(steps).max().orElseThrow();
-    boolean same = java.util.Arrays.stream(steps).allMatch(s -> s == most);
+    int max = (int) java.util.Arrays.stream(steps).max().orElseThrow();
+    boolean same = java.util.Arrays.stream(steps).allMatch(s -> s == max);
     if (same) {
-      return new LocalSteps.Fixed(most);
+      return new LocalSteps.Fixed(max);
     }
-    LocalSteps dynamic = new LocalSteps.Dynamic(most, 1);
+    LocalSteps dynamic = new LocalSteps.Dynamic(max, 1);
     double fastest = 1 / java.util.Arrays.stream(secondsPerStep).min().orElseThrow();
     for (int i = 0; i < steps.length; i++) {
       if (dynamic.steps(1 / secondsPerStep[i], fastest) != steps[i]) {

@@ -44,7 +44,7 @@ final class SparseReplays {
     return List.of(c.done());
   }
 
-  /** What the codes stand for, at their places. */
+  /** The decoded values at their indices. */
   private static JsonNode sent(JsonNode worker, int chunk, int length) {
     double[] values = new double[length];
     for (int i = 0; i < worker.get("indices").size(); i++) {

@@ -94,7 +94,7 @@ final class StreamingReplays {
       Float64Vector delta = Float64Vector.zeros(length);
       streaming.pseudoGradient(f, cut(worker, f), delta);
       Sender sender =
-          rounded ? LossySender.plain(length, CompressionReplays.e3m0()) : Sender.WHOLE;
+          rounded ? LossySender.plain(length, CompressionReplays.e3m0()) : Sender.UNCOMPRESSED;
       sender.send(delta, 0);
       means[f].axpy(1.0 / workers.size(), delta);
     }

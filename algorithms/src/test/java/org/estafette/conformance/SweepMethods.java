@@ -30,16 +30,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The algorithms of the sweeps by the names that they have there.
  *
- * @param graph who exchanges with whom
+ * @param graph the communication graph
  * @param pace synchronous or overlapped
- * @param methods new methods, one a worker
+ * @param methods new methods, one per worker
  * @param step how the local step uses gradient and momentum
  */
 record SweepMethods(
     GraphView graph, Pace pace, Supplier<List<PeerMethod>> methods, LocalStep step) {
   private static final double MU = 0.9;
 
-  /** What a worker steps along. */
+  /** The direction of a local step. */
   enum LocalStep {
     /** The gradient. */
     GRADIENT,
@@ -154,7 +154,7 @@ record SweepMethods(
       return new SweepMethods(
           EvenOddGossip.both(even, odd),
           Pace.SYNCHRONOUS,
-          () -> EvenOddGossip.of(made(n, method), made(n, method), even, odd),
+          () -> EvenOddGossip.of(instances(n, method), instances(n, method), even, odd),
           step);
     }
     String kind = Topologies.canonical(topology);
@@ -181,10 +181,10 @@ record SweepMethods(
 
   private static SweepMethods gossip(
       GraphView graph, int n, LongFunction<PeerMethod> method, LocalStep step) {
-    return new SweepMethods(graph, Pace.SYNCHRONOUS, () -> made(n, method), step);
+    return new SweepMethods(graph, Pace.SYNCHRONOUS, () -> instances(n, method), step);
   }
 
-  private static List<PeerMethod> made(int n, LongFunction<PeerMethod> method) {
+  private static List<PeerMethod> instances(int n, LongFunction<PeerMethod> method) {
     List<PeerMethod> all = new ArrayList<>();
     for (int i = 0; i < n; i++) {
       all.add(method.apply(length(10)));

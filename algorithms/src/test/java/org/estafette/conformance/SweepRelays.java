@@ -16,7 +16,10 @@ import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 import org.jspecify.annotations.Nullable;
 
-/** The relayed algorithms of the sweeps. Models that have not come are those of the start. */
+/**
+ * The relayed algorithms of the sweeps. The initial model substitutes for models that have not
+ * arrived.
+ */
 final class SweepRelays {
   private static final long LENGTH = SweepMethods.length(10);
 
@@ -45,13 +48,13 @@ final class SweepRelays {
         : new SweepMethods(
             graph,
             pace,
-            () -> made(n, () -> new RelaySgd(Fill.START, keep, LENGTH, Precision.FLOAT64)),
+            () -> instances(n, () -> new RelaySgd(Fill.START, keep, LENGTH, Precision.FLOAT64)),
             SweepMethods.LocalStep.GRADIENT);
   }
 
   private static @Nullable SweepMethods gradients(String topology, int n, Pace pace) {
     Supplier<List<PeerMethod>> methods =
-        () -> made(n, () -> new RelayGrad(LENGTH, Precision.FLOAT64));
+        () -> instances(n, () -> new RelayGrad(LENGTH, Precision.FLOAT64));
     if (topology.equals("double_binary_trees")) {
       DoubleTrees trees = DoubleTrees.binary(n);
       GraphView even = SweepMethods.gossiping(trees.a());
@@ -79,7 +82,7 @@ final class SweepRelays {
     return GraphView.relay(RelayTree.of(trees.a(), 0), RelayTree.of(trees.b(), 0));
   }
 
-  private static List<PeerMethod> made(int n, Supplier<PeerMethod> one) {
+  private static List<PeerMethod> instances(int n, Supplier<PeerMethod> one) {
     List<PeerMethod> all = new ArrayList<>();
     for (int i = 0; i < n; i++) {
       all.add(one.get());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * fewest steps to an error over a grid of rates.
  *
  * <p>A number agrees where it is within the tolerance relatively, or within a millionth of that
- * absolutely. Where the row says "diverged", the error must be above 1e6 or no number.
+ * absolutely. Where the row says "diverged", the error must be above 1e6 or NaN.
  */
 record SweepRow(JsonNode row, SweepMethods method) {
   private static final double DIVERGED = 1e6;
@@ -67,7 +67,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
     return method.start(task, rate);
   }
 
-  /** Keeps the worst of a row. */
+  /** Tracks a row's largest difference. */
   private static final class Worst {
     double worst;
     String where = "";
@@ -142,14 +142,14 @@ record SweepRow(JsonNode row, SweepMethods method) {
     }
   }
 
-  /** What the row says of one target error. */
+  /** The row's result for one target error. */
   private static final class Target {
     final double error;
 
     /** Steps that were needed at best; one more than could count where it was not reached. */
     final int steps;
 
-    /** The rate that did; NaN if none did. */
+    /** The best rate; NaN if none reached the target. */
     final double rate;
 
     Target(String error, JsonNode entry, int length) {
@@ -200,9 +200,9 @@ record SweepRow(JsonNode row, SweepMethods method) {
   }
 
   /**
-   * One run, as far as it may still tell something.
+   * One run, stopped as soon as it cannot affect the result.
    *
-   * @param whole whether its last error is wanted
+   * @param runToEnd whether its last error is wanted
    * @return the last error; NaN if the run was given up
    */
   private double run(
@@ -211,10 +211,10 @@ record SweepRow(JsonNode row, SweepMethods method) {
       double rate,
       List<Target> targets,
       int length,
-      boolean whole) {
+      boolean runToEnd) {
     int[] last = new int[targets.size()];
     boolean[] lost = new boolean[targets.size()];
-    boolean go = whole || targets.stream().anyMatch(t -> t.rate == rate);
+    boolean go = runToEnd || targets.stream().anyMatch(t -> t.rate == rate);
     double before = Double.NaN;
     double error = Double.NaN;
     try (LockStep run = start(task, rate)) {
@@ -234,7 +234,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
         }
         if (t % 50 == 0) {
           for (int i = 0; i < last.length; i++) {
-            lost[i] |= hopeless(error, before, targets.get(i), t);
+            lost[i] |= outOfReach(error, before, targets.get(i), t);
           }
           before = error;
         }
@@ -252,8 +252,8 @@ record SweepRow(JsonNode row, SweepMethods method) {
     return error;
   }
 
-  /** Whether even thrice the speed of the last rounds would not get there in time. */
-  private static boolean hopeless(double error, double before, Target target, int t) {
+  /** Whether the target is out of reach even at three times the recent rate of convergence. */
+  private static boolean outOfReach(double error, double before, Target target, int t) {
     if (!(error > 2 * target.error) || Double.isNaN(before)) {
       return false;
     }
@@ -261,7 +261,7 @@ record SweepRow(JsonNode row, SweepMethods method) {
     return Math.log(error / target.error) > 3 * perRound * (target.steps - t);
   }
 
-  /** The rate of the grid that a rounded number means. */
+  /** The grid rate that a rounded number stands for. */
   private static double grid(double rounded) {
     double rate = Math.pow(2, Math.rint(4 * Math.log(rounded) / Math.log(2)) / 4);
     return Math.abs(rate / rounded - 1) < 1e-6 ? rate : rounded;

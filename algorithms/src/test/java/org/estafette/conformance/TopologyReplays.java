@@ -88,7 +88,7 @@ final class TopologyReplays {
     if (Topologies.kinds().contains(kind)
         && !Set.of("random-regular", "erdos-renyi", "edges").contains(kind)) {
       int root = m.group(2) == null ? 0 : Integer.parseInt(m.group(2));
-TopologyOptions options = new TopologyOptions(0, 0, 0, 0, root, List.of());
+      TopologyOptions options = new TopologyOptions(0, 0, 0, 0, root, List.of());
       flag(c, "built as " + kind, stated.equals(Topologies.named(kind, stated.size(), options)));
     }
   }
@@ -128,7 +128,11 @@ TopologyOptions options = new TopologyOptions(0, 0, 0, 0, root, List.of());
   private static void spectrum(JsonNode entry, MixingMatrix w, Compare c, Set<String> left) {
     if (left.remove("metropolis_hastings_matrix")) {
       for (int i = 0; i < w.size(); i++) {
-        c.vector("W[" + i + "]", entry.get("metropolis_hastings_matrix").get(i), w.toArray()[i]);
+        double[] row = new double[w.size()];
+        for (int j = 0; j < row.length; j++) {
+          row[j] = w.weight(i, j);
+        }
+        c.vector("W[" + i + "]", entry.get("metropolis_hastings_matrix").get(i), row);
       }
     }
     Spectrum spectrum = Spectrum.of(w);

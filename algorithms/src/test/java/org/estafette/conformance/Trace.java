@@ -46,7 +46,7 @@ record Trace(String name, JsonNode entry, JsonNode file, double tolerance) {
     return entry.get("inputs");
   }
 
-  /** What it should give. */
+  /** The expected outputs. */
   JsonNode outputs() {
     return entry.get("outputs");
   }

@@ -28,12 +28,12 @@ final class ActiveFaultsTest {
     assertThat(lost / 4000.0).isCloseTo(0.25, within(0.03));
     assertThat(activeFaults.takeExpired(9.9)).isEmpty();
     assertThat(activeFaults.takeExpired(10)).containsExactly(new ActiveFaults.Expired(1, 10, lost));
-    assertThat(activeFaults.takeExpired(11)).as("told once").isEmpty();
+    assertThat(activeFaults.takeExpired(11)).as("reported once").isEmpty();
     assertThat(activeFaults.fate(10, A, S).arrives()).isTrue();
   }
 
   @Test
-  void shouldGiveTheSameFatesForTheSameSeedOnly() {
+  void shouldGiveTheSameOutcomesOnlyForTheSameSeed() {
     ActiveFaults same = new ActiveFaults(7);
     ActiveFaults other = new ActiveFaults(8);
     for (ActiveFaults w : List.of(activeFaults, same, other)) {
@@ -84,7 +84,7 @@ final class ActiveFaultsTest {
   }
 
   @Test
-  void shouldKeepTheAccountOfAFaultThatEndedBeforeTheNextOneBegan() {
+  void shouldReportAFaultThatEndedBeforeTheNextOneBegan() {
     activeFaults.begin(0, 1, new Fault.Cut(A, S, 1));
     activeFaults.fate(0.5, A, S);
     activeFaults.begin(2, 2, new Fault.FillDisk(3));
@@ -96,10 +96,10 @@ final class ActiveFaultsTest {
 
   @Test
   void shouldReportStartEffectAndEndOfEachFaultAndTheDowntime() {
-    List<String> told = new ArrayList<>();
+    List<String> reported = new ArrayList<>();
     FaultTracker book =
         new FaultTracker(
-            (at, e) -> told.add(at + " " + e.id() + " " + e.phase() + ": " + e.text()));
+            (at, e) -> reported.add(at + " " + e.id() + " " + e.phase() + ": " + e.text()));
     long lose = book.began(1, new Fault.Lose(0.5, 2));
     book.began(2, new Fault.Kill(A, 3));
     book.refused(2, new Fault.FillShm(1), "there is none");
@@ -109,13 +109,13 @@ final class ActiveFaultsTest {
     book.late(4, lose, 2);
     book.joined(5.5, A, 2);
     book.joined(6, A, 3);
-    assertThat(told)
+    assertThat(reported)
         .containsExactly(
             "1.0 1 BEGAN: 50 % of the messages lost for 2 s",
-            "2.0 2 BEGAN: worker-0 is killed; its replacement comes after 3 s",
+            "2.0 2 BEGAN: worker-0 is killed and replaced after 3 s",
             "2.0 3 NOT_CARRIED_OUT: fill-shm is not carried out here: there is none",
             "3.0 1 ENDED: over: 4 messages lost",
-            "4.0 1 EFFECT: 2 messages lost, told of late",
+            "4.0 1 EFFECT: 2 messages lost, reported late",
             "5.5 2 ENDED: worker-0 is back after 3.5 s (incarnation 2)");
   }
 
@@ -138,7 +138,7 @@ final class ActiveFaultsTest {
   }
 
   @Test
-  void shouldRefuseAPlanThatNamesAWorkerThatIsNotThere() {
+  void shouldRefuseAPlanThatNamesAnUnknownWorker() {
     FaultPlan plan =
         new FaultPlan(
             0, List.of(), List.of(new FaultPlan.AtVersion(1, new Fault.Kill(PeerId.worker(4), 1))));
@@ -149,7 +149,7 @@ final class ActiveFaultsTest {
   }
 
   @Test
-  void shouldDrawFaultsOfTheChosenKindsByTheSeedAndAllOfThem() {
+  void shouldDrawAllChosenKindsReproducibly() {
     List<FaultKind> all = List.of(FaultKind.values());
     RandomFaultMix mix = new RandomFaultMix(3, 5, 1000, 1, 1, 4, true, all);
     FaultPlan plan = mix.plan(11);

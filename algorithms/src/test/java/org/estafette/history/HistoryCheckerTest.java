@@ -78,7 +78,7 @@ class HistoryCheckerTest {
     received(4, 4);
     history.decided(4, PeerId.SERVER, new Decision.Refused(header(4, 1), Refusal.TOO_STALE, ""));
     sent(5, 5);
-    received(5, 5); // Under way.
+    received(5, 5); // In flight.
     assertThat(broken()).isEmpty();
   }
 
@@ -158,7 +158,7 @@ class HistoryCheckerTest {
   }
 
   @Test
-  void aPushThatCameFromNowhereShouldBeDetected() {
+  void aPushThatWasNeverSentShouldBeDetected() {
     history.serverStarted(0, 1, 0);
     received(1, 1);
     history.decided(1, PeerId.SERVER, applied(1, 1, 1));

@@ -64,7 +64,8 @@ class AttackTest {
   }
 
   /**
-   * Loss over that of eight honest workers in rounds; worker 7 goes wrong at second {@code from}.
+   * Loss relative to eight honest synchronous workers; worker 7 turns Byzantine at second {@code
+   * from}.
    */
   private static double ratio(long seed, Attack attack, Server server, double from) {
     double honest =

@@ -251,7 +251,7 @@ class CodecSuccessorsSimTest {
 
   @ParameterizedTest
   @CsvSource({"top-k, 1", "top-k, 2", "fragments, 3", "2-bit, 4", "1-bit, 5", "8-bit, 6"})
-  void nothingShouldBeMissingOrThereTwice(String name, long seed) {
+  void nothingShouldBeLostOrCountedTwice(String name, long seed) {
     CodecProvider codec = new RecordingCodec(Methods.of(CodecProvider.class).get(name));
     History history = new History(true);
     try (ServerSimulator simulator =

@@ -48,8 +48,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Error feedback over a bad network: all that the workers have computed is in the server's
- * parameters or in the workers' memories, once.
+ * Error feedback over a bad network: everything that the workers computed is in the server's
+ * parameters or in their error buffers, exactly once.
  */
 class EncodedPushesSimTest {
   private static final int LENGTH = 16;
@@ -64,7 +64,7 @@ class EncodedPushesSimTest {
   /** Σ Δ of all rounds. */
   private final Float32Vector computed = Float32Vector.allocate(LENGTH);
 
-  /** Rounds whose Δ is any vector, the same for the same place in the data. */
+  /** Rounds with an arbitrary Δ, determined by the position in the data. */
   private final class Rounds implements LocalTrainer {
     private long key;
 

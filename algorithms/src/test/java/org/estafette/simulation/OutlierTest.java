@@ -52,7 +52,7 @@ class OutlierTest {
 
   @ParameterizedTest
   @EnumSource
-  void shouldMarkTheOneOfEightThatIsWrongAndNobodyElse(Attack attack) {
+  void shouldMarkOnlyTheByzantineWorker(Attack attack) {
     PoisonedRegression rig = new PoisonedRegression(8, 22);
     for (long seed : SEEDS) {
       for (Server server : servers(rig)) {
@@ -92,7 +92,7 @@ class OutlierTest {
   }
 
   @Test
-  void shouldMarkOneThatTurnsWrongWhileTheRunGoesOn() {
+  void shouldMarkAWorkerThatTurnsByzantineMidRun() {
     PoisonedRegression rig = new PoisonedRegression(8, 40);
     for (Server server : servers(rig)) {
       List<Seen> seen = seen(rig, 1, server, Attack.SIGN, 100);

@@ -125,7 +125,7 @@ class PeerFaultsTest {
   }
 
   @Test
-  void messagesShouldBeLostAlteredAndDoubled() {
+  void messagesShouldBeLostCorruptedAndDuplicated() {
     run(30, new Fault.Lose(1, 3));
     assertThat(messages.lost).isPositive();
     int lost = messages.lost;

@@ -183,7 +183,7 @@ class PeerSimulatorTest {
       assertThatThrownBy(() -> run.simulator.peer(3)).hasMessageContaining("slot 3");
       assertThat(run.simulator.epoch).isEqualTo(2);
       assertThat(run.decisions(Decision.Rewired.class)).hasSize(N + N - 1);
-      // With noise σ = 0.1 both ends are a cloud; that of the survivors is around their optimum.
+      // With noise σ = 0.1 the final parameters scatter; the survivors' do so around their optimum.
       assertThat(rest.error(run.simulator.mean())).isLessThan(2e-3);
       assertThat(TASK.error(run.simulator.mean())).isGreaterThan(5e-3);
     }

@@ -38,7 +38,7 @@ final class PoisonedRegression {
   private final int rounds;
 
   /**
-   * @param rounds of each worker, in the mean
+   * @param rounds per worker, on average
    */
   PoisonedRegression(int workers, int rounds) {
     this.workers = workers;
@@ -93,7 +93,7 @@ final class PoisonedRegression {
     return new ParameterServer(plan(guard), zeros(), outer(0.7 / workers));
   }
 
-  /** Who may be. */
+  /** The worker that may be Byzantine. */
   PeerId wrong() {
     return PeerId.worker(workers - 1);
   }
@@ -134,14 +134,14 @@ final class PoisonedRegression {
   }
 
   /**
-   * Loss on fresh rows at the end; the last worker is wrong from that second on, never if it is
+   * Loss on fresh rows at the end; the last worker is Byzantine from that second on, never if it is
    * NaN.
    */
   double loss(long seed, Server server, Attack attack, double from) {
     return loss(seed, server, attack, from, (at, who, decision) -> {});
   }
 
-  /** The same, and what the server decides goes to {@code listener}. */
+  /** As above, and reports the server's decisions to {@code listener}. */
   double loss(long seed, Server server, Attack attack, double from, SimulationListener listener) {
     boolean poisoned = !Double.isNaN(from);
     Rows rows = new Rows(seed);

@@ -41,7 +41,7 @@ class SimulatorTest {
   private static final int WORKERS = 5;
   private static final Rules.DelayedNesterov RULE = new Rules.DelayedNesterov(0.7, 0.9, 4, 0.1);
 
-  /** A run with all that it is made of; closing it checks the leases. */
+  /** A run and its components; closing it checks the leases. */
   private static final class Run implements AutoCloseable {
     final Tasks.Task task;
     final VectorPool pool;
@@ -225,12 +225,12 @@ class SimulatorTest {
                     new SimulationPlan.Death(1.5, 1, 1), new SimulationPlan.Death(2.5, 3, 0.2)));
     long seed = what.hashCode();
     SplittableRandom random = new SplittableRandom(seed);
-    try (Run whole = new Run(task, sync, setup).begun().finished()) {
+    try (Run uninterrupted = new Run(task, sync, setup).begun().finished()) {
       int restored = 0;
       for (int i = 0; i < (mlp ? 6 : 40); i++) {
         try (Run first = new Run(task, sync, setup).begun();
             Run second = new Run(task, sync, setup)) {
-          first.events(random.nextInt((int) whole.simulator.handled()));
+          first.events(random.nextInt((int) uninterrupted.simulator.handled()));
           while (!first.simulator.atRest()) {
             first.events(1);
           }
@@ -238,14 +238,14 @@ class SimulatorTest {
           second.finished();
           List<String> all = new ArrayList<>(first.log);
           all.addAll(second.log);
-          for (int j = 0; j < whole.log.size(); j++) {
+          for (int j = 0; j < uninterrupted.log.size(); j++) {
             assertThat(j < all.size() ? all.get(j) : "nothing")
                 .as("seed=%d, point %d, decision %d", seed, i, j)
-                .isEqualTo(whole.log.get(j));
+                .isEqualTo(uninterrupted.log.get(j));
           }
-          assertThat(all).hasSameSizeAs(whole.log);
-          assertThat(second.simulator.handled()).isEqualTo(whole.simulator.handled());
-          assertSame(whole, second);
+          assertThat(all).hasSameSizeAs(uninterrupted.log);
+          assertThat(second.simulator.handled()).isEqualTo(uninterrupted.simulator.handled());
+          assertSame(uninterrupted, second);
           restored++;
         }
       }
@@ -265,7 +265,7 @@ class SimulatorTest {
     return c;
   }
 
-  /** What a file would hold. */
+  /** The state as a checkpoint would store it. */
   private static SimulationState copy(SimulationState s, VectorPool pool) {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
     s.server().vectors().forEach((name, v) -> vectors.put(name, copy(v)));
@@ -374,7 +374,7 @@ class SimulatorTest {
   }
 
   @Test
-  void shouldRefuseLossesThatWouldHitEveryRepetition() {
+  void shouldRefuseLossesThatWouldHitEveryRetry() {
     assertThatThrownBy(() ->
             new Run(
                 Tasks.quadratics(),
@@ -429,7 +429,7 @@ class SimulatorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {500, 4000})
-  void thousandsOfIdleWorkersShouldNeedVectorsInProportion(int workers) {
+  void vectorUseShouldBeLinearInTheNumberOfIdleWorkers(int workers) {
     VectorPool pool = VectorPool.unbounded("many", Precision.FLOAT64, 1);
     LocalTrainer shared =
         new org.estafette.algorithm.train.ReferenceTrainer(1, (shard, step, x, g) -> 0, t -> 1);
@@ -463,7 +463,7 @@ class SimulatorTest {
       simulator.start();
       simulator.run(Double.POSITIVE_INFINITY, () -> false);
       assertThat(server.version()).isEqualTo(5L * workers);
-      // One that each worker holds; what travels at any moment comes on top.
+      // One vector per worker, plus those in flight.
       assertThat(pool.made()).isBetween(workers, 2 * workers + 10);
     }
     assertThat(pool.outstanding()).isZero();
@@ -490,7 +490,7 @@ class SimulatorTest {
   }
 
   @Test
-  void aKeptPushShouldKeepTheSimulationFromBeingSaved() {
+  void anUnansweredPushShouldPreventSaving() {
     try (Run run = new Run(Tasks.quadratics(), false, Setup.plain(300).timeout(0.06)).begun()) {
       boolean[] kept = {false};
       run.simulator.run(

@@ -18,7 +18,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Precision;
 
-/** Small things to train. */
+/** Small training tasks. */
 final class Tasks {
   private Tasks() {}
 

@@ -330,7 +330,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   private String driverLost(@Nullable Throwable why) {
-    return "no media driver in " + config.directory() + " any more: " + why;
+    return "lost the media driver in " + config.directory() + ": " + why;
   }
 
   private int drainQueues(Aeron client, long now) {

@@ -41,7 +41,7 @@ final class DirectoryLock implements AutoCloseable {
           throw new ChannelException(
               directory
                   + " is in use by another media driver (expected one per directory);"
-                  + " give this node another name, or end the other one",
+                  + " give this node a different name, or stop the other node",
               null);
         }
         if (setLengthToPid(channel) == sizeOf(file)) {

@@ -190,7 +190,7 @@ final class PeerStream {
           SendOutcome.PEER_LOST,
           "stream "
               + route.channel()
-              + (result == Publication.CLOSED ? " closed" : " used up at position ")
+              + (result == Publication.CLOSED ? " closed" : " reached its maximum position ")
               + (result == Publication.CLOSED ? "" : stream.position()));
     }
     // NOT_CONNECTED is handled in the next duty cycle, through isConnected().

@@ -21,11 +21,11 @@ public enum Refusal {
   /** The frame was corrupted in transit. */
   WRONG_CHECKSUM("the checksum over header, metadata and payload is wrong"),
   /** The authentication code is missing or wrong, or only one side has a key. */
-  NOT_AUTHENTIC("the authentication code is missing, wrong, or made with another key"),
+  NOT_AUTHENTIC("the authentication code is missing, wrong, or computed with a different key"),
   /** An authenticated frame whose number was already used in its stream. */
   REPLAYED("the frame was replayed"),
   /** The sender ended, or started another frame, before this one was complete. */
-  ABANDONED("the sender ended before the frame was complete"),
+  ABANDONED("the sender stopped before the frame was complete"),
   /** The first fragment of the frame never arrived. */
   NO_BEGINNING("the frame's first fragment was lost with an earlier connection"),
   /** The receiver's listener threw an exception. */

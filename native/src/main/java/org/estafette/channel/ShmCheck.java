@@ -73,7 +73,8 @@ public record ShmCheck(Path place, long freeBytes, long neededBytes) {
     return enough()
         ? figures
         : figures
-            + "; shorten the channel's term length, or enlarge it: mount -o remount,size=2g "
+            + "; reduce the channel's term length, or enlarge shared memory: mount -o"
+            + " remount,size=2g "
             + place
             + ", docker run --shm-size=2g, or in Kubernetes an emptyDir with medium: Memory";
   }

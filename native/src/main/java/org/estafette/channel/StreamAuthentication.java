@@ -14,18 +14,18 @@ final class StreamAuthentication {
   enum Fault {
     /** The frame has no code. */
     SENDER_WITHOUT_KEY(
-        "it came without an authentication code, but this channel has a key (expected a key on both"
+        "the frame has no authentication code, but this channel has a key (expected a key on both"
             + " sides): give the sender's node the run's keys, or start the run without"
             + " security.keys"),
     /** The frame has a code, but this channel has no key to verify it. */
     RECEIVER_WITHOUT_KEY(
-        "it came with an authentication code, but this channel has no key (expected a key on both"
+        "the frame has an authentication code, but this channel has no key (expected a key on both"
             + " sides or on neither): give this node the run's keys as security.keys"),
     /** The code is wrong. */
     OTHER_KEY(
-        "its authentication code is wrong: the sender has another channel.key, or the frame was"
-            + " forged or modified (expected the same channel.key in the security.keys of both"
-            + " nodes; compare them with `estafette keys show`)"),
+        "the frame's authentication code is wrong: the sender has a different channel.key, or the"
+            + " frame was forged or modified (expected the same channel.key in the security.keys of"
+            + " both nodes; compare them with `estafette keys show`)"),
     /** The frame was replayed. */
     SEEN("a frame with this number was already received in this stream: it was replayed");
 

@@ -50,12 +50,12 @@ final class CpuMemory implements DeviceArena {
               + " smaller batch, fewer workers or a smaller model)");
     }
     if (bytes >= HUGE_PAGE && Mapping.AVAILABLE) {
-      long whole = Math.addExact(bytes, HUGE_PAGE);
-      long start = Mapping.map(whole);
+      long mappedBytes = Math.addExact(bytes, HUGE_PAGE);
+      long start = Mapping.map(mappedBytes);
       if (start != -1) {
         long aligned = (start + HUGE_PAGE - 1) / HUGE_PAGE * HUGE_PAGE;
         Mapping.adviseHuge(aligned, bytes);
-        return new CpuMemory(new DeviceVector(aligned, elements), null, start, whole);
+        return new CpuMemory(new DeviceVector(aligned, elements), null, start, mappedBytes);
       }
     }
     Arena arena = Arena.ofShared();

@@ -97,11 +97,11 @@ public final class Devices {
     StringBuilder reasons = new StringBuilder();
     for (DeviceProvider provider : providers()) {
       if (provider.count() > 0) {
-        return "auto takes " + provider.kind() + ":0: " + provider.reason();
+        return "auto selects " + provider.kind() + ":0: " + provider.reason();
       }
       reasons.append(' ').append(provider.reason());
     }
-    return "auto takes the CPU:" + reasons;
+    return "auto selects the CPU:" + reasons;
   }
 
   private static Device cpu(ComputePrecision precision) {

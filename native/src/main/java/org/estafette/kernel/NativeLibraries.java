@@ -116,7 +116,7 @@ final class NativeLibraries {
               + target
               + " ("
               + e
-              + "); name a writable folder with XDG_CACHE_HOME=DIR or -D"
+              + "); set a writable folder with XDG_CACHE_HOME=DIR or -D"
               + CACHE_PROPERTY
               + "=DIR.",
           e);

@@ -228,7 +228,7 @@ final class OneDnnMatmul implements AutoCloseable {
     return new IllegalStateException(
         "oneDNN: "
             + what
-            + " has status="
+            + " returned status="
             + status
             + " (expected 0); set compute.precision=float32");
   }

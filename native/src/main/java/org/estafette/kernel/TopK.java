@@ -450,7 +450,7 @@ public final class TopK {
       }
       index += 1 + (distance << r) + (bits & (1L << r) - 1);
       if (index >= n) {
-        throw new IllegalArgumentException("place=" + index + " (expected < " + n + ")");
+        throw new IllegalArgumentException("index=" + index + " (expected < " + n + ")");
       }
       int bin = (int) (bits >>> r) & BINS - 1;
       set(x + 4 * index, from.get(ValueLayout.JAVA_FLOAT_UNALIGNED, 5 + 4 * bin));

@@ -239,12 +239,12 @@ public final class Float32Vector implements FlatVector {
 
   @Override
   public void delayCompensate(double lambda, FlatVector now, FlatVector atPull) {
-    Float32Vector here = like("now", now);
-    Float32Vector there = like("atPull", atPull);
-    KERNELS.delayCompensate(address, here.address, there.address, length, (float) lambda);
+    Float32Vector current = like("now", now);
+    Float32Vector pulled = like("atPull", atPull);
+    KERNELS.delayCompensate(address, current.address, pulled.address, length, (float) lambda);
     Reference.reachabilityFence(this);
-    Reference.reachabilityFence(here);
-    Reference.reachabilityFence(there);
+    Reference.reachabilityFence(current);
+    Reference.reachabilityFence(pulled);
   }
 
   @Override

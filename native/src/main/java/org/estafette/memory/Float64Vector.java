@@ -187,11 +187,11 @@ public final class Float64Vector implements FlatVector {
 
   @Override
   public void delayCompensate(double lambda, FlatVector now, FlatVector atPull) {
-    double[] here = like("now", now);
-    double[] there = like("atPull", atPull);
+    double[] current = like("now", now);
+    double[] pulled = like("atPull", atPull);
     for (int i = 0; i < array.length; i++) {
       double g = array[i];
-      array[i] = g + lambda * g * g * (here[i] - there[i]);
+      array[i] = g + lambda * g * g * (current[i] - pulled[i]);
     }
   }
 

@@ -21,7 +21,7 @@ public final class VectorPool {
   private final @Nullable LeakDetection detection;
   private final Object lock = new Object();
   private final List<FlatVector> free = new ArrayList<>();
-  private int made;
+  private int created;
   private int outstanding;
 
   private VectorPool(String name, Precision precision, long length, int capacity) {
@@ -96,10 +96,10 @@ public final class VectorPool {
         // The vector returned last is the most likely to be in a cache.
         return free.removeLast();
       }
-      if (made == capacity) {
+      if (created == capacity) {
         return null;
       }
-      made++;
+      created++;
       outstanding++;
     }
     // Outside the lock: zeroing a large vector takes time.
@@ -107,7 +107,7 @@ public final class VectorPool {
       return precision.zeros(length);
     } catch (Throwable e) {
       synchronized (lock) {
-        made--;
+        created--;
         outstanding--;
       }
       throw e;
@@ -134,7 +134,7 @@ public final class VectorPool {
   /** Vectors created so far. */
   public int made() {
     synchronized (lock) {
-      return made;
+      return created;
     }
   }
 

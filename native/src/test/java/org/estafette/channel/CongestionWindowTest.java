@@ -67,7 +67,7 @@ class CongestionWindowTest {
   }
 
   @Test
-  void lostPacketsShouldNotBeRequestedAgainBeforeTheyCanBeThere() {
+  void lostPacketsShouldNotBeRequestedAgainBeforeTheyCanArrive() {
     send(1, 1_000_000, 300);
     assertThat(all.retryDelayNs()).isEqualTo(600 * MILLI);
     control.close();

@@ -245,7 +245,7 @@ class ForgeryTest {
               },
               "downgraded");
       assertThat(refused.reason()).isEqualTo(Refusal.NOT_AUTHENTIC);
-      assertThat(refused.detail()).contains("without an authentication code");
+      assertThat(refused.detail()).contains("has no authentication code");
       assertThat(to.pool.requested()).as("leases, for the intact frame only").isEqualTo(1);
     }
   }
@@ -266,7 +266,7 @@ class ForgeryTest {
     assertThat(keyWarnings(way, KEY, other))
         .singleElement()
         .asString()
-        .contains("has another channel.key", "estafette keys show");
+        .contains("has a different channel.key", "estafette keys show");
     assertThat(keyWarnings(way, KEY, KEY)).isEmpty();
     assertThat(keyWarnings(way, null, null)).isEmpty();
   }

@@ -33,7 +33,7 @@ class DevicesTest {
     try (Device taken = Devices.open("auto")) {
       assertThat(taken.name()).isEqualTo(cuda().count() > 0 ? "cuda:0" : "cpu");
       assertThat(Devices.autoReason())
-          .startsWith("auto takes " + (cuda().count() > 0 ? "cuda:0" : "the CPU") + ": ")
+          .startsWith("auto selects " + (cuda().count() > 0 ? "cuda:0" : "the CPU") + ": ")
           .endsWith(cuda().reason());
     }
   }

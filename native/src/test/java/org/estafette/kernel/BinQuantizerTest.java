@@ -74,7 +74,7 @@ class BinQuantizerTest {
 
   /** For a normal distribution, one bit at best leaves 1 − 2/π of the energy, two bits 0.1175. */
   @Test
-  void theErrorShouldBeNearTheLeastPossible() {
+  void theErrorShouldBeNearTheMinimum() {
     float[] x = normal(1 << 16);
     double one = squares(encode(BinQuantizer.of(1), new float[x.length], x).error());
     double two = squares(encode(BinQuantizer.of(2), new float[x.length], x).error());
@@ -114,7 +114,7 @@ class BinQuantizerTest {
   }
 
   @Test
-  void wrongNumbersShouldBeRefused() {
+  void invalidArgumentsShouldBeRefused() {
     assertThatThrownBy(() -> BinQuantizer.of(3))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("bits=3 (expected 1 or 2)");

@@ -39,7 +39,7 @@ class BlockQuantizerTest {
   @ParameterizedTest
   @ValueSource(ints = {8, 4})
   void everyElementShouldBeOnItsBlocksGridAndLessThanAScaleAway(int bits) {
-    int most = (1 << bits - 1) - 1;
+    int maxLevel = (1 << bits - 1) - 1;
     for (int n : LENGTHS) {
       float[] x = normal(n);
       float[] q = quantized(bits, x, random.nextLong());
@@ -49,12 +49,12 @@ class BlockQuantizerTest {
         for (int i = from; i < to; i++) {
           max = Math.max(max, Math.abs(x[i]));
         }
-        double scale = Math.pow(2, Math.ceil(Math.log(max / most) / Math.log(2)));
+        double scale = Math.pow(2, Math.ceil(Math.log(max / maxLevel) / Math.log(2)));
         for (int i = from; i < to; i++) {
           assertThat(q[i] / scale)
               .as("seed %d, element %d", SEED, i)
               .isEqualTo(Math.rint(q[i] / scale));
-          assertThat(Math.abs(q[i])).isLessThanOrEqualTo((float) (most * scale));
+          assertThat(Math.abs(q[i])).isLessThanOrEqualTo((float) (maxLevel * scale));
           assertThat(Math.abs(q[i] - x[i])).isLessThan((float) scale);
         }
       }
@@ -73,7 +73,7 @@ class BlockQuantizerTest {
         sums[i] += q[i];
       }
     }
-    // Five standard deviations of a mean of this many, each of at most half a scale.
+    // Five standard errors of the mean; each sample's deviation is at most half a scale.
     double scale = bits == 8 ? 1.0 / 64 : 1.0 / 4;
     double allowed = 5 * scale / 2 / Math.sqrt(keys);
     for (int i = 0; i < x.length; i++) {

@@ -56,7 +56,7 @@ class TopKTest {
     return Numbers.read(x, length);
   }
 
-  /** The places of the k largest, the first ones among equals. */
+  /** The indices of the k largest elements; ties go to the lower index. */
   private static int[] largest(float[] x, int k) {
     return IntStream.range(0, x.length)
         .boxed()
@@ -154,7 +154,7 @@ class TopKTest {
   }
 
   @Test
-  void aThirtySecondShouldTakeAHundredAndTwentiethOfTheBytes() {
+  void keepingOneIn32ShouldCompress120Fold() {
     int n = 1 << 18;
     int bytes = encode(new TopK(4096, 128, Levels.MEANS), new float[n], normal(n)).bytes().length;
     assertThat(4.0 * n / bytes).isBetween(115.0, 125.0);

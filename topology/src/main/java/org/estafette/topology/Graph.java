@@ -189,14 +189,14 @@ public final class Graph {
   /** The node of minimum eccentricity, the smallest on ties: a good root. */
   public int centre() {
     int best = 0;
-    int least = Integer.MAX_VALUE;
+    int minEccentricity = Integer.MAX_VALUE;
     for (int i = 0; i < size(); i++) {
       int farthest = 0;
       for (int d : distancesFrom(i)) {
         farthest = Math.max(farthest, d);
       }
-      if (farthest < least) {
-        least = farthest;
+      if (farthest < minEccentricity) {
+        minEccentricity = farthest;
         best = i;
       }
     }

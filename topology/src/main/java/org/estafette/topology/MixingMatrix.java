@@ -62,7 +62,7 @@ public final class MixingMatrix {
               + weight
               + " (expected 0 < weight ≤ 1/"
               + graph.maxDegree()
-              + ", the largest degree, else a node's own weight is negative)");
+              + ", one over the largest degree; otherwise a node's own weight is negative)");
     }
     return symmetric(graph, (i, j) -> weight);
   }

@@ -24,7 +24,8 @@ final class RandomGraphs {
               + n
               + ", degree="
               + degree
-              + " (expected 2 ≤ degree < n with n × degree even, else no connected graph exists)");
+              + " (expected 2 ≤ degree < n with n × degree even; otherwise no connected graph"
+              + " exists)");
     }
     SplittableRandom random = new SplittableRandom(seed);
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

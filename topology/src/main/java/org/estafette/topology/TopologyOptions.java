@@ -9,7 +9,7 @@ import java.util.List;
  * @param degree of random-regular, neighbours of each node
  * @param probability of an edge in erdos-renyi; 0 means 2 ln n / n, which is nearly always
  *     connected
- * @param rows of the torus; 0 means the most square form
+ * @param rows of the torus; 0 means as close to square as possible
  * @param root of the spanning tree of social-tree
  * @param edges of the kind "edges"
  */

@@ -27,7 +27,11 @@ public final class TreeRepair {
     int[] orphans = tree.children(dead);
     if (tree.size() == 1) {
       throw new IllegalArgumentException(
-          "node " + dead + " is the last of the tree of epoch " + tree.epoch() + " (expected 2)");
+          "node "
+              + dead
+              + " is the only node in the tree of epoch "
+              + tree.epoch()
+              + " (expected at least 2 nodes)");
     }
     int grandparent = tree.parent(dead);
     Map<Integer, Integer> parents = new TreeMap<>(tree.parents());
@@ -69,9 +73,9 @@ public final class TreeRepair {
       throw new IllegalArgumentException(
           "node="
               + node
-              + " is in the tree of epoch "
+              + " is already in the tree of epoch "
               + tree.epoch()
-              + " already (expected none of "
+              + " (expected none of "
               + Arrays.toString(tree.nodes())
               + "; remove it first if it rejoined)");
     }

@@ -46,12 +46,15 @@ final class MixingMatrixTest {
                 new DirectedEdge(2, 0),
                 new DirectedEdge(3, 0)));
     double third = 1.0 / 3;
-    assertThat(MixingMatrix.columnStochastic(graph)).isEqualTo(MixingMatrix.of(4, new double[] {
-0.5, 0, 0.5, 0.5, // to node 0
-0.5, third, 0, 0, // to node 1
-0, third, 0.5, 0, // to node 2
-0, third, 0, 0.5 // to node 3
-}));
+    double[][] expected = {
+      {0.5, 0, 0.5, 0.5}, {0.5, third, 0, 0}, {0, third, 0.5, 0}, {0, third, 0, 0.5}
+    };
+    MixingMatrix shares = MixingMatrix.columnStochastic(graph);
+    for (int i = 0; i < 4; i++) {
+      for (int j = 0; j < 4; j++) {
+        assertThat(shares.weight(i, j)).as("W[%d][%d]", i, j).isEqualTo(expected[i][j]);
+      }
+    }
     assertThat(graph.stronglyConnected()).isTrue();
     assertThat(
             DirectedGraph.of(3, List.of(new DirectedEdge(0, 1), new DirectedEdge(1, 2)))

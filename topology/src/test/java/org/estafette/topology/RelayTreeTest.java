@@ -59,7 +59,7 @@ final class RelayTreeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void shouldDelayAsARelayOfMessagesDoes(long seed) {
+  void shouldMatchTheDelaysOfASimulatedRelay(long seed) {
     int n = 2 + (int) seed * 2;
     RelayTree tree = RelayTree.of(RandomCases.tree(n, seed), (int) seed % n);
     for (RelayTiming timing : RelayTiming.values()) {
@@ -84,7 +84,7 @@ final class RelayTreeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {21, 22, 23, 24, 25})
-  void shouldMeasureAsTheGraphDoes(long seed) {
+  void shouldHaveTheSameDistancesAsItsGraph(long seed) {
     Graph graph = RandomCases.tree(17, seed);
     RelayTree tree = RelayTree.of(graph, 3);
     assertThat(tree.graph()).isEqualTo(graph);

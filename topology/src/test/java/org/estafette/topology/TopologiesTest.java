@@ -18,11 +18,13 @@ final class TopologiesTest {
   }
 
   private static Graph regular(int n, int degree, long seed) {
-    return Topologies.named("random-regular", n, new TopologyOptions(seed, degree, 0, 0, 0, List.of()));
+    return Topologies.named(
+        "random-regular", n, new TopologyOptions(seed, degree, 0, 0, 0, List.of()));
   }
 
   private static Graph erdosRenyi(int n, double probability, long seed) {
-    return Topologies.named("erdos-renyi", n, new TopologyOptions(seed, 0, probability, 0, 0, List.of()));
+    return Topologies.named(
+        "erdos-renyi", n, new TopologyOptions(seed, 0, probability, 0, 0, List.of()));
   }
 
   @ParameterizedTest
@@ -54,8 +56,7 @@ final class TopologiesTest {
   void shouldSayWhichSizesAKindHas() {
     assertThatThrownBy(() -> named("hypercube", 12)).hasMessageContaining("8 or 16");
     assertThatThrownBy(() -> named("torus", 7)).hasMessageContaining("rows × columns = n");
-    assertThatThrownBy(() -> torus(12, 5))
-        .hasMessageContaining("rows=5");
+    assertThatThrownBy(() -> torus(12, 5)).hasMessageContaining("rows=5");
     assertThatThrownBy(() -> named("social", 16)).hasMessageContaining("expected 32");
     assertThatThrownBy(() -> named("ring", 0)).hasMessageContaining("n=0");
   }
@@ -63,8 +64,7 @@ final class TopologiesTest {
   @Test
   void shouldDefaultToTheMostSquareTorus() {
     assertThat(named("torus", 12).neighbours(0)).containsExactly(1, 3, 4, 8);
-    assertThat(torus(12, 4).neighbours(0))
-        .containsExactly(1, 2, 3, 9);
+    assertThat(torus(12, 4).neighbours(0)).containsExactly(1, 2, 3, 9);
   }
 
   @ParameterizedTest
@@ -79,14 +79,12 @@ final class TopologiesTest {
     Graph any = erdosRenyi(40, 0.15, seed);
     assertThat(any).isEqualTo(erdosRenyi(40, 0.15, seed));
     assertThat(any.connected()).isTrue();
-    assertThat(regular)
-        .isNotEqualTo(regular(33, 4, seed + 1));
+    assertThat(regular).isNotEqualTo(regular(33, 4, seed + 1));
   }
 
   @Test
   void shouldReachTheDensestAndTheSparsestRegularGraph() {
-    assertThat(regular(6, 5, 1))
-        .isEqualTo(named("complete", 6));
+    assertThat(regular(6, 5, 1)).isEqualTo(named("complete", 6));
     Graph ring = regular(9, 2, 1);
     assertThat(ring.connected()).isTrue();
     assertThat(ring.maxDegree()).isEqualTo(2);
@@ -95,8 +93,7 @@ final class TopologiesTest {
   @Test
   void shouldRefuseImpossibleRandomGraphs() {
     assertThatThrownBy(() -> named("random-regular", 7)).hasMessageContaining("n × degree even");
-    assertThatThrownBy(() -> regular(4, 4, 1))
-        .hasMessageContaining("degree < n");
+    assertThatThrownBy(() -> regular(4, 4, 1)).hasMessageContaining("degree < n");
     assertThatThrownBy(() -> erdosRenyi(50, 0.001, 1))
         .hasMessageContaining("no connected graph")
         .hasMessageContaining("ln n / n");
@@ -143,7 +140,8 @@ final class TopologiesTest {
   @Test
   void shouldUseEveryOffsetInTurn() {
     TimeVaryingExponential graph = new TimeVaryingExponential(8);
-assertThat(List.of(graph.offset(0), graph.offset(1), graph.offset(2), graph.offset(3))).containsExactly(1, 2, 4, 1);
+    assertThat(List.of(graph.offset(0), graph.offset(1), graph.offset(2), graph.offset(3)))
+        .containsExactly(1, 2, 4, 1);
     assertThatThrownBy(() -> new TimeVaryingExponential(12)).hasMessageContaining("power of two");
   }
 }

@@ -46,14 +46,14 @@ final class TreeRepairTest {
     assertThat(TreeRepair.attach(joined, 11).parent(11)).isEqualTo(2);
     assertThat(TreeRepair.attach(full, 10, 0).children(0)).containsExactly(1, 2, 3, 10);
     assertThatThrownBy(() -> TreeRepair.attach(full, 2))
-        .hasMessageContaining("node=2 is in the tree of epoch 0 already");
+        .hasMessageContaining("node=2 is already in the tree of epoch 0");
   }
 
   @Test
   void shouldKeepOneNodeAtLeast() {
     RelayTree last = TreeRepair.remove(tree("chain", 2, 0), 0);
     assertThat(last.nodes()).containsExactly(1);
-    assertThatThrownBy(() -> TreeRepair.remove(last, 1)).hasMessageContaining("last");
+    assertThatThrownBy(() -> TreeRepair.remove(last, 1)).hasMessageContaining("is the only node");
   }
 
   @ParameterizedTest

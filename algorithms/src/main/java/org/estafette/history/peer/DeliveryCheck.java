@@ -153,8 +153,8 @@ final class DeliveryCheck implements PeerHistoryCheck {
 
   private void end(MessageId messageId, WorkerIncarnation by, double at) {
     Copies c = copies.get(messageId);
-    List<MessageId> there = waiting.get(by);
-    if (c == null || there == null || !there.remove(messageId)) {
+    List<MessageId> queue = waiting.get(by);
+    if (c == null || queue == null || !queue.remove(messageId)) {
       findings.report(
           Guarantee.APPLIED_ONLY_WHAT_CAME,
           at,
@@ -195,7 +195,7 @@ final class DeliveryCheck implements PeerHistoryCheck {
                 f.messageId()
                     + (s.conflatable()
                         ? " was superseded, but nothing newer has arrived"
-                        : " is a share and was superseded (expected it to count)"));
+                        : " is a share and was superseded (expected it to be added)"));
       }
       case Ending.HEARD ->
           findings.check(

@@ -11,12 +11,15 @@ import org.estafette.memory.FlatVector;
 
 /** A check of a history, which is given each event once, in order. */
 interface PeerHistoryCheck {
-  /** Most violations reported per guarantee: one wrong sum breaks all that depend on it. */
+  /**
+   * Maximum number of violations reported per guarantee: one wrong sum breaks all that depend on
+   * it.
+   */
   int MAX_VIOLATIONS = 10;
 
   void accept(PeerHistoryEvent event);
 
-  /** The history is over. */
+  /** Called after the last event. */
   default void end() {}
 
   /** The violations found, and how much was checked. */

@@ -16,20 +16,20 @@ public sealed interface PeerHistoryEvent {
   /** The time of the event. */
   double at();
 
-  /** What happens to one message. */
+  /** An event that concerns one message. */
   sealed interface OfMessage extends PeerHistoryEvent {
     /** The message concerned. */
     MessageId messageId();
   }
 
-  /** What a worker does. */
+  /** An event that concerns one worker. */
   sealed interface OfWorker extends PeerHistoryEvent {
     /** The worker and its incarnation. */
     WorkerIncarnation who();
   }
 
   /**
-   * A worker handed it to the channel.
+   * A worker passed the message to the channel.
    *
    * @param conflatable whether a newer one may supersede it
    */
@@ -47,21 +47,21 @@ public sealed interface PeerHistoryEvent {
     }
   }
 
-  /** The network duplicated it. */
+  /** The network duplicated the message. */
   record Duplicated(double at, MessageId messageId) implements OfMessage {}
 
-  /** It will not arrive. */
+  /** The message was lost. */
   record Lost(double at, MessageId messageId, String why) implements OfMessage {}
 
-  /** It has reached a worker's mailbox. */
+  /** The message reached a worker's mailbox. */
   record Received(double at, MessageId messageId, WorkerIncarnation by, long digest)
       implements OfMessage {}
 
-  /** Its recipient refused it. */
+  /** The recipient refused the message. */
   record Refused(double at, MessageId messageId, WorkerIncarnation by, Refusal reason)
       implements OfMessage {}
 
-  /** It was neither refused nor lost. */
+  /** The recipient has finished with a message that was neither refused nor lost. */
   record Ended(double at, MessageId messageId, WorkerIncarnation by, Ending ending)
       implements OfMessage {}
 

@@ -16,7 +16,7 @@ final class PushSumMassCheck implements PeerHistoryCheck {
   private final Invariant.PushSum invariant;
   private final Map<WorkerIncarnation, Account> accounts = new HashMap<>();
 
-  /** A worker's mass, and what went over its edges in this epoch. */
+  /** A worker's mass, and the mass sent over its edges in this epoch. */
   private static final class Account {
     final FlatVector x;
     double weight = 1;

@@ -23,7 +23,9 @@ final class RelaySumCheck implements PeerHistoryCheck {
   private final Contributions halfSteps = new Contributions();
   private final Map<WorkerIncarnation, Worker> workers = new HashMap<>();
 
-  /** What a worker holds of each part and neighbour, and what it needs to average. */
+  /**
+   * The messages that a worker holds per part and neighbour, and the other inputs of its average.
+   */
   private static final class Worker {
     PeerHistoryEvent.@Nullable Wired graph;
     final Map<Integer, Map<PeerId, Held>> held = new TreeMap<>();
@@ -127,7 +129,7 @@ final class RelaySumCheck implements PeerHistoryCheck {
                 + names
                 + (duplicates.isEmpty()
                     ? ")"
-                    : ", of which the slots " + duplicates + " occur twice)"));
+                    : ", in which slots " + duplicates + " occur twice)"));
   }
 
   private void averaged(PeerHistoryEvent.Averaged f, Worker w) {
@@ -148,7 +150,7 @@ final class RelaySumCheck implements PeerHistoryCheck {
           duplicates.isEmpty(),
           Guarantee.COUNTED_ONCE,
           f.at(),
-          () -> f.who() + "'s average has the slots " + duplicates + " twice: " + names);
+          () -> f.who() + "'s average includes slots " + duplicates + " twice: " + names);
       findings.check(
           f.at() < stableFrom || names.size() == graph.around().workers(),
           Guarantee.ALL_COUNTED,
@@ -167,13 +169,13 @@ final class RelaySumCheck implements PeerHistoryCheck {
       }
     }
     w.before = f.x();
-    double least = mass;
+    double expectedMass = mass;
     boolean counted =
         findings.check(
-            f.mass() == least,
+            f.mass() == expectedMass,
             Guarantee.COUNTED_ONCE,
             f.at(),
-            () -> f.who() + "'s average includes " + f.mass() + " (expected " + least + ")");
+            () -> f.who() + "'s average includes " + f.mass() + " (expected " + expectedMass + ")");
     if (counted) {
       findings.checkClose(
           f.x(),

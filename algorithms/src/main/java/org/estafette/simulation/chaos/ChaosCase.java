@@ -34,14 +34,14 @@ import org.estafette.memory.Precision;
 /**
  * A small run with a server, whose settings and faults are all derived from a seed.
  *
- * @param seed names the case
- * @param workers how many
+ * @param seed identifies the case
+ * @param workers number of workers
  * @param synchronous whether the server closes rounds
  * @param timeout seconds after which a worker retransmits
  * @param grace window of an asynchronous server
  * @param secondsPerUpdate time that the server takes for an update
  * @param saveEvery seconds between two saved states
- * @param faults what goes wrong
+ * @param faults the faults to inject
  * @param overlap whether workers keep training while their pushes are in flight
  * @param codec codec of pushes and answers, with error feedback; empty for none
  */

@@ -33,9 +33,9 @@ import org.estafette.simulation.StepTime;
 import org.estafette.simulation.WorkerSetup;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a case and gives its verdict. The same seed gives the same verdict. */
+/** Runs a case and checks its history. The same seed gives the same verdict. */
 public final class ChaosRun {
-  /** A run that has not ended by this virtual second hangs. */
+  /** A run that has not ended by this virtual second is considered hung. */
   private static final double HORIZON = 20_000;
 
   /** Seconds after the end of a run by which no message is in flight any more. */
@@ -61,24 +61,24 @@ public final class ChaosRun {
 
   /** Memory that outlives simulated workers. */
   private static final class InProcessMemory implements PersistentMemory {
-    private @Nullable MemorySegment left;
-    private @Nullable MemorySegment made;
+    private @Nullable MemorySegment published;
+    private @Nullable MemorySegment allocated;
 
     @Override
     public @Nullable MemorySegment previous() {
-      return left;
+      return published;
     }
 
     @Override
     public MemorySegment allocate(long bytes) {
       MemorySegment memory = Float32Vector.allocate(bytes / Float.BYTES).segment();
-      made = memory;
+      allocated = memory;
       return memory;
     }
 
     @Override
     public void publish() {
-      left = made;
+      published = allocated;
     }
   }
 
@@ -106,7 +106,7 @@ public final class ChaosRun {
       simulator.run(
           Math.max(simulator.now(), ChaosCase.FAULTY_SECONDS) + DRAIN_SECONDS, () -> false);
       last = servers.getLast();
-      // All pushes have arrived or never will: nothing is in flight.
+      // Every push has arrived or was lost, so none is in flight.
       violations.addAll(HistoryChecker.check(history, !run.synchronous(), List.of()));
       Violation replay =
           Replay.compare(
@@ -129,7 +129,7 @@ public final class ChaosRun {
         wasted,
         loss(last),
         Map.of(),
-        Verdict.with(violations, pool));
+        Verdict.withLeaks(violations, pool));
   }
 
   private ServerSimulator simulator() {

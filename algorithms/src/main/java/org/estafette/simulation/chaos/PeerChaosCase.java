@@ -23,9 +23,9 @@ import org.estafette.simulation.SimulationPlan;
  * A small run without a server, whose method, graph, settings and faults are all derived from a
  * seed.
  *
- * @param seed names the case
+ * @param seed identifies the case
  * @param kind which method, at which pace
- * @param graph who exchanges with whom
+ * @param graph the communication graph
  * @param request the workers' rounds, timeout and method options
  * @param network links, losses, joins, faults
  */
@@ -94,7 +94,7 @@ record PeerChaosCase(
     return who.isServer() ? PeerId.worker((other.slot() + 1) % n) : who;
   }
 
-  /** The same run in which nothing goes wrong and nobody joins later. */
+  /** The same run without faults or late joins. */
   PeerChaosCase withoutFaults() {
     return new PeerChaosCase(
         seed,

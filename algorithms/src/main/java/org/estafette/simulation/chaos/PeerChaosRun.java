@@ -27,8 +27,8 @@ import org.estafette.simulation.StepTime;
 import org.estafette.simulation.WorkerSetup;
 
 /**
- * Runs a case without a server and gives its verdict. The same seed gives the same verdict, bit for
- * bit.
+ * Runs a case without a server and checks its history. The same seed gives the same verdict, bit
+ * for bit.
  */
 public final class PeerChaosRun {
   private static final double HORIZON = 20_000;
@@ -137,7 +137,7 @@ public final class PeerChaosRun {
         0,
         loss,
         result.checks(),
-        Verdict.with(result.violations(), pool));
+        Verdict.withLeaks(result.violations(), pool));
   }
 
   private WorkerSetup<Peer> worker(int slot, int incarnation) {

@@ -29,10 +29,10 @@ import org.estafette.topology.advice.GraphRequirements;
  * A method without a server, with the settings under which it is tested with random faults.
  *
  * @param name for display
- * @param provider makes its workers
- * @param pace one of the method's
+ * @param provider creates its workers
+ * @param pace one of the paces that the method supports
  * @param options of the method
- * @param graphs those that it runs on
+ * @param graphs the graphs that it runs on
  * @param invariant what it maintains across all workers despite faults
  */
 record PeerScenario(
@@ -51,7 +51,7 @@ record PeerScenario(
    */
   static final List<PeerScenario> ALL = all();
 
-  /** A graph over n workers, drawn by the key. */
+  /** A random graph over n workers, determined by the key. */
   @FunctionalInterface
   interface Graphs {
     GraphView over(int n, long key, PeerProvider.Request request);
@@ -166,7 +166,7 @@ record PeerScenario(
     List<String> kinds =
         switch (provider.graphNeeds()) {
           case GraphRequirements.Tree tree -> TREES;
-          // Only a complete graph is sure to meet this requirement after losses too.
+          // Only a complete graph is certain to still meet this requirement after losses.
           case GraphRequirements.Averaging a when a.above() > -1 -> List.of("complete");
           default -> GRAPHS;
         };

@@ -19,7 +19,7 @@ import org.estafette.memory.VectorPool;
  * @param done pushes applied, including those that a restart undid; without a server, rounds that
  *     workers finished
  * @param refused pushes or messages refused, by reason
- * @param wasted local steps that overlapping workers began and gave up
+ * @param wasted local steps that overlapping workers started and abandoned
  * @param loss final loss, averaged over all functions
  * @param checks number of checks of each guarantee; only without a server
  * @param violations violated guarantees; empty if all is well
@@ -42,7 +42,7 @@ public record Verdict(
   }
 
   /** Adds a violation if the run has not returned all its vectors. */
-  static List<Violation> with(List<Violation> violations, VectorPool pool) {
+  static List<Violation> withLeaks(List<Violation> violations, VectorPool pool) {
     List<Violation> all = new ArrayList<>(violations);
     if (pool.outstanding() != 0) {
       all.add(

@@ -84,8 +84,8 @@ public final class DiagonalQuadratics implements ReferenceTrainer.Objective {
 
   /** The relative suboptimality of the mean function: (f(x) − f*)/(f(0) − f*). */
   public double excess(Float64Vector x) {
-    double left = 0;
-    double whole = 0;
+    double remaining = 0;
+    double initial = 0;
     for (int i = 0; i < dimension(); i++) {
       double sum = 0;
       double weighted = 0;
@@ -94,9 +94,9 @@ public final class DiagonalQuadratics implements ReferenceTrainer.Objective {
         weighted += curvature[k][i] * centre[k][i];
       }
       double optimum = weighted / sum;
-      left += sum * (x.get(i) - optimum) * (x.get(i) - optimum);
-      whole += sum * optimum * optimum;
+      remaining += sum * (x.get(i) - optimum) * (x.get(i) - optimum);
+      initial += sum * optimum * optimum;
     }
-    return left / whole;
+    return remaining / initial;
   }
 }

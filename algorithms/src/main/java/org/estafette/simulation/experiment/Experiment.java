@@ -11,7 +11,7 @@ public interface Experiment {
   /**
    * Runs it.
    *
-   * @param effort how much of it
+   * @param effort full or quick form, and the seed
    * @param progress receives occasional progress lines
    */
   ExperimentResult run(Effort effort, Progress progress);
@@ -33,7 +33,7 @@ public interface Experiment {
     /** Discards them. */
     Progress SILENT = line -> {};
 
-    /** One line. */
+    /** Reports one line of progress. */
     void line(String line);
   }
 }

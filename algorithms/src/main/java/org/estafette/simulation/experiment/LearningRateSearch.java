@@ -10,12 +10,12 @@ import org.estafette.simulation.quadratic.RandomQuadratics;
  * The result of a grid search for the learning rate that reaches a target error fastest.
  *
  * @param rounds after which the error stays below the target; {@link #NEVER} if no rate reached it
- * @param rate the learning rate that did; NaN if none did
+ * @param rate the best learning rate; NaN if none reached the target
  */
 record LearningRateSearch(int rounds, double rate) {
   static final int NEVER = -1;
 
-  /** Rounds for which the error must stay below. */
+  /** Rounds for which the error must stay below the target. */
   static final int STABLE_ROUNDS = 200;
 
   /** 2^(k/4) for k = −44 … 8, as in the reference sweep: from 0.0005 to 4. */
@@ -37,9 +37,10 @@ record LearningRateSearch(int rounds, double rate) {
   }
 
   /**
-   * Tries the grid from the largest rate down, giving a rate up as soon as it cannot win.
+   * Tries the grid from the largest rate down, abandoning a rate as soon as it cannot beat the best
+   * one.
    *
-   * @param target error below which the mean of the workers is to stay
+   * @param target error below which the workers' mean must stay
    * @param limit maximum rounds of a run
    */
   static LearningRateSearch of(

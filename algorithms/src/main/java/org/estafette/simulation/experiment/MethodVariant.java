@@ -32,8 +32,8 @@ import org.estafette.topology.TopologyOptions;
 /**
  * A method on a graph, in rounds, on tasks of ten parameters.
  *
- * @param name of both
- * @param graph who exchanges with whom
+ * @param name display name of method and graph
+ * @param graph the communication graph
  * @param correction κ: how much slower than SGD the method moves at the same learning rate; 1
  *     except for relayed models
  * @param methods creates one instance of the method per worker
@@ -70,7 +70,7 @@ record MethodVariant(
         Float64Vector.zeros(LENGTH));
   }
 
-  /** A run of any local work. */
+  /** A run with arbitrary local work. */
   LockStep lockStep(LockStep.Work work, MessageLoss losses, FlatVector start) {
     return new LockStep(methods.get(), graph, PeerPlan.Pace.SYNCHRONOUS, work, losses, start);
   }
@@ -116,7 +116,7 @@ record MethodVariant(
         gossip("hypercube", n));
   }
 
-  /** What is compared under lost messages. */
+  /** The variants compared under message loss. */
   static List<MethodVariant> losing(int n) {
     return List.of(
         relayed(HOLD, "chain", n, Fill.HOLD),

@@ -26,8 +26,8 @@ import org.estafette.simulation.quadratic.RandomQuadratics;
  * constant rate, from x = 0.
  *
  * @param task provides one function per slot
- * @param graph who exchanges with whom
- * @param plan rounds and waiting
+ * @param graph the communication graph
+ * @param plan number of rounds and timeouts
  * @param rate learning rate
  * @param secondsPerStep of each slot
  */
@@ -49,12 +49,12 @@ record QuadraticPeers(
     return simulator(
         simulation,
         (incarnation, x) -> {
-          PeerMethod made = method.make(x.length(), Precision.FLOAT64);
-          UpdateQueue mailbox = made.delivery(plan.pace()).newMailbox(256);
+          PeerMethod instance = method.make(x.length(), Precision.FLOAT64);
+          UpdateQueue mailbox = instance.delivery(plan.pace()).newMailbox(256);
           Peer peer =
               incarnation == 1
-                  ? PeerWorker.starting(plan, graph, made, x)
-                  : PeerWorker.joining(plan, graph, made, x);
+                  ? PeerWorker.starting(plan, graph, instance, x)
+                  : PeerWorker.joining(plan, graph, instance, x);
           return new Worker(peer, mailbox);
         });
   }

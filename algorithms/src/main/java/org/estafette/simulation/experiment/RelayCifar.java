@@ -113,7 +113,7 @@ public final class RelayCifar implements Experiment {
    * The experiment on these images.
    *
    * @param device trains
-   * @param source what the images are, in words
+   * @param source description of the images
    */
   public RelayCifar(Device device, ImageSource images, String source) {
     this.device = device;
@@ -137,8 +137,8 @@ public final class RelayCifar implements Experiment {
 
   @Override
   public String about() {
-    return "A ConvNet on images dealt unevenly to 16 workers: with few classes a worker RelaySGD"
-        + " keeps its accuracy, DP-SGD does not.";
+    return "A ConvNet on non-IID images across 16 workers: with few classes per worker, RelaySGD"
+        + " keeps its accuracy and DP-SGD does not.";
   }
 
   @Override
@@ -161,7 +161,7 @@ public final class RelayCifar implements Experiment {
     return new ExperimentResult(claims(all), List.of(table(all, size)), List.of(figure(all)));
   }
 
-  /** What is compared on images. */
+  /** The variants compared on images. */
   private static List<Variant> compared(int n) {
     Graph tree = MethodVariant.topology("binary-tree", n);
     GraphView ring = MethodVariant.gossiping(MethodVariant.topology("ring", n));
@@ -279,12 +279,12 @@ public final class RelayCifar implements Experiment {
     double learnt = of(all, RELAY, 1).mean();
     return List.of(
         new Claim(
-            "at α = 0.01 RelaySGD loses less than half of the accuracy that DP-SGD loses against α"
-                + " = 1",
+            "at α = 0.01 RelaySGD loses less than half of the accuracy that DP-SGD loses relative"
+                + " to α = 1",
             text("%.1f points against %.1f", relay, gossip),
             relay < 0.5 * gossip),
         new Claim(
-            "both learn where the data are alike: at α = 1 far above chance",
+            "both learn on near-IID data: far above chance at α = 1",
             text("RelaySGD %.1f %%, DP-SGD %.1f %%", learnt, of(all, GOSSIP, 1).mean()),
             learnt > 2 * chance && of(all, GOSSIP, 1).mean() > 2 * chance));
   }

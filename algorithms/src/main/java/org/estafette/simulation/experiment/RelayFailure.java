@@ -51,8 +51,8 @@ public final class RelayFailure implements Experiment {
 
   @Override
   public String about() {
-    return "An inner worker of a relay tree dies: repaired, the survivors agree on their own"
-        + " optimum; without repair the parts stay apart for ever.";
+    return "An inner worker of a relay tree dies: with repair, the survivors converge to their own"
+        + " optimum; without it, the subtrees never agree.";
   }
 
   @Override
@@ -138,19 +138,19 @@ public final class RelayFailure implements Experiment {
             text("error %.1e", repaired.errorAfterRepair()),
             repaired.errorAfterRepair() < 1e-6),
         new Claim(
-            "repaired: in the end they are there, together (error and Ξ² below 1e-15)",
+            "repaired: the survivors reach consensus at their optimum (error and Ξ² below 1e-15)",
             text("error %.1e, Ξ² %.1e", repaired.finalError(), repaired.finalDistance()),
             repaired.finalError() < 1e-15 && repaired.finalDistance() < 1e-15),
         new Claim(
-            "replaced: all sixteen end at the optimum of all (error and Ξ² below 1e-15)",
+            "replaced: all sixteen end at the global optimum (error and Ξ² below 1e-15)",
             text("error %.1e, Ξ² %.1e", replaced.finalError(), replaced.finalDistance()),
             replaced.finalError() < 1e-15 && replaced.finalDistance() < 1e-15),
         new Claim(
-            "without repair the parts stay apart: Ξ² above 0.01 at ζ² = 1",
+            "without repair the subtrees do not agree: Ξ² above 0.01 at ζ² = 1",
             text("Ξ² %.2f", alone.finalDistance()),
             alone.finalDistance() > 0.01),
         new Claim(
-            "RelaySGD/Grad never regains consensus, although repaired: Ξ² above 1e-8",
+            "RelaySGD/Grad never regains consensus, even with repair: Ξ² above 1e-8",
             text("Ξ² %.1e", gradients.finalDistance()),
             gradients.finalDistance() > 1e-8));
   }
@@ -173,14 +173,14 @@ public final class RelayFailure implements Experiment {
   private static List<Figure> figures(List<Measurement> all) {
     return List.of(
         new Figure(
-            "Error against the optimum of those who are there in the end",
+            "Error relative to the optimum of the final workers",
             "virtual seconds",
             "f(x̄) − f*",
             false,
             true,
             all.stream().map(Measurement::error).toList()),
         new Figure(
-            "How far the workers are apart",
+            "Consensus distance",
             "virtual seconds",
             "Ξ²",
             false,

@@ -124,12 +124,12 @@ public final class RelayLoss implements Experiment {
     double together = Math.sqrt(of(levels, MethodVariant.HOLD, 0.1).distance2());
     claims.add(
         new Claim(
-            "9. 10 % lost: RelaySGD/Grad leaves its workers apart, 5 times farther than hold does",
+            "9. 10 % lost: RelaySGD/Grad leaves its workers 5 times farther apart than hold does",
             text("root mean square distance %.2f against %.2f", apart, together),
             apart >= 5 * together));
   }
 
-  /** Without noise hold still gets to the optimum. */
+  /** Without noise, hold still reaches the optimum. */
   private static void exact(Effort effort, Progress progress, List<Claim> claims) {
     RandomQuadratics task = QuadraticsSpec.paper(N, 1, effort.seed()).generate();
     MethodVariant hold =
@@ -141,7 +141,7 @@ public final class RelayLoss implements Experiment {
     progress.line(text("hold without noise, 30 %% lost: %.1e", level.error()));
     claims.add(
         new Claim(
-            "9. without noise hold converges to 1e-15 even where 30 % of the messages are lost",
+            "9. without noise hold converges to 1e-15 even if 30 % of the messages are lost",
             text("error %.1e after 1000 rounds", level.error()), level.error() < 1e-15));
   }
 

@@ -47,8 +47,8 @@ public final class RelayNeighbours implements Experiment {
 
   @Override
   public String about() {
-    return "Effective neighbours, not the spectral gap, tell which learning rate a graph allows and"
-        + " how fast it learns.";
+    return "Effective neighbours, not the spectral gap, predict which learning rate a graph allows"
+        + " and how fast it learns.";
   }
 
   @Override
@@ -158,13 +158,15 @@ public final class RelayNeighbours implements Experiment {
     double byGap = rankCorrelation(column(rows, Row::gap), measured);
     claims.add(
         new Claim(
-            "the graphs' order by effective neighbours is that by measured speed (rank correlation"
+            "effective neighbours rank the graphs as their measured speed does (rank correlation"
                 + " at least 0.9)",
             text("%.3f", byNeighbours),
             byNeighbours >= 0.9));
     claims.add(
         new Claim(
-            "the order by spectral gap is less so", text("%.3f", byGap), byGap < byNeighbours));
+            "the spectral gap ranks them less accurately",
+            text("%.3f", byGap),
+            byGap < byNeighbours));
     double steps = rankCorrelation(column(rows, Row::neighbours), column(rows, Row::step));
     claims.add(
         new Claim(
@@ -200,7 +202,7 @@ public final class RelayNeighbours implements Experiment {
     return rows.stream().mapToDouble(value).toArray();
   }
 
-  /** Spearman's, ties by mean rank. */
+  /** Spearman's rank correlation; ties get their mean rank. */
   static double rankCorrelation(double[] a, double[] b) {
     double[] x = ranks(a);
     double[] y = ranks(b);
@@ -230,7 +232,9 @@ public final class RelayNeighbours implements Experiment {
   private static Table table(List<Row> rows) {
     return new Table(
         "neighbours",
-        text("D-SGD from noise alone, n=%d, d=%d: 1 − r is the factor of ‖x‖² a round", N, D),
+        text(
+            "D-SGD from noise alone, n=%d, d=%d: ‖x‖² shrinks by a factor of 1 − r per round",
+            N, D),
         List.of(
             "graph",
             "spectral gap",

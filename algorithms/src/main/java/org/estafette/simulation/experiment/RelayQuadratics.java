@@ -33,7 +33,7 @@ public final class RelayQuadratics implements Experiment {
   private static final int D2_WORKERS = 32;
   private static final int D2_ROUNDS = 3000;
 
-  /** Where ζ² = 0 is drawn. */
+  /** The position of ζ² = 0 on the logarithmic axis. */
   private static final double ZERO = 0.001;
 
   private static final String CHAIN = "RelaySGD chain";
@@ -64,15 +64,15 @@ public final class RelayQuadratics implements Experiment {
       return Objects.requireNonNull(of(n).get(method));
     }
 
-    /** (most − fewest)/fewest over ζ². */
+    /** (max − min)/min of the rounds over ζ². */
     double variation(int n, String method) {
-      int most = 0;
-      int fewest = Integer.MAX_VALUE;
+      int max = 0;
+      int min = Integer.MAX_VALUE;
       for (LearningRateSearch t : of(n, method).values()) {
-        most = Math.max(most, t.atLeast(LIMIT));
-        fewest = Math.min(fewest, t.atLeast(LIMIT));
+        max = Math.max(max, t.atLeast(LIMIT));
+        min = Math.min(min, t.atLeast(LIMIT));
       }
-      return (most - fewest) / (double) fewest;
+      return (max - min) / (double) min;
     }
   }
 
@@ -258,7 +258,7 @@ public final class RelayQuadratics implements Experiment {
       List<Table> tables,
       List<Figure> figures) {
     RandomQuadratics little = QuadraticsSpec.paper(n, 1, effort.seed()).generate();
-    RandomQuadratics much = QuadraticsSpec.paper(n, 10, effort.seed()).generate();
+    RandomQuadratics heterogeneous = QuadraticsSpec.paper(n, 10, effort.seed()).generate();
     List<List<Object>> rows = new ArrayList<>();
     List<Series> series = new ArrayList<>();
     double worst = 0;
@@ -268,7 +268,7 @@ public final class RelayQuadratics implements Experiment {
       for (int r = 0; r < PLATEAU_RATES.length; r++) {
         at[r] = error(c, little, PLATEAU_RATES[r]);
       }
-      double ratio = error(c, much, PLATEAU_RATES[0]) / at[0];
+      double ratio = error(c, heterogeneous, PLATEAU_RATES[0]) / at[0];
       worst = Math.max(worst, Math.abs(ratio / 10 - 1));
       falls &= at[1] < at[0];
       rows.add(List.of(c.name(), at[0], at[1], ratio));
@@ -279,7 +279,7 @@ public final class RelayQuadratics implements Experiment {
     claims.add(
         new Claim(
             text(
-                "6. n=%d: DP-SGD's error at rate 0.1 stops in proportion to ζ² on every graph,"
+                "6. n=%d: DP-SGD's error at rate 0.1 plateaus in proportion to ζ² on every graph,"
                     + " within 5 %%",
                 n),
             text("ten times ζ²: at worst %.2f %% off ten times the error", 100 * worst),
@@ -289,21 +289,21 @@ public final class RelayQuadratics implements Experiment {
             text("6. n=%d: and falls with the learning rate", n),
             falls ? "lower at 0.05 than at 0.1 on every graph" : "not lower on every graph",
             falls));
-    double most = 0;
+    double max = 0;
     for (MethodVariant c : MethodVariant.relays(n)) {
       double rate = PLATEAU_RATES[0] * c.correction();
-      double left = error(c, much, rate);
-      most = Math.max(most, left);
+      double left = error(c, heterogeneous, rate);
+      max = Math.max(max, left);
       rows.add(List.of(c.name() + ", rate 0.1·κ", error(c, little, rate), Double.NaN, Double.NaN));
       series.add(curve(c, little, rate));
     }
     claims.add(
         new Claim(
             text(
-                "6. n=%d, ζ² = 10: RelaySGD does not stop: error below 1e-20 after %d rounds",
+                "6. n=%d, ζ² = 10: RelaySGD does not plateau: error below 1e-20 after %d rounds",
                 n, PLATEAU_ROUNDS),
-            text("%.1e", most),
-            most < 1e-20));
+            text("%.1e", max),
+            max < 1e-20));
     for (MethodVariant c : MethodVariant.gossips(n)) {
       series.add(curve(c, little, PLATEAU_RATES[0]));
     }
@@ -369,7 +369,7 @@ public final class RelayQuadratics implements Experiment {
       claims.add(
           new Claim(
               text(
-                  "7. n=%d, σ=%.1f: %s at 0.1·κ stops within %.2f times all-reduce at 0.1",
+                  "7. n=%d, σ=%.1f: %s at 0.1·κ plateaus within %.2f times all-reduce at 0.1",
                   n, SIGMA, c.name(), margins[i] + slack),
               text("%.3f times", ratio),
               ratio <= margins[i] + slack));
@@ -382,8 +382,8 @@ public final class RelayQuadratics implements Experiment {
     claims.add(
         new Claim(
             text(
-                "7. n=%d: the level is in proportion to σ²: four times at twice the noise, within 5"
-                    + " %%",
+                "7. n=%d: the plateau is proportional to σ²: four times as high at twice the noise,"
+                    + " within 5 %%",
                 n),
             text("%s: %.3f times", first.name(), growth),
             Math.abs(growth / 4 - 1) <= 0.05));

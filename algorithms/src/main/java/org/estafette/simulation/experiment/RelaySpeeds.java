@@ -44,8 +44,8 @@ public final class RelaySpeeds implements Experiment {
 
   @Override
   public String about() {
-    return "Workers of unequal speed that wait for nobody: asynchronous RelaySGD still finds the"
-        + " optimum, AD-PSGD settles where the fast ones pull it.";
+    return "Workers of unequal speed that never wait: asynchronous RelaySGD still finds the"
+        + " optimum, AD-PSGD is biased towards the fast workers.";
   }
 
   @Override
@@ -132,28 +132,28 @@ public final class RelaySpeeds implements Experiment {
 
   private static List<Claim> claims(List<Measurement> all) {
     double relay = Math.max(all.get(0).last(), all.get(2).last());
-    double little = all.get(1).last();
-    double much = all.get(3).last();
+    double lowZeta = all.get(1).last();
+    double highZeta = all.get(3).last();
     return List.of(
         new Claim(
             "asynchronous RelaySGD, speeds 1:4, 10 % lost: error below 1e-12 for ζ² = 0.1 and 1",
             text("%.1e", relay), relay < 1e-12),
         new Claim(
-            "AD-PSGD stops a million times higher",
-            text("%.1e at ζ² = 0.1, %.1e at ζ² = 1", little, much),
-            little > 1e6 * relay && much > 1e6 * relay),
+            "AD-PSGD plateaus at an error a million times higher",
+            text("%.1e at ζ² = 0.1, %.1e at ζ² = 1", lowZeta, highZeta),
+            lowZeta > 1e6 * relay && highZeta > 1e6 * relay),
         new Claim(
-            "and its error is in proportion to ζ² (ten times, within a third)",
-            text("%.2f times", much / little),
-            Math.abs(much / little / 10 - 1) <= 1.0 / 3));
+            "and its error is proportional to ζ² (ten times, within a third)",
+            text("%.2f times", highZeta / lowZeta),
+            Math.abs(highZeta / lowZeta / 10 - 1) <= 1.0 / 3));
   }
 
   private static Table table(List<Measurement> all, double horizon) {
     return new Table(
         "speeds",
         text(
-            "n=%d, 1 to 4 s a step, messages take %.1f s, %.0f %% lost: mean of the last quarter of"
-                + " %.0f s",
+            "n=%d, 1 to 4 s per step, messages take %.1f s, %.0f %% lost: mean of the last quarter"
+                + " of %.0f s",
             N, DELAY, 100 * LOST, horizon),
         List.of("method", "ζ²", "error", "Ξ² at the end"),
         all.stream()

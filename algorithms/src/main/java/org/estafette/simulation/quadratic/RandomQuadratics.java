@@ -118,12 +118,12 @@ public final class RandomQuadratics {
     return mean;
   }
 
-  /** n, workers. */
+  /** n, the number of workers. */
   public int workers() {
     return hessians.length;
   }
 
-  /** d, parameters. */
+  /** d, the number of parameters. */
   public int dimension() {
     return dimension;
   }
@@ -179,7 +179,7 @@ public final class RandomQuadratics {
     return sum;
   }
 
-  /** The functions of some workers only: what is left to optimise when others are gone. */
+  /** The problem restricted to some workers, such as the survivors of a failure. */
   public RandomQuadratics only(int... workers) {
     double[][] h = new double[workers.length][];
     double[][] c = new double[workers.length][];

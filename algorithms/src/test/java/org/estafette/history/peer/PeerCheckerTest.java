@@ -72,7 +72,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void aPushThatIsGivenAndTakenOnceShouldBreakNothing() {
+  void aPushThatIsSentAndReceivedOnceShouldViolateNothing() {
     begin();
     MessageId messageId = sent(1, 1, 1, false);
     received(messageId);
@@ -87,9 +87,9 @@ class PeerCheckerTest {
     graph(1);
     facts.add(new PeerHistoryEvent.Began(0, ONE, vector(4)));
     MessageId messageId = sent(1, 1, 1, false);
-    facts.add(new PeerHistoryEvent.Lost(1, messageId, "lost on the way"));
+    facts.add(new PeerHistoryEvent.Lost(1, messageId, "lost in transit"));
     MessageId other = sent(2, 1, 1, false);
-    facts.add(new PeerHistoryEvent.Lost(1, other, "lost on the way"));
+    facts.add(new PeerHistoryEvent.Lost(1, other, "lost in transit"));
     facts.add(new PeerHistoryEvent.Averaged(1, ONE, vector(0), 0, false));
     assertThat(broken(new Invariant.PushSum(true, false), Map.of()))
         .containsExactly(Guarantee.WEIGHTS_POSITIVE);
@@ -146,7 +146,7 @@ class PeerCheckerTest {
   }
 
   @Test
-  void whatWaitsAtTheEndShouldBeHeldBySomebody() {
+  void messagesPendingAtTheEndShouldBeHeldByAWorker() {
     begin();
     received(sent(1, 1, 1, true));
     assertThat(broken(new Invariant.None(), Map.of(ZERO, 1))).isEmpty();

@@ -53,7 +53,7 @@ abstract class BuggyMailbox implements UpdateQueue {
     return good.clear();
   }
 
-  /** Loses messages, and says that they wait. */
+  /** Loses messages, but reports them as queued. */
   static final class Dropping extends BuggyMailbox {
     Dropping(UpdateQueue good) {
       super(good);
@@ -86,7 +86,7 @@ abstract class BuggyMailbox implements UpdateQueue {
     }
   }
 
-  /** Hands messages out twice. */
+  /** Delivers messages twice. */
   static final class Repeating extends BuggyMailbox {
     private @Nullable Update again;
 
@@ -127,7 +127,7 @@ abstract class BuggyMailbox implements UpdateQueue {
     }
   }
 
-  /** Alters what it hands out. */
+  /** Alters the messages that it delivers. */
   static final class Altering extends BuggyMailbox {
     Altering(UpdateQueue good) {
       super(good);

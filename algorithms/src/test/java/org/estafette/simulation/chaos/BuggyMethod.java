@@ -132,7 +132,7 @@ abstract class BuggyMethod implements PeerMethod {
     }
   }
 
-  /** Sends a little more than its share; what it says of the mass is right. */
+  /** Sends a little more than its share; the reported mass is correct. */
   static final class Padding extends BuggyMethod {
     private final int part;
 
@@ -151,7 +151,7 @@ abstract class BuggyMethod implements PeerMethod {
     }
   }
 
-  /** Takes what comes in twice. */
+  /** Adds each incoming message twice. */
   static final class Doubling extends BuggyMethod {
     Doubling(PeerMethod good) {
       super(good);
@@ -165,7 +165,7 @@ abstract class BuggyMethod implements PeerMethod {
     }
   }
 
-  /** Throws away a hundredth of what comes in. */
+  /** Discards 1 % of each incoming message. */
   static final class Leaking extends BuggyMethod {
     Leaking(PeerMethod good) {
       super(good);

@@ -73,7 +73,7 @@ abstract class BuggyPeer implements Peer {
     }
   }
 
-  /** Averages a message twice, or says so. */
+  /** Averages a message twice, or reports that it did. */
   static final class Repeating extends BuggyPeer {
     Repeating(Peer good) {
       super(good);
@@ -95,7 +95,7 @@ abstract class BuggyPeer implements Peer {
     }
   }
 
-  /** Takes messages of the former graph for messages of the present one. */
+  /** Treats messages of the previous graph as current. */
   static final class IgnoringEpochs extends BuggyPeer {
     private final Set<String> seen = new HashSet<>();
     private long epoch;

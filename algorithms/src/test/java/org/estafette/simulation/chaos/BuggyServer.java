@@ -102,7 +102,7 @@ abstract class BuggyServer extends ForwardingServer {
       return new Lying(good, a -> List.of(a, a));
     }
 
-    /** Goes by the epoch before its own. */
+    /** Reports applied pushes with the previous epoch. */
     static Lying old(Server good) {
       return new Lying(
           good,

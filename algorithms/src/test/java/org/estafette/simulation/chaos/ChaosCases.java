@@ -16,7 +16,18 @@ final class ChaosCases {
     return copy(c, c.synchronous(), c.overlap(), FaultPlan.NONE);
   }
 
-  private static ChaosCase copy(ChaosCase c, boolean synchronous, boolean overlap, FaultPlan faults) {
-    return new ChaosCase(c.seed(), c.workers(), synchronous, c.timeout(), c.grace(), c.secondsPerUpdate(), c.saveEvery(), faults, overlap, c.codec());
+  private static ChaosCase copy(
+      ChaosCase c, boolean synchronous, boolean overlap, FaultPlan faults) {
+    return new ChaosCase(
+        c.seed(),
+        c.workers(),
+        synchronous,
+        c.timeout(),
+        c.grace(),
+        c.secondsPerUpdate(),
+        c.saveEvery(),
+        faults,
+        overlap,
+        c.codec());
   }
 }

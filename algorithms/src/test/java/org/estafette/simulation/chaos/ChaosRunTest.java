@@ -60,7 +60,7 @@ class ChaosRunTest {
   }
 
   @Test
-  void faultsShouldCostTimeButNotTheResult() {
+  void faultsShouldCostTimeButNotWorsenTheResult() {
     int runs = 200;
     double sum = 0;
     double worst = 0;
@@ -74,7 +74,7 @@ class ChaosRunTest {
       worst = Math.max(worst, ratio);
     }
     assertThat(sum / runs).as("mean loss over that of the undisturbed run").isLessThan(1.05);
-    // Shards that pull apart leave the last iterate swinging: more in one run than in another.
+    // With heterogeneous shards the last iterate oscillates, by an amount that varies between runs.
     assertThat(worst).as("largest loss over that of the undisturbed run").isLessThan(1.5);
   }
 }

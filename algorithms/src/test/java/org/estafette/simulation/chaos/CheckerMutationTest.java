@@ -39,7 +39,7 @@ class CheckerMutationTest {
   }
 
   @Test
-  void aServerThatRefusesInSilenceShouldBeDetected() {
+  void aServerThatRefusesSilentlyShouldBeDetected() {
     assertThat(broken(BuggyServer.Silent::new)).containsExactly(Guarantee.ACCOUNTED_FOR);
   }
 
@@ -54,7 +54,7 @@ class CheckerMutationTest {
   }
 
   @Test
-  void aServerThatGoesByAnOldEpochShouldBeDetected() {
+  void aServerThatUsesAnOldEpochShouldBeDetected() {
     assertThat(broken(BuggyServer.Lying::old)).containsExactly(Guarantee.ONE_EPOCH_ACCEPTS);
   }
 }

@@ -54,7 +54,7 @@ class OverlappedChaosTest {
   }
 
   @Test
-  void overlapShouldNotCostTheResult() {
+  void overlapShouldNotWorsenTheResult() {
     double sum = 0;
     int runs = 60;
     for (long seed = 0; seed < runs; seed++) {

@@ -135,7 +135,7 @@ class PeerCheckerMutationTest {
   }
 
   @Test
-  void whatWorksShouldBreakNothing() {
+  void correctMethodsShouldViolateNothing() {
     for (String kind : KINDS) {
       assertThat(broken(kind, Mutation.NOTHING)).as("%s", kind).isEmpty();
     }

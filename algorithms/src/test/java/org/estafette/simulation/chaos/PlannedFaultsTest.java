@@ -124,16 +124,16 @@ final class PlannedFaultsTest {
   }
 
   private void check(Iterable<List<FaultEvent>> faults, String again) {
-    for (List<FaultEvent> told : faults) {
-      FaultEvent first = told.getFirst();
+    for (List<FaultEvent> reported : faults) {
+      FaultEvent first = reported.getFirst();
       if (first.phase() == FaultEvent.Phase.NOT_CARRIED_OUT) {
-        assertThat(told).as(again).hasSize(1);
+        assertThat(reported).as(again).hasSize(1);
         continue;
       }
-      assertThat(told.stream().map(FaultEvent::phase))
+      assertThat(reported.stream().map(FaultEvent::phase))
           .as(again + ": " + FaultKind.text(first.fault()))
           .containsExactly(FaultEvent.Phase.BEGAN, FaultEvent.Phase.ENDED);
-      FaultEvent last = told.getLast();
+      FaultEvent last = reported.getLast();
       boolean death = first.fault() instanceof Fault.Kill;
       met.merge(FaultKind.of(first.fault()), death ? 1 : last.met(), Long::sum);
     }

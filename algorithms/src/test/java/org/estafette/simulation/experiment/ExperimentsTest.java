@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The quick forms of the experiments: their claims hold, and what they found is whole. */
+/** The quick forms of the experiments: their claims hold, and their results are complete. */
 class ExperimentsTest {
   static Stream<Experiment> quickOnes() {
     return Stream.of(new RelayLoss(), new RelayFailure(), new RelaySpeeds());

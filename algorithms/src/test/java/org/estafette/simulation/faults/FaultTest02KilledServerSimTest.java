@@ -15,7 +15,7 @@ class FaultTest02KilledServerSimTest {
   private static final int POINTS = 10;
 
   @Test
-  void aKilledServerShouldCostAtMostWhatCameSinceItWasSaved() {
+  void aKilledServerShouldLoseOnlyUpdatesSinceTheLastSave() {
     ServerRig.Outcome control = ServerRig.busy(FaultPlan.NONE).good();
     Seeds.each(
         8,
@@ -37,8 +37,7 @@ class FaultTest02KilledServerSimTest {
                     .map(HistoryEvent.Serving.class::cast)
                     .toList();
             assertThat(serving).hasSize(2);
-            // That the outer optimizer's state is the saved one is what the replay shows, bit for
-            // bit.
+            // The replay shows, bit for bit, that the outer optimizer resumed from its saved state.
             double saved = ServerRig.SAVED_EVERY * Math.floor(dies / ServerRig.SAVED_EVERY);
             long then =
                 run.facts().stream()

@@ -72,7 +72,7 @@ class FaultTest03KilledRelayNodeSimTest {
         });
   }
 
-  /** What the survivors say of their neighbours is one spanning tree: JGraphT is the judge. */
+  /** Checks with JGraphT that the survivors' neighbour lists form one spanning tree. */
   private static void spans(PeerRig.Outcome run) {
     Map<Integer, List<PeerId>> newest = new HashMap<>();
     run.decisions().stream()

@@ -28,14 +28,14 @@ class FaultTest05PacketLossSimTest {
                   .good();
           run.within(5, control);
           if (probability >= 0.05) {
-            assertThat(lost(run, "lost on the way")).as("pushes that were lost").isPositive();
+            assertThat(lost(run, "lost in transit")).as("pushes that were lost").isPositive();
           }
         });
   }
 
   @ParameterizedTest
   @ValueSource(doubles = {0.05, 0.2})
-  void messagesThatAreAlteredShouldAllBeFound(double probability) {
+  void corruptedMessagesShouldAllBeDetected(double probability) {
     ServerRig.Outcome control = ServerRig.asynchronous(FaultPlan.NONE).good();
     Seeds.each(
         10,
@@ -45,7 +45,7 @@ class FaultTest05PacketLossSimTest {
               ServerRig.asynchronous(
                       ServerRig.plan(
                           seed, ServerRig.at(0, new Fault.Corrupt(probability, ALL_THE_TIME))))
-                  .good(); // Nothing that was applied differs by a bit from what was sent.
+                  .good(); // Every applied push is bit-identical to the one that was sent.
           run.within(5, control);
           assertThat(lost(run, "checksum")).as("pushes whose checksum was wrong").isPositive();
           assertThat(run.decided(Decision.Applied.class)).isNotEmpty();

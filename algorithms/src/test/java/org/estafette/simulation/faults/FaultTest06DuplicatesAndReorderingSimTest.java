@@ -26,7 +26,7 @@ import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.api.Test;
 
-/** 6. Whole messages come twice and out of order. */
+/** 6. Whole messages arrive twice and out of order. */
 class FaultTest06DuplicatesAndReorderingSimTest {
   private static FaultPlan faults(long seed) {
     return ServerRig.plan(

@@ -38,12 +38,12 @@ import org.estafette.simulation.WorkerSetup;
  * The rig without a server: seven workers, worker i with the loss 1 + ½‖x − i‖², so that the
  * optimum of the survivors is the mean of their numbers.
  *
- * @param graph who exchanges with whom
- * @param plan rounds and waiting
+ * @param graph the communication graph
+ * @param plan number of rounds and timeouts
  * @param method of each worker
  * @param invariant that the method keeps
  * @param rate learning rate
- * @param stableFrom time from which relayed sums must be whole
+ * @param stableFrom time from which relayed sums must be complete
  */
 record PeerRig(
     GraphView graph,
@@ -79,7 +79,7 @@ record PeerRig(
       return all;
     }
 
-    /** How many things of that kind happened. */
+    /** Number of events of that kind. */
     long count(Class<? extends PeerHistoryEvent> kind) {
       return facts.stream().filter(kind::isInstance).count();
     }

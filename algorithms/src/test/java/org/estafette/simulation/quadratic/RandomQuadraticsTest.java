@@ -63,7 +63,7 @@ class RandomQuadraticsTest {
   }
 
   @Test
-  void theErrorShouldBeTheValueLessTheValueAtTheOptimum() {
+  void theErrorShouldBeTheSuboptimality() {
     double[][][] a = {{{2, 0}, {0, 1}}, {{1, 1}, {0, 1}}};
     double[][] b = {{1, 2}, {-1, 3}};
     RandomQuadratics task = RandomQuadratics.of(a, b);

@@ -38,7 +38,7 @@ public final class Correctness {
     return CodecCases.compare(device, seed, 1, 257, 29_999);
   }
 
-  /** The same on a vector that the device takes in several pieces. */
+  /** Compares the compression kernels on a vector that the device processes in several pieces. */
   public List<Agreement> codecsInPieces(long seed) {
     return CodecCases.compare(device, seed, CodecCases.LONG);
   }

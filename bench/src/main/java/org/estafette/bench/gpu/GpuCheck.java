@@ -128,7 +128,9 @@ public final class GpuCheck {
     wrong.forEach(a -> line("    %s", a));
     line(
         "  repeatability   %s",
-        unrepeatable.isEmpty() ? "the same bits twice in every case" : "BAD: " + unrepeatable);
+        unrepeatable.isEmpty()
+            ? "all cases are bit-identical when repeated"
+            : "BAD: " + unrepeatable);
     results.put("cases", all.size());
     results.put("largest_difference", worst);
     results.put("disagree", wrong.stream().map(Agreement::toString).toList());
@@ -166,7 +168,7 @@ public final class GpuCheck {
     e.parts().forEach((part, seconds) -> line("    %-20s %8.1f ms", part, 1e3 * seconds));
     double overlapped = OverlappedExchange.tokensPerSecond(device, model, 3, h);
     line(
-        "  overlapped      %,.0f tokens/s with H=%d: %.3f of bare (exchange.overlap; wanted: 0.98)",
+        "  overlapped      %,.0f tokens/s with H=%d: %.3f of bare (exchange.overlap; target: 0.98)",
         overlapped, h, overlapped / bare);
     results.put("overlapped_tokens_per_second", overlapped);
     results.put("overlapped_ratio", overlapped / bare);

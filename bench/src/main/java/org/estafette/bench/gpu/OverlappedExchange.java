@@ -60,7 +60,7 @@ final class OverlappedExchange {
       trainer.train(Gpt2.order(steps, (long) (r + 1) * steps), this::betweenSteps);
       sendDelta();
       if (!rebased) {
-        bring(base == null ? worker.next() : base);
+        uploadBase(base == null ? worker.next() : base);
         rebase();
       }
       Lease lease = worker.pool.lease();
@@ -83,7 +83,7 @@ final class OverlappedExchange {
     if (delta == null && base == null && !rebased) {
       Lease answer = worker.incoming.poll();
       if (answer != null) {
-        bring(answer);
+        uploadBase(answer);
       }
     }
     if (base != null && upload.arrived()) {
@@ -100,7 +100,7 @@ final class OverlappedExchange {
     }
   }
 
-  private void bring(Lease answer) {
+  private void uploadBase(Lease answer) {
     if (base == null) {
       base = answer;
       upload = trainer.bring(answer.vector());

@@ -106,7 +106,7 @@ public final class QuantizeBench {
     }
     System.out.printf(
         Locale.ROOT,
-        "%-10s %-15s encodes in %6.2f ns an element, %5.1f copies; decodes in %5.1f%n",
+        "%-10s %-15s encodes in %6.2f ns per element, %5.1f copies; decodes in %5.1f%n",
         name,
         feedback ? "error feedback" : "",
         encode / layout.length(),

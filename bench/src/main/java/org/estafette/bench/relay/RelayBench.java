@@ -52,14 +52,14 @@ public final class RelayBench {
       bare(factory, 1); // Warm-up for the JIT.
       bare = secondsOfRound(bare(factory, steps));
     }
-    System.out.printf(Locale.ROOT, "bare loops: %.2f s a round%n", bare);
+    System.out.printf(Locale.ROOT, "bare loops: %.2f s per round%n", bare);
     result.put("bare_seconds_a_round", bare);
     for (String strategy : strategies) {
       try (RunFactory factory = open(strategy, steps)) {
         double seconds = secondsOfRound(cluster(factory));
         System.out.printf(
             Locale.ROOT,
-            "%s: %.2f s a round, %.3f of bare loops (expected <= %.2f)%n",
+            "%s: %.2f s per round, %.3f of bare loops (expected <= %.2f)%n",
             factory.config().strategy(),
             seconds,
             seconds / bare,
@@ -110,7 +110,7 @@ public final class RelayBench {
   private static double cluster(RunFactory factory) throws Exception {
     RunConfig config = factory.config();
     int workers = config.workers().count();
-    Path folder = Files.createTempDirectory("estafette-whole");
+    Path folder = Files.createTempDirectory("estafette-relay");
     try {
       RunMonitor monitor = new RunMonitor(config.tokens(), metric -> {});
       Coordinator.Plan plan =

@@ -1,4 +1,4 @@
-package org.estafette.bench.whole;
+package org.estafette.bench.overall;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -185,10 +185,10 @@ public final class WholeBench implements Callable<Integer> {
     result.put("bare_tokens_per_second", bare.stream().map(Rates::steady).toList());
     result.put("train_tokens_per_second", cluster.stream().map(Rates::steady).toList());
     result.put("train_of_bare", ratio);
-    result.put("bare_with_first_round", bare.stream().map(Rates::whole).toList());
-    result.put("train_with_first_round", cluster.stream().map(Rates::whole).toList());
+    result.put("bare_with_first_round", bare.stream().map(Rates::overall).toList());
+    result.put("train_with_first_round", cluster.stream().map(Rates::overall).toList());
     result.put(
-        "train_of_bare_with_first_round", sum(cluster, Rates::whole) / sum(bare, Rates::whole));
+        "train_of_bare_with_first_round", sum(cluster, Rates::overall) / sum(bare, Rates::overall));
     result.put("cores_used_beside_training", use.cores());
     Benchmarks.write(out, result);
     return 0;
@@ -197,10 +197,10 @@ public final class WholeBench implements Callable<Integer> {
   /**
    * Tokens per second.
    *
-   * @param whole over all rounds
+   * @param overall over all rounds
    * @param steady without the first rounds
    */
-  private record Rates(double whole, double steady) {}
+  private record Rates(double overall, double steady) {}
 
   private static double sum(List<Rates> rates, ToDoubleFunction<Rates> which) {
     return rates.stream().mapToDouble(which).sum();

@@ -7,7 +7,7 @@ import org.estafette.channel.TensorChannel;
 import org.estafette.device.cuda.KernelReport;
 import org.estafette.memory.wrong.Upward;
 
-/** An algorithm that knows actors, the channel, native libraries, Akka, Aeron. Never run. */
+/** An algorithm that depends on actors, the channel, native libraries, Akka, Aeron. Never run. */
 public final class KnowsTooMuch {
   Main actors;
   TensorChannel channel;

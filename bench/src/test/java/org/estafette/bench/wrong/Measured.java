@@ -1,4 +1,4 @@
 package org.estafette.bench.wrong;
 
-/** A benchmark that an algorithm knows. Never run. */
+/** A benchmark that an algorithm depends on. Never run. */
 public final class Measured {}

@@ -199,7 +199,7 @@ final class CudaLibraries {
     throw new CudaUnavailableException(
         String.format(
                 Locale.ROOT,
-                "%s (%s) was not found; install the CUDA toolkit or pip's nvidia-%s, or name its"
+                "%s (%s) was not found; install the CUDA toolkit or pip's nvidia-%s, or set its"
                     + " folder",
                 title,
                 file,

@@ -144,7 +144,7 @@ public final class CudaProvider implements DeviceProvider {
               blas,
               Nvml.open(CudaLibraries.management()));
       reason =
-          count + (count == 1 ? " GPU" : " GPUs") + ", the first " + driver.deviceName(0) + ".";
+          count + (count == 1 ? " GPU" : " GPUs") + ", starting with " + driver.deviceName(0) + ".";
     }
 
     /** A driver supports libraries of its own or an older major version of CUDA. */

@@ -123,9 +123,9 @@ final class GpuContext {
         throw new IllegalStateException(name() + " is closed");
       }
       closeTerminatedStreams();
-      ThreadStream made = new ThreadStream(this);
-      threadStreams.add(made);
-      return made;
+      ThreadStream created = new ThreadStream(this);
+      threadStreams.add(created);
+      return created;
     }
   }
 
@@ -195,9 +195,9 @@ final class GpuContext {
     return new DeviceMemoryException(
         String.format(
             Locale.ROOT,
-            "%s: %s needs %,d bytes%s, and %,d of %,d bytes are free, of which %,d are left to the"
-                + " driver (expected at most the rest; use a smaller batch, fewer workers for"
-                + " this GPU or a smaller model)",
+            "%s: %s needs %,d bytes%s, and %,d of %,d bytes are free, of which %,d are reserved for"
+                + " the driver (expected it to fit in the rest; use a smaller batch, fewer workers"
+                + " on this GPU or a smaller model)",
             name(),
             purpose,
             bytes + additional,

@@ -27,7 +27,7 @@ public final class KernelReport {
    * @param spilled bytes of register spills, stores and loads
    * @param shared bytes of static shared memory
    */
-  public record Row(int registers,  int spilled, int shared) {}
+  public record Row(int registers, int spilled, int shared) {}
 
   private KernelReport(String compiler, Map<String, Map<Integer, Row>> rows) {
     this.compiler = compiler;

@@ -40,25 +40,25 @@ final class ThreadStream {
     long blasWorkspace = blasWorkspace(gpu.architecture);
     this.memory = gpu.allocateBytes("working space of a thread", bytes(gpu.architecture));
     this.scratch = memory + blasWorkspace;
-    long madeStream = 0;
-    long madeBlas = 0;
+    long newStream = 0;
+    long newBlas = 0;
     try {
-      madeStream = driver.createStream();
-      madeBlas = gpu.runtime.blas().create(madeStream, memory, blasWorkspace);
-      this.staging = new StagingBuffers(driver, madeStream);
+      newStream = driver.createStream();
+      newBlas = gpu.runtime.blas().create(newStream, memory, blasWorkspace);
+      this.staging = new StagingBuffers(driver, newStream);
     } catch (RuntimeException e) {
-      if (madeBlas != 0) {
-        gpu.runtime.blas().destroy(madeBlas);
+      if (newBlas != 0) {
+        gpu.runtime.blas().destroy(newBlas);
       }
-      if (madeStream != 0) {
-        driver.destroyStream(madeStream);
+      if (newStream != 0) {
+        driver.destroyStream(newStream);
       }
       driver.free(memory);
       arena.close();
       throw e;
     }
-    this.stream = madeStream;
-    this.blas = madeBlas;
+    this.stream = newStream;
+    this.blas = newBlas;
   }
 
   /** GPU memory that a stream needs, in bytes. */

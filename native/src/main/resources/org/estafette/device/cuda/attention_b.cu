@@ -86,7 +86,8 @@ DEVICE void copyLater(void* to, const void* from, bool there) {
 #endif
 }
 
-// Waits for the copies that this thread has started. The others' are there after a barrier.
+// Waits for the copies that this thread has started. Other threads' copies are visible after a
+// barrier.
 DEVICE void awaitCopies() {
 #ifdef ESTAFETTE_EMULATED
   emulatedAwaitCopies();
@@ -233,7 +234,7 @@ DEVICE void forward(bf16* out, float* lse, const bf16* qkv, Shape s) {
   int buffer = 0;
   for (int key = begin; key < end; key += KEYS, buffer ^= 1) {
     awaitCopies();
-    // From here on all have this tile, and nobody still reads the other buffer.
+    // All threads now see this tile, and none still reads the other buffer.
     __syncthreads();
     if (key + KEYS < end) bring(key + KEYS, buffer ^ 1);
     if (key >= first + row + 16 * M) continue;  // This warp's queries see none of these keys.

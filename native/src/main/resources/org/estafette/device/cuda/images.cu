@@ -222,7 +222,7 @@ KERNEL void group_norm_sums(
   }
 }
 
-// Blocks as of group_norm. sums and products are the results of group_norm_sums. dIn
+// Same grid as group_norm. sums and products are the results of group_norm_sums. dIn
 // may be dOut.
 KERNEL void group_norm_backward(
     float* dIn, const float* dOut, const float* in, const float* mean, const float* rstd,

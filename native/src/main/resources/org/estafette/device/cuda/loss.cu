@@ -165,8 +165,8 @@ KERNEL void token_places(
   overDigits(next, tokens, order, rows, shift, [&](int row, int place) { sorted[place] = row; });
 }
 
-// Blocks (place in sorted, columns) of 256 threads: that of a token's first row sums all its rows,
-// the others return.
+// Blocks (place in sorted, columns) of 256 threads: the block at a token's first row sums all rows
+// of that token; the others return.
 KERNEL void embedding_tokens(
     float* dTable, const int* sorted, const int* tokens, const float* dOut, int rows, int width) {
   SHARED int list[256];

@@ -112,7 +112,8 @@ class CudaLibrariesTest {
   void openShouldReportALibraryThatCannotBeLoaded() throws Exception {
     file("l/libcublas.so.13");
     Map<String, String> environment = Map.of("LD_LIBRARY_PATH", home.resolve("l").toString());
-    CudaLibraries.Found found = new CudaLibraries(environment, home, null).cublas(CudaLibraries.ANY);
+    CudaLibraries.Found found =
+        new CudaLibraries(environment, home, null).cublas(CudaLibraries.ANY);
     assertThatThrownBy(found::open)
         .isInstanceOf(CudaUnavailableException.class)
         .hasMessageStartingWith(home + "/l/libcublas.so.13 cannot be loaded (")

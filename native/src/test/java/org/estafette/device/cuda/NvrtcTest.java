@@ -26,8 +26,8 @@ class NvrtcTest {
     List<Integer> architectures = List.of(80, 90, 100);
     KernelReport report = KernelReport.of(architectures);
     for (String file : KernelSources.FILES) {
-assertThat(report.rows().keySet()).containsAll(KernelSources.kernels(file));
-}
+      assertThat(report.rows().keySet()).containsAll(KernelSources.kernels(file));
+    }
     report
         .rows()
         .forEach((kernel, row) -> {
@@ -40,15 +40,16 @@ assertThat(report.rows().keySet()).containsAll(KernelSources.kernels(file));
   void compiledKernelsShouldBeCached(@TempDir Path folder) throws Exception {
     Nvrtc nvrtc = Nvrtc.open(CudaLibraries.ofProcess().nvrtc());
     KernelCompiler compiler = new CachedCompiler(nvrtc, new CudaCache(folder), 13000);
-    byte[] made = compiler.compile("loss.cu", 90);
-    assertThat(new String(made, 1, 3, java.nio.charset.StandardCharsets.US_ASCII)).isEqualTo("ELF");
+    byte[] compiled = compiler.compile("loss.cu", 90);
+    assertThat(new String(compiled, 1, 3, java.nio.charset.StandardCharsets.US_ASCII))
+        .isEqualTo("ELF");
     Path entry;
     try (var files = Files.walk(folder)) {
       entry = files.filter(Files::isRegularFile).findFirst().orElseThrow();
     }
     Files.write(entry, new byte[] {1, 2, 3});
-    assertThat(compiler.compile("loss.cu", 90)).isEqualTo(made);
-    assertThat(Files.size(entry)).isGreaterThan(made.length);
+    assertThat(compiler.compile("loss.cu", 90)).isEqualTo(compiled);
+    assertThat(Files.size(entry)).isGreaterThan(compiled.length);
   }
 
   @Test

@@ -9,11 +9,11 @@ import org.estafette.topology.RelayTiming;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.spectrum.Spectrum;
 
-/** Judges a plan from its graph and weights alone. */
+/** Checks a plan from its graph and weights alone. */
 public final class Advisor {
   private static final double TOLERANCE = 1e-9;
 
-  /** Nearer to its limit than this, a method converges only for very small step sizes. */
+  /** Within this margin of its limit, a method converges only for very small step sizes. */
   private static final double MARGIN = 0.01;
 
   private Advisor() {}

@@ -62,7 +62,7 @@ final class AdvisorTest {
   }
 
   @Test
-  void shouldSendRelaysToASpanningTree() {
+  void shouldRecommendASpanningTreeForRelays() {
     Advice advice = judge(RELAY, "ring", 8);
     assertThat(advice).isInstanceOf(Advice.Refused.class);
     assertThat(advice.toString()).contains("expected 7 edges").contains("spanning tree");
@@ -74,7 +74,7 @@ final class AdvisorTest {
   }
 
   @Test
-  void shouldKeepEvenRingsFromD2() {
+  void shouldRefuseD2OnEvenRings() {
     for (int n = 4; n <= 64; n += 2) {
       assertThat(judge(D2, "ring", n)).as("n=" + n).isInstanceOf(Advice.Refused.class);
     }
@@ -95,9 +95,11 @@ final class AdvisorTest {
   }
 
   @Test
-  void shouldLookAtTheWeightsOfGossip() {
+  void shouldCheckTheWeightsOfGossip() {
     Graph star = graph("star", 5);
-    Plan drifting = new Plan(GOSSIP, graph("chain", 2), MixingMatrix.of(2, new double[] {0.5, 0.5, 0.25, 0.75}));
+    Plan drifting =
+        new Plan(
+            GOSSIP, graph("chain", 2), MixingMatrix.of(2, new double[] {0.5, 0.5, 0.25, 0.75}));
     assertThat(Advisor.judge(drifting)).isInstanceOf(Advice.Warning.class);
     Plan losing =
         new Plan(

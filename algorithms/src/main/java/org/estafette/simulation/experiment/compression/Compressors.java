@@ -14,7 +14,7 @@ public final class Compressors {
     /** The number for an element of a vector. */
     double at(long call, int element);
 
-    /** Independent ones. */
+    /** Independent random numbers. */
     static Uniform of(long key) {
       return (call, i) -> CounterRandom.uniform(CounterRandom.key(key, call), i);
     }
@@ -41,18 +41,18 @@ public final class Compressors {
   /**
    * Evenly spaced levels between ± the largest magnitude in a block; unbiased.
    *
-   * @param levels their number
+   * @param levels number of levels
    */
   public static Compressor evenLevels(int levels, int block, Uniform random) {
     return (v, call) -> {
       for (int from = 0; from < v.length; from += block) {
         int to = Math.min(v.length, from + block);
-        double most = Arrays.stream(v, from, to).map(Math::abs).max().orElse(0);
-        double distance = 2 * most / (levels - 1);
+        double max = Arrays.stream(v, from, to).map(Math::abs).max().orElse(0);
+        double distance = 2 * max / (levels - 1);
         for (int i = from; i < to && distance > 0; i++) {
-          double exact = (v[i] + most) / distance;
+          double exact = (v[i] + max) / distance;
           double up = random.at(call, i) < exact - Math.floor(exact) ? 1 : 0;
-          v[i] = (Math.floor(exact) + up) * distance - most;
+          v[i] = (Math.floor(exact) + up) * distance - max;
         }
       }
     };
@@ -62,11 +62,11 @@ public final class Compressors {
   public static Compressor largest(int k) {
     return (v, call) -> {
       double[] sizes = Arrays.stream(v).map(Math::abs).sorted().toArray();
-      double least = sizes[sizes.length - k];
-      long equal = k - Arrays.stream(sizes).filter(size -> size > least).count();
+      double threshold = sizes[sizes.length - k];
+      long equal = k - Arrays.stream(sizes).filter(size -> size > threshold).count();
       for (int i = 0; i < v.length; i++) {
         double size = Math.abs(v[i]);
-        if (size < least || (size == least && equal-- <= 0)) {
+        if (size < threshold || (size == threshold && equal-- <= 0)) {
           v[i] = 0;
         }
       }
@@ -89,7 +89,7 @@ public final class Compressors {
   }
 
   /**
-   * Some coordinates, the others 0.
+   * Keeps the selected coordinates and zeroes the others.
    *
    * @param scale of what is sent: 1/(the share sent) if these were drawn at random and the result
    *     is to be unbiased, 1 with error feedback
@@ -101,7 +101,7 @@ public final class Compressors {
   /**
    * k coordinates drawn anew for each vector.
    *
-   * @param unbiased whether they are multiplied by d/k, so that the mean is right
+   * @param unbiased whether they are multiplied by d/k, which makes the result unbiased
    * @param key the same for workers that must send the same coordinates
    */
   public static Compressor random(int k, boolean unbiased, long key) {

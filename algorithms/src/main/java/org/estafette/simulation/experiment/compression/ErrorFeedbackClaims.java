@@ -34,8 +34,8 @@ public final class ErrorFeedbackClaims implements CompressionClaims {
                 Compressors.random(KEPT, true, CounterRandom.key(effort.seed(), 20, k))));
     return List.of(
         Claim.of(
-            "where workers' data differ, top-k gets 10 times nearer to the optimum than unbiased"
-                + " compression to as many elements",
+            "on heterogeneous data, top-k gets 10 times closer to the optimum than unbiased"
+                + " compression to the same number of elements",
             10 * withFeedback <= random,
             "squared distance %.1e against %.1e",
             withFeedback,

@@ -46,7 +46,7 @@ final class Laser {
   /**
    * Exchanges gradients.
    *
-   * @param into what all apply
+   * @param into receives the update that all workers apply
    */
   void exchange(List<? extends FlatVector> gradients, FlatVector into) {
     boolean left = steps % 2 == 0;

@@ -14,8 +14,8 @@ import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
 /**
- * LASER against whole gradients over the same noisy channel, each at its best learning rate. What
- * is learned is a matrix of rank 2.
+ * LASER against uncompressed gradients over the same noisy channel, each at its best learning rate.
+ * The target is a matrix of rank 2.
  */
 @AutoService(CompressionClaims.class)
 public final class LaserClaims implements CompressionClaims {
@@ -43,16 +43,16 @@ public final class LaserClaims implements CompressionClaims {
     List<double[]> losses = new ArrayList<>();
     for (double power : new double[] {100, 1000, 10_000}) {
       NoisyChannel channel = new NoisyChannel(power);
-      double whole = best(truth, () -> whole(channel, key));
+      double uncompressed = best(truth, () -> uncompressed(channel, key));
       double factors = best(truth, () -> factors(channel, key));
-      losses.add(new double[] {factors, whole});
+      losses.add(new double[] {factors, uncompressed});
     }
     double[] weak = losses.get(0);
     double[] middle = losses.get(1);
     double[] strong = losses.get(2);
     return List.of(
         Claim.of(
-            "beats whole gradients with a power of 100 and 1,000, and loses with 10,000",
+            "beats uncompressed gradients at a transmit power of 100 and 1,000, but not at 10,000",
             weak[0] < weak[1] && middle[0] < middle[1] && strong[0] > strong[1],
             "relative loss %.2g against %.2g, %.2g against %.2g, %.2g against %.2g",
             weak[0],
@@ -63,7 +63,8 @@ public final class LaserClaims implements CompressionClaims {
             strong[1]));
   }
 
-  private static BiConsumer<Float64Vector, Float64Vector> whole(NoisyChannel channel, long key) {
+  private static BiConsumer<Float64Vector, Float64Vector> uncompressed(
+      NoisyChannel channel, long key) {
     long[] step = {0};
     return (gradient, into) -> {
       long noise = CounterRandom.key(key, 2, step[0]++);
@@ -78,7 +79,7 @@ public final class LaserClaims implements CompressionClaims {
     return (gradient, into) -> laser.exchange(List.of(gradient), into);
   }
 
-  /** The least relative loss over some rates. */
+  /** The lowest relative loss over several learning rates. */
   private static double best(
       Float64Vector truth, Supplier<BiConsumer<Float64Vector, Float64Vector>> exchange) {
     double best = Double.POSITIVE_INFINITY;

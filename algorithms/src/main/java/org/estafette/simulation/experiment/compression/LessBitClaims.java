@@ -21,7 +21,7 @@ import org.estafette.topology.TopologyOptions;
 /** LessBit on a ring of eight workers with different quadratics of 40 parameters. */
 @AutoService(CompressionClaims.class)
 public final class LessBitClaims implements CompressionClaims {
-  /** Rounds after which a run is given up. */
+  /** Rounds after which a run is abandoned. */
   private static final int LIMIT = 4000;
 
   private static final int WORKERS = 8;
@@ -37,15 +37,15 @@ public final class LessBitClaims implements CompressionClaims {
   @Override
   public List<Claim> measure(Effort effort) {
     Ring ring = new Ring(effort.seed());
-    double whole = ring.rounds(1, 0.8);
+    double uncompressed = ring.rounds(1, 0.8);
     double quarters = ring.rounds(4, 0.3) / 4.0;
     return List.of(
         Claim.of(
             "neighbours that send a quarter of the parameters at a time reach the same optimum with"
                 + " 1.5 times fewer numbers",
-            whole < LIMIT && whole >= 1.5 * quarters,
+            uncompressed < LIMIT && uncompressed >= 1.5 * quarters,
             "%.2f",
-            whole / quarters));
+            uncompressed / quarters));
   }
 
   private static final class Ring {
@@ -69,7 +69,7 @@ public final class LessBitClaims implements CompressionClaims {
     }
 
     /**
-     * Rounds until every worker is within 1e-6 of the optimum of all; LIMIT if they do not get
+     * Rounds until every worker is within 1e-6 of the global optimum; LIMIT if they do not get
      * there.
      *
      * @param parts exchanges in which every parameter is sent once

@@ -11,7 +11,7 @@ import org.estafette.memory.Float64Vector;
  * <pre>
  * w = e + Δ − h
  * arrives:  C(w) + h
- * e ← w − C(w)          with a memory, else 0
+ * e ← w − C(w)          with feedback, else 0
  * h ← h + a·U(Δ − h)    with an unbiased compressor U, which server and worker add up alike
  * </pre>
  *

@@ -39,7 +39,7 @@ final class MatrixRegression {
     Arrays.setAll(sizes, j -> Math.pow(DECAY, j));
   }
 
-  /** The least loss over some rates after all steps, relative to the first loss. */
+  /** The lowest final loss over several learning rates, relative to the initial loss. */
   double best(IntFunction<? extends Sender> senders) {
     double best = Double.POSITIVE_INFINITY;
     for (double rate : RATES) {

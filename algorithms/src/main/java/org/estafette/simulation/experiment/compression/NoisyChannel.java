@@ -22,7 +22,7 @@ public record NoisyChannel(double power) {
     double at(int element);
   }
 
-  /** What arrives. */
+  /** The noisy mean that the receiver gets. */
   public double[] receive(List<double[]> sent, Noise noise) {
     double[] mean = new double[sent.getFirst().length];
     double largest = 0;

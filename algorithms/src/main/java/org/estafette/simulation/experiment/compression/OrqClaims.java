@@ -46,7 +46,7 @@ public final class OrqClaims implements CompressionClaims {
                   SAMPLES, Compressors.evenLevels(levels, BLOCK, Compressors.Uniform.of(key))));
       claims.add(
           Claim.of(
-              "a smaller error than " + levels + " levels at equal distances",
+              "a smaller error than " + levels + " evenly spaced levels",
               placed < even,
               "%.3f against %.3f per variance of normal elements",
               placed,

@@ -42,7 +42,7 @@ final class RandomNetwork implements AutoCloseable {
   private final Float32Vector truth = Float32Vector.allocate(layout().length());
   private final RowDataset data;
   private final DeviceTrainer scorer;
-  private final double least;
+  private final double teacherLoss;
 
   /**
    * Generates the task.
@@ -71,7 +71,7 @@ final class RandomNetwork implements AutoCloseable {
             data,
             256,
             TrainerOptions.of(new Sgd(0), LearningRate.constant(0)));
-    this.least = loss(truth);
+    this.teacherLoss = loss(truth);
   }
 
   static Layout layout() {
@@ -139,9 +139,9 @@ final class RandomNetwork implements AutoCloseable {
     return workers;
   }
 
-  /** By how much the loss is above that of the random network itself, in thousandths of a nat. */
+  /** The excess loss over the teacher network, in thousandths of a nat. */
   double excess(FlatVector x) {
-    return 1000 * (loss(x) - least);
+    return 1000 * (loss(x) - teacherLoss);
   }
 
   private double loss(FlatVector x) {

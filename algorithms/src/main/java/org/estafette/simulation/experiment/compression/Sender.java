@@ -4,8 +4,8 @@ import org.estafette.memory.FlatVector;
 
 /** Transforms one worker's pseudo-gradients on their way to the server. */
 public interface Sender {
-  /** Sends everything as it is. */
-  Sender WHOLE = (push, round) -> {};
+  /** Sends pseudo-gradients unchanged. */
+  Sender UNCOMPRESSED = (push, round) -> {};
 
   /**
    * Replaces a pseudo-gradient by what the server receives.

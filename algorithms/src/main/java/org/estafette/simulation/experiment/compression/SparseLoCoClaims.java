@@ -23,7 +23,7 @@ public final class SparseLoCoClaims implements CompressionClaims {
   @Override
   public List<Claim> measure(Effort effort) {
     try (NetworkRuns runs = new NetworkRuns(effort)) {
-      double dense = runs.loss(new Rules.Sgd(1), k -> Sender.WHOLE);
+      double dense = runs.loss(new Rules.Sgd(1), k -> Sender.UNCOMPRESSED);
       // The mean over all workers is small where few of them have sent an element.
       Rules.Sgd outer = new Rules.Sgd(NetworkRuns.WORKERS);
       double sparse = runs.loss(outer, k -> sender(RandomNetwork.layout(), true, k));

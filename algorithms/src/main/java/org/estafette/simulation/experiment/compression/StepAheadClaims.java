@@ -52,7 +52,7 @@ public final class StepAheadClaims implements CompressionClaims {
             different[0]));
   }
 
-  /** With plain error feedback, stepping ahead, and with averaged errors besides. */
+  /** With plain error feedback, stepping ahead, and stepping ahead with averaged errors. */
   private static double[] losses(Partition partition, Compressor compressor, Effort effort) {
     try (RandomNetwork task = new RandomNetwork(WORKERS, partition, effort.seed())) {
       return new double[] {

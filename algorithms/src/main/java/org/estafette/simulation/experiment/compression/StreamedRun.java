@@ -27,8 +27,8 @@ final class StreamedRun {
    * Sets up the run.
    *
    * @param delay steps for which a fragment is in flight
-   * @param alpha what workers keep of their own fragment
-   * @param sender makes the senders of fragments, for a number of elements
+   * @param alpha fraction of its own fragment that a worker keeps
+   * @param sender creates the sender of a fragment, given its length
    */
   StreamedRun(
       NetworkRuns runs, OuterRule rule, int delay, double alpha, IntFunction<Sender> sender) {

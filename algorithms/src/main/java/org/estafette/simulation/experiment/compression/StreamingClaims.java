@@ -24,25 +24,25 @@ public final class StreamingClaims implements CompressionClaims {
   @Override
   public List<Claim> measure(Effort effort) {
     try (NetworkRuns runs = new NetworkRuns(effort)) {
-      double whole = runs.loss(OUTER, k -> Sender.WHOLE);
-      double atOnce = new StreamedRun(runs, OUTER, 0, 0, n -> Sender.WHOLE).loss();
-      double late = new StreamedRun(runs, OUTER, 4, 0, n -> Sender.WHOLE).loss();
+      double uncompressed = runs.loss(OUTER, k -> Sender.UNCOMPRESSED);
+      double atOnce = new StreamedRun(runs, OUTER, 0, 0, n -> Sender.UNCOMPRESSED).loss();
+      double late = new StreamedRun(runs, OUTER, 4, 0, n -> Sender.UNCOMPRESSED).loss();
       IntFunction<Sender> bits =
           n -> new EncodedSender(new FourBitProvider(), Map.of(), false, Layout.of("part", n), 0);
       double rounded = new StreamedRun(runs, OUTER, 1, 0, bits).loss();
-      double alone = new StreamedRun(runs, OUTER, 0, 1, n -> Sender.WHOLE).loss();
+      double alone = new StreamedRun(runs, OUTER, 0, 1, n -> Sender.UNCOMPRESSED).loss();
       return List.of(
           Claim.of(
               "fragments in turn, 4 of 5 steps late, or in 4 bits: within 7 % of DiLoCo",
-              Math.max(atOnce, Math.max(late, rounded)) <= 1.07 * whole,
+              Math.max(atOnce, Math.max(late, rounded)) <= 1.07 * uncompressed,
               "excess loss %.0f, %.0f and %.0f against %.0f thousandths",
               atOnce,
               late,
               rounded,
-              whole),
+              uncompressed),
           Claim.of(
-              "where workers take up nothing of the merged model (α = 1) it is 15 % worse",
-              alone >= 1.15 * whole, "%.0f", alone));
+              "15 % worse if workers ignore the merged model (α = 1)",
+              alone >= 1.15 * uncompressed, "%.0f", alone));
     }
   }
 }

@@ -35,9 +35,9 @@ public final class CoordinateClippingClaims implements OptimizerClaims {
     double ten = best(task, 0.1);
     return List.of(
         new Claim(
-            "cutting 2, 5 or 10 % of the coordinates gives a loss 100 times lower, each at its best"
-                + " rate",
-            text("%.1e, %.1e, %.1e; none cut %.1e", two, five, ten, plain),
+            "clipping 2, 5 or 10 % of the coordinates gives a loss 100 times lower, each at its"
+                + " best rate",
+            text("%.1e, %.1e, %.1e; without clipping %.1e", two, five, ten, plain),
             100 * Math.max(two, Math.max(five, ten)) <= plain));
   }
 

@@ -30,15 +30,15 @@ public final class CriticalDelayClaims implements OptimizerClaims {
 
   @Override
   public List<Claim> measure(Effort effort) {
-    double least = Double.POSITIVE_INFINITY;
-    double most = 0;
+    double min = Double.POSITIVE_INFINITY;
+    double max = 0;
     StringBuilder rates = new StringBuilder();
     for (int noise : NOISES) {
       for (int delay : DELAYS) {
         double rate = largestRate(noise, delay, effort.quick() ? 18 : 30);
         double c = (2 / rate - noise) / delay;
-        least = Math.min(least, c);
-        most = Math.max(most, c);
+        min = Math.min(min, c);
+        max = Math.max(max, c);
         rates.append(text("%s%.3g", rates.isEmpty() ? "" : ", ", rate));
       }
     }
@@ -50,8 +50,8 @@ public final class CriticalDelayClaims implements OptimizerClaims {
         new Claim(
             "the largest stable rates for noise M of 1, 8, 64 and delays τ of 1, 4, 16 are"
                 + " 2/(M + cτ), c in 1 … 2",
-            text("c %.2f … %.2f; rates %s", least, most, rates),
-            least >= 0.999 && most <= 2),
+            text("c %.2f … %.2f; rates %s", min, max, rates),
+            min >= 0.999 && max <= 2),
         new Claim(
             "5 asynchronous workers are stable up to the rate for a delay of 4, and not beyond",
             text("after 2000 pushes x = %.1e at 0.97 of it, %.1e at 1.03", below, above),

@@ -49,8 +49,8 @@ public final class DeltaSgdClaims implements OptimizerClaims {
     }
     return List.of(
         new Claim(
-            "untouched, its loss is within 10 % of SGD's at the best rate of a grid: the mean for"
-                + " clients that are up to 1, 3, 10 and 32 times as steep as others",
+            "untuned, its loss is within 10 % of SGD's at the best rate of a grid, averaged over"
+                + " curvature ratios between clients of up to 1, 3, 10 and 32",
             "ratios " + String.join(", ", seen) + ", medians of " + TASKS,
             sum / SPREADS.length <= 1.1));
   }

@@ -30,7 +30,7 @@ public final class FedMomClaims implements OptimizerClaims {
   public List<Claim> measure(Effort effort) {
     LogisticClients task = new LogisticClients(CLIENTS, 40, 0.3, effort.seed());
     double start = task.loss(Float64Vector.zeros(LogisticClients.WIDTH));
-    double target = task.least() + 0.1 * (start - task.least());
+    double target = task.minLoss() + 0.1 * (start - task.minLoss());
     double fewest = Double.POSITIVE_INFINITY;
     StringBuilder seen = new StringBuilder();
     for (double rate : RATES) {

@@ -87,12 +87,12 @@ public final class FedOptClaims implements OptimizerClaims {
             .collect(Collectors.joining(", "));
     return List.of(
         new Claim(
-            "the best pair of client and server rate is another than FedAvg's",
+            "the best pair of client and server rate differs from FedAvg's",
             "plain " + plain.rates() + ", " + rates,
             adaptive.values().stream().noneMatch(plain::sameRates)),
         new Claim(
             "each beats FedAvg on sparse features, all at their best rates",
-            text("loss on clients left out: plain %.3f, %s", plain.loss(), losses),
+            text("loss on held-out clients: plain %.3f, %s", plain.loss(), losses),
             adaptive.values().stream().allMatch(a -> a.loss() < plain.loss())));
   }
 

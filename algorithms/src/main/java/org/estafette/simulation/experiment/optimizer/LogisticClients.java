@@ -79,13 +79,13 @@ final class LogisticClients implements ReferenceTrainer.Objective {
     return loss / rows.length;
   }
 
-  /** The least mean loss, by accelerated gradient descent. */
-  double least() {
+  /** The minimum of the mean loss, found by accelerated gradient descent. */
+  double minLoss() {
     Float64Vector x = Float64Vector.zeros(WIDTH);
     Float64Vector before = Float64Vector.zeros(WIDTH);
     Float64Vector ahead = Float64Vector.zeros(WIDTH);
     Float64Vector one = Float64Vector.zeros(WIDTH);
-    double least = loss(x);
+    double minLoss = loss(x);
     for (int t = 0; t < 4000; t++) {
       ahead.difference(x, before);
       ahead.scale(t / (t + 3.0));
@@ -97,9 +97,9 @@ final class LogisticClients implements ReferenceTrainer.Objective {
         x.axpy(-0.3 / rows.length, one);
       }
       if (t % 50 == 49) {
-        least = Math.min(least, loss(x));
+        minLoss = Math.min(minLoss, loss(x));
       }
     }
-    return least;
+    return minLoss;
   }
 }

@@ -35,15 +35,15 @@ public final class NewtonClaims implements OptimizerClaims {
     List<Claim> claims = new ArrayList<>();
     for (double difference : new double[] {0, 1}) {
       LogisticClients task = new LogisticClients(CLIENTS, 60, difference, effort.seed());
-      double least = task.least();
+      double minLoss = task.minLoss();
       double average = Double.POSITIVE_INFINITY;
       for (int k = -4; k <= 4; k++) {
-        average = Math.min(average, excess(task, least, new Sgd(0), Math.pow(2, k)));
+        average = Math.min(average, excess(task, minLoss, new Sgd(0), Math.pow(2, k)));
       }
-      double plain = excess(task, least, newton(false, Search.NONE), 1);
-      double searched = excess(task, least, newton(false, Search.GLOBAL), 1);
-      double giant = excess(task, least, newton(true, Search.NONE), 1);
-      double giantSearched = excess(task, least, newton(true, Search.GLOBAL), 1);
+      double plain = excess(task, minLoss, newton(false, Search.NONE), 1);
+      double searched = excess(task, minLoss, newton(false, Search.GLOBAL), 1);
+      double giant = excess(task, minLoss, newton(true, Search.NONE), 1);
+      double giantSearched = excess(task, minLoss, newton(true, Search.GLOBAL), 1);
       String data = difference == 0 ? "like data" : "different data";
       claims.add(
           new Claim(
@@ -66,7 +66,7 @@ public final class NewtonClaims implements OptimizerClaims {
   }
 
   private static double excess(
-      LogisticClients task, double least, InnerOptimizer inner, double rate) {
+      LogisticClients task, double minLoss, InnerOptimizer inner, double rate) {
     int n = LogisticClients.WIDTH;
     OuterOptimizer mean = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
     OuterOptimizer outer =
@@ -80,6 +80,6 @@ public final class NewtonClaims implements OptimizerClaims {
     for (int round = 0; round < ROUNDS; round++) {
       run.round();
     }
-    return task.loss(run.x) - least;
+    return task.loss(run.x) - minLoss;
   }
 }

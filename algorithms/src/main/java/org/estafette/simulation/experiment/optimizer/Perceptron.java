@@ -59,7 +59,7 @@ final class Perceptron {
     }
   }
 
-  /** The score with the least loss over some rates. */
+  /** The score with the lowest loss over several learning rates. */
   Score best(InnerOptimizer optimizer, int steps, double... rates) {
     Score best = new Score(Double.POSITIVE_INFINITY, 0);
     for (double rate : rates) {

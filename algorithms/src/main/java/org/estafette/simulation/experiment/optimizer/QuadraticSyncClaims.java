@@ -30,7 +30,7 @@ public final class QuadraticSyncClaims implements OptimizerClaims {
   private static final int BASE = 4;
   private static final double PEAK = 0.05;
 
-  /** Where a run ends, after how many rounds. */
+  /** The final sharpness of a run, and its number of rounds. */
   private record End(double sharpness, long rounds) {}
 
   @Override

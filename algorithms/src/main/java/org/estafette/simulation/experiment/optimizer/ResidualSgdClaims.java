@@ -10,7 +10,7 @@ import org.estafette.algorithm.train.ResidualSgd;
 import org.estafette.simulation.experiment.Experiment.Effort;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;
 
-/** RSGDM against SGD with momentum, after equally many steps at the same rate. */
+/** RSGDM against SGD with momentum, after the same number of steps at the same rate. */
 @AutoService(OptimizerClaims.class)
 public final class ResidualSgdClaims implements OptimizerClaims {
   private static final int STEPS = 1000;
@@ -28,8 +28,8 @@ public final class ResidualSgdClaims implements OptimizerClaims {
     Score residual = task.train(new ResidualSgd(0.1, 0.9, 0), RATE, STEPS);
     return List.of(
         new Claim(
-            "generalises no worse than SGD after equally many steps",
-            text("loss on rows left out %.3f against %.3f", residual.loss(), plain.loss()),
+            "generalises no worse than SGD after the same number of steps",
+            text("held-out loss %.3f against %.3f", residual.loss(), plain.loss()),
             residual.loss() <= plain.loss()));
   }
 }

@@ -42,8 +42,8 @@ public final class SavicClaims implements OptimizerClaims {
       claims.add(
           new Claim(
               text(
-                  "%s: 5 times nearer to the optimum with a global scaling than with a local one,"
-                      + " and that 5 times nearer than without",
+                  "%s: global scaling gets 5 times closer to the optimum than local scaling, and"
+                      + " local scaling 5 times closer than none",
                   family.name().toLowerCase(Locale.ROOT)),
               text("excess loss %.1e, %.1e, %.1e", global, local, plain),
               5 * global <= local && 5 * local <= plain));

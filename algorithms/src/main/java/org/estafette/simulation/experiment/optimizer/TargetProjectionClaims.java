@@ -37,7 +37,7 @@ public final class TargetProjectionClaims implements OptimizerClaims {
         new Claim(
             "without a backward pass, within 5 points of backpropagation on a shallow net",
             text(
-                "%.1f %% right, with backpropagation %.1f %%",
+                "%.1f %% accuracy, with backpropagation %.1f %%",
                 100 * forward.accuracy(), 100 * back.accuracy()),
             forward.accuracy() >= back.accuracy() - 0.05));
   }

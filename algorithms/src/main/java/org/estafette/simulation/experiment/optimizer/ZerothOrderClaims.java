@@ -50,8 +50,8 @@ public final class ZerothOrderClaims implements OptimizerClaims {
     double saga = best(Reduction.SAGA, ESTIMATES - SAMPLES);
     return List.of(
         new Claim(
-            "with equally many losses SAGA gets nearer to a minimum than SVRG, and that nearer than"
-                + " SGD",
+            "with the same number of loss evaluations, SAGA gets closer to a minimum than SVRG, and"
+                + " SVRG closer than SGD",
             text("proximal gradient %.1e, %.1e, %.1e", saga, svrg, sgd),
             saga < svrg && svrg < sgd));
   }

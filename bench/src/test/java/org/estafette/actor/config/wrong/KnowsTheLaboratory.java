@@ -2,7 +2,7 @@ package org.estafette.actor.config.wrong;
 
 import org.estafette.actor.lab.soak.SoakVerdict;
 
-/** Configuration that knows the laboratory, which stands after it. Never run. */
+/** Configuration that depends on the laboratory, a later package. Never run. */
 public final class KnowsTheLaboratory {
   SoakVerdict verdict;
 }

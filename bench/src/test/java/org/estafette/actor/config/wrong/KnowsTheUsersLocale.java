@@ -1,6 +1,6 @@
 package org.estafette.actor.config.wrong;
 
-/** Text with the digits of whoever runs it. Never run. */
+/** Formats numbers in the default locale. Never run. */
 public final class KnowsTheUsersLocale {
   String message() {
     return "%,d steps".formatted(1000);
