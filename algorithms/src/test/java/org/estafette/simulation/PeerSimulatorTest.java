@@ -300,7 +300,7 @@ class PeerSimulatorTest {
             network()
                 .joining(
                     IntStream.range(0, N).mapToObj(i -> new SimulationPlan.Join(1, i)).toList()))
-        .hasMessageContaining("expected one at the start");
+        .hasMessageContaining("at least one from the start");
     assertThatThrownBy(() -> network().dying(1, List.of(new SimulationPlan.Death(1, N, 0))))
         .hasMessageContaining("slot=7");
     assertThatThrownBy(() -> MessageLoss.of(1, 0)).hasMessageContaining("lost=1.0");

@@ -100,7 +100,7 @@ class DeathTest {
         guest.send(guest, TestNode.header(1, 0), NO_META, new byte[20_000_000]);
         child.destroyForcibly();
         Await.until(() -> !guest.lost.isEmpty(), guest::toString);
-        assertThat(guest.lost.getFirst()).contains("no media driver in " + directory);
+        assertThat(guest.lost.getFirst()).contains("lost the media driver in " + directory);
         assertThat(guest.sent.getFirst().outcome()).isEqualTo(SendOutcome.CHANNEL_LOST);
         assertThat(guest.outgoing.open()).isZero();
         guest.send(guest, TestNode.header(1, 1), NO_META, new byte[10]);

@@ -1,4 +1,4 @@
-package org.estafette.bench.overall;
+package org.estafette.bench.whole;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
