@@ -145,7 +145,7 @@ final class CompressionReplays {
     Compare c = t.compare(" " + name);
     List<double[]> a = rows(t.inputs().get("A"));
     List<double[]> b = rows(t.inputs().get("b"));
-    // One worker alone has everybody's data.
+    // A single worker that has all the data.
     boolean all = senders.size() < a.size();
     ReferenceTrainer.Objective objective =
         (k, step, x, gradient) -> {
@@ -160,16 +160,16 @@ final class CompressionReplays {
         };
     Float64Vector x = Trace.vector(t.inputs().get("x0"));
     List<double[]> sent = new ArrayList<>();
-    List<Sender> heard = new ArrayList<>();
+    List<Sender> recorded = new ArrayList<>();
     List<ReferenceTrainer> workers = new ArrayList<>();
     for (LossySender sender : senders) {
-      heard.add(new Listener(sender, sent));
+      recorded.add(new Listener(sender, sent));
       workers.add(
           new ReferenceTrainer(
               (int) x.length(), objective, s -> rate, new Momentum(momentum, false, 0)));
     }
     LinearOuter server = new LinearOuter(new Rules.Sgd(1), x.length(), Precision.FLOAT64);
-    CompressedRounds run = new CompressedRounds(x, workers, heard, server);
+    CompressedRounds run = new CompressedRounds(x, workers, recorded, server);
     boolean shifted = name.endsWith("_bias_corrected");
     for (int step = 0; step < expected.size(); step++) {
       if (averagedEvery > 0 && (step + 1) % averagedEvery == 0) {
@@ -186,7 +186,7 @@ final class CompressionReplays {
       c.vector(at + " x", state.get("x"), x);
       for (int k = 0; k < senders.size(); k++) {
         c.vector(at + " error " + k, state.get("e").get(k), senders.get(k).error());
-        if (!shifted) { // There, what arrives includes the shift.
+        if (!shifted) { // In these traces, the received vector includes the shift.
           c.vector(at + " sent " + k, state.get("sent").get(k), sent.get(k));
         }
       }
@@ -221,9 +221,33 @@ final class CompressionReplays {
     int row = 0;
     for (JsonNode block : t.entry()) {
       double[] v = Trace.numbers(block.get("x"));
-      Compressors.floatingPoint().compress(v, 0);
+      e3m0().compress(v, 0);
       c.vector("block " + row++, block.get("quantized"), v);
     }
     return List.of(c.done());
+  }
+
+  /**
+   * E3M0, the four bits of Streaming DiLoCo (arXiv 2501.18512): a sign, and 0, ¼, ½, 1, 2, 4, 8 or
+   * 16 times the smallest power of two s with max |v| ≤ 16·s. Rounds to the nearest, ties towards
+   * zero.
+   */
+  static Compressor e3m0() {
+    return (v, call) -> {
+      double largest = Arrays.stream(v).map(Math::abs).max().orElse(0);
+      double scale = largest == 0 ? 0 : Math.scalb(1.0, Math.getExponent(largest) - 4);
+      scale = 16 * scale < largest ? 2 * scale : scale;
+      for (int i = 0; i < v.length; i++) {
+        double size = Math.abs(v[i]);
+        double below = 0;
+        for (double level = scale / 4; level <= 16 * scale && level > below; level *= 2) {
+          if (size - below <= level - size) {
+            break;
+          }
+          below = level;
+        }
+        v[i] = Math.copySign(below, v[i]);
+      }
+    };
   }
 }

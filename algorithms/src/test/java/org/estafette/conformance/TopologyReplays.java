@@ -85,11 +85,10 @@ final class TopologyReplays {
       return;
     }
     String kind = Topologies.canonical(m.group(1));
-    if (Topologies.known(kind)
+    if (Topologies.kinds().contains(kind)
         && !Set.of("random-regular", "erdos-renyi", "edges").contains(kind)) {
-      TopologyOptions options =
-          TopologyOptions.defaults()
-              .withRoot(m.group(2) == null ? 0 : Integer.parseInt(m.group(2)));
+      int root = m.group(2) == null ? 0 : Integer.parseInt(m.group(2));
+      TopologyOptions options = new TopologyOptions(0, 0, 0, 0, root, List.of());
       flag(c, "built as " + kind, stated.equals(Topologies.named(kind, stated.size(), options)));
     }
   }
@@ -129,7 +128,11 @@ final class TopologyReplays {
   private static void spectrum(JsonNode entry, MixingMatrix w, Compare c, Set<String> left) {
     if (left.remove("metropolis_hastings_matrix")) {
       for (int i = 0; i < w.size(); i++) {
-        c.vector("W[" + i + "]", entry.get("metropolis_hastings_matrix").get(i), w.toArray()[i]);
+        double[] row = new double[w.size()];
+        for (int j = 0; j < row.length; j++) {
+          row[j] = w.weight(i, j);
+        }
+        c.vector("W[" + i + "]", entry.get("metropolis_hastings_matrix").get(i), row);
       }
     }
     Spectrum spectrum = Spectrum.of(w);

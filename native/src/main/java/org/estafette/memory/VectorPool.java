@@ -21,7 +21,7 @@ public final class VectorPool {
   private final @Nullable LeakDetection detection;
   private final Object lock = new Object();
   private final List<FlatVector> free = new ArrayList<>();
-  private int made;
+  private int created;
   private int outstanding;
 
   private VectorPool(String name, Precision precision, long length, int capacity) {
@@ -96,10 +96,10 @@ public final class VectorPool {
         // The vector returned last is the most likely to be in a cache.
         return free.removeLast();
       }
-      if (made == capacity) {
+      if (created == capacity) {
         return null;
       }
-      made++;
+      created++;
       outstanding++;
     }
     // Outside the lock: zeroing a large vector takes time.
@@ -107,7 +107,7 @@ public final class VectorPool {
       return precision.zeros(length);
     } catch (Throwable e) {
       synchronized (lock) {
-        made--;
+        created--;
         outstanding--;
       }
       throw e;
@@ -124,21 +124,6 @@ public final class VectorPool {
     }
   }
 
-  /** The pool's name in error messages. */
-  public String name() {
-    return name;
-  }
-
-  /** Precision of each vector. */
-  public Precision precision() {
-    return precision;
-  }
-
-  /** Maximum number of vectors; {@link Integer#MAX_VALUE} if unbounded. */
-  public int capacity() {
-    return capacity;
-  }
-
   /** Vectors currently leased. */
   public int outstanding() {
     synchronized (lock) {
@@ -149,7 +134,7 @@ public final class VectorPool {
   /** Vectors created so far. */
   public int made() {
     synchronized (lock) {
-      return made;
+      return created;
     }
   }
 

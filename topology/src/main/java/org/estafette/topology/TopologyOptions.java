@@ -9,7 +9,7 @@ import java.util.List;
  * @param degree of random-regular, neighbours of each node
  * @param probability of an edge in erdos-renyi; 0 means 2 ln n / n, which is nearly always
  *     connected
- * @param rows of the torus; 0 means the most square form
+ * @param rows of the torus; 0 means as close to square as possible
  * @param root of the spanning tree of social-tree
  * @param edges of the kind "edges"
  */
@@ -23,35 +23,5 @@ public record TopologyOptions(
   /** Seed 1, degree 3, the rest by default. */
   public static TopologyOptions defaults() {
     return new TopologyOptions(1, 3, 0, 0, 0, List.of());
-  }
-
-  /** A copy with another seed. */
-  public TopologyOptions withSeed(long other) {
-    return new TopologyOptions(other, degree, probability, rows, root, edges);
-  }
-
-  /** A copy with another degree. */
-  public TopologyOptions withDegree(int other) {
-    return new TopologyOptions(seed, other, probability, rows, root, edges);
-  }
-
-  /** A copy with another probability. */
-  public TopologyOptions withProbability(double other) {
-    return new TopologyOptions(seed, degree, other, rows, root, edges);
-  }
-
-  /** A copy with another number of rows. */
-  public TopologyOptions withRows(int other) {
-    return new TopologyOptions(seed, degree, probability, other, root, edges);
-  }
-
-  /** A copy with another root. */
-  public TopologyOptions withRoot(int other) {
-    return new TopologyOptions(seed, degree, probability, rows, other, edges);
-  }
-
-  /** A copy with explicit edges. */
-  public TopologyOptions withEdges(List<Edge> other) {
-    return new TopologyOptions(seed, degree, probability, rows, root, other);
   }
 }

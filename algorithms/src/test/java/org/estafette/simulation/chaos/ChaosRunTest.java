@@ -60,21 +60,21 @@ class ChaosRunTest {
   }
 
   @Test
-  void faultsShouldCostTimeButNotTheResult() {
+  void faultsShouldCostTimeButNotWorsenTheResult() {
     int runs = 200;
     double sum = 0;
     double worst = 0;
     for (long seed = 0; seed < runs; seed++) {
-      Verdict stableFrom = ChaosRun.of(ChaosCase.of(seed).encoded().withoutFaults());
-      assertThat(stableFrom.refused())
+      Verdict faultFree = ChaosRun.of(ChaosCases.withoutFaults(ChaosCase.of(seed).encoded()));
+      assertThat(faultFree.refused())
           .as("a healthy run, seed %d", seed)
           .doesNotContainKeys(Refusal.NORM_TOO_LARGE, Refusal.QUARANTINED, Refusal.DIVERGED);
-      double ratio = disturbed(seed).loss() / stableFrom.loss();
+      double ratio = disturbed(seed).loss() / faultFree.loss();
       sum += ratio;
       worst = Math.max(worst, ratio);
     }
     assertThat(sum / runs).as("mean loss over that of the undisturbed run").isLessThan(1.05);
-    // Shards that pull apart leave the last iterate swinging: more in one run than in another.
+    // With heterogeneous shards the last iterate oscillates, by an amount that varies between runs.
     assertThat(worst).as("largest loss over that of the undisturbed run").isLessThan(1.5);
   }
 }

@@ -40,7 +40,7 @@ final class CudaLibraries {
   /** Oldest version with all required functions. */
   private static final int OLDEST = 12;
 
-  private static final int ANY = Integer.MAX_VALUE;
+  static final int ANY = Integer.MAX_VALUE;
   private static final int UNKNOWN = 0;
 
   private final Map<String, String> environment;
@@ -178,11 +178,6 @@ final class CudaLibraries {
     return toolkit("NVRTC", "nvrtc", "libnvrtc.so", "libnvrtc-builtins.so", max);
   }
 
-  /** cuBLAS in any version. */
-  Found cublas() throws CudaUnavailableException {
-    return cublas(ANY);
-  }
-
   /** cuBLAS; see {@link #nvrtc(int)}. */
   Found cublas(int max) throws CudaUnavailableException {
     return toolkit("cuBLAS", "cublas", "libcublas.so", "libcublasLt.so", max);
@@ -204,7 +199,7 @@ final class CudaLibraries {
     throw new CudaUnavailableException(
         String.format(
                 Locale.ROOT,
-                "%s (%s) was not found; install the CUDA toolkit or pip's nvidia-%s, or name its"
+                "%s (%s) was not found; install the CUDA toolkit or pip's nvidia-%s, or set its"
                     + " folder",
                 title,
                 file,
