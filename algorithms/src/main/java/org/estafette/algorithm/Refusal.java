@@ -9,7 +9,7 @@ public enum Refusal {
   /** It belongs to another run. */
   WRONG_RUN("the update belongs to another run"),
   /** The sender is in another epoch, of the server or of the workers' graph. */
-  OLD_EPOCH("the sender follows another epoch, of the server or of the graph"),
+  OLD_EPOCH("the sender is in a different server or graph epoch"),
   /** A later incarnation of the same worker has joined. */
   OLD_INCARNATION("a later incarnation of the same worker has joined"),
   /** The server does not know the worker. */
@@ -17,19 +17,19 @@ public enum Refusal {
   /** The graph of this epoch has no edge from the sender to the receiver. */
   NOT_A_NEIGHBOUR("the sender is not a neighbour in the graph of this epoch"),
   /** It is based on a version that the server never published. */
-  UNKNOWN_VERSION("the update is built on a version that this server never published"),
+  UNKNOWN_VERSION("the update is based on a version that this server never published"),
   /** The vector's length or precision is wrong. */
-  WRONG_SHAPE("the update's vector does not have the model's form"),
+  WRONG_SHAPE("the update's length or precision does not match the model"),
   /** It contains NaN or infinity. */
-  NOT_FINITE("the update holds NaN or infinite values"),
+  NOT_FINITE("the update contains NaN or infinite values"),
   /** Its norm is much larger than usual. */
-  NORM_TOO_LARGE("the update is much larger than updates usually are"),
+  NORM_TOO_LARGE("the update's norm is much larger than usual"),
   /** The worker is in quarantine after too many unusable updates. */
   QUARANTINED("the worker is in quarantine after too many unusable updates"),
   /** The worker's local training produced NaN or infinity, so nothing was sent. */
-  DIVERGED("the worker's local training gave NaN or infinite values"),
+  DIVERGED("the worker's local training produced NaN or infinite values"),
   /** It is staler than the staleness policy allows. */
-  TOO_STALE("the update is staler than the policy admits"),
+  TOO_STALE("the update is staler than the staleness policy allows"),
   /** The mailbox is full. */
   BACKLOG("the mailbox is full"),
   /** It arrived after its round had ended. */

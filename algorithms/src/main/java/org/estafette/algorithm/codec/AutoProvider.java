@@ -164,6 +164,6 @@ public final class AutoProvider implements CodecProvider {
   @Override
   public void decode(MemorySegment from, Layout layout, Float32Vector into) {
     throw new IllegalArgumentException(
-        "codec auto (expected the name of the codec that it has chosen)");
+        "payload encoded as auto (expected the name of the codec that auto selected)");
   }
 }

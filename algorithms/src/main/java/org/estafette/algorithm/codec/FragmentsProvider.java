@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 @AutoService(CodecProvider.class)
 public final class FragmentsProvider implements CodecProvider {
   private static final Option<Integer> COUNT =
-      Option.whole("fragments", 4, Range.within(1, 1000), "Parts of the model that take turns.");
+      Option.whole("fragments", 4, Range.within(1, 1000), "Number of fragments, sent in turn.");
 
   private static final Option<Integer> BITS =
       Option.whole("fragment-bits", 1, Range.within(1, 8), "Bits per element: 1, 2, 4 or 8.");
@@ -39,7 +39,7 @@ public final class FragmentsProvider implements CodecProvider {
   @Override
   public MethodInfo methodInfo() {
     return MethodInfo.of(
-            "fragments", "One fragment of the model after the other, in few bits.", COUNT, BITS)
+            "fragments", "One model fragment per push, quantized.", COUNT, BITS)
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 
@@ -140,7 +140,7 @@ public final class FragmentsProvider implements CodecProvider {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "fragment=%d of %d with %d bits (expected one of them, with 1, 2, 4 or 8 bits)",
+              "fragment=%d of %d with %d bits (expected a fragment index in range, and 1, 2, 4 or 8 bits)",
               turn,
               count,
               bits));

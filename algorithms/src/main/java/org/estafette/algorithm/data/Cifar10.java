@@ -44,12 +44,10 @@ public final class Cifar10 {
         throw new IllegalArgumentException(
             String.format(
                     Locale.ROOT,
-                    "%s: %d bytes (expected records of %d bytes: this is not a CIFAR-10 file of the"
-                        + " binary",
+                    "%s: %d bytes (expected records of %d bytes: the file is truncated or not in CIFAR-10's binary format)",
                     part.name(),
                     part.bytes().length,
-                    RECORD)
-                + " version, or it is truncated)");
+                    RECORD));
       }
       rows += part.bytes().length / RECORD;
     }

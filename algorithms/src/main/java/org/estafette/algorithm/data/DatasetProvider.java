@@ -33,7 +33,7 @@ public interface DatasetProvider extends MethodProvider {
       throw refusal(className, "it does not implement " + DatasetProvider.class.getName(), e);
     } catch (NoSuchMethodException | IllegalAccessException | InstantiationException e) {
       throw refusal(
-          className, "it is not a public class with a public constructor without parameters", e);
+          className, "it is not a public class with a public no-argument constructor", e);
     } catch (InvocationTargetException e) {
       throw refusal(className, "its constructor failed: " + e.getCause(), e);
     } catch (LinkageError e) {

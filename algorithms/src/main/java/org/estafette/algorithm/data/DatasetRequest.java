@@ -67,7 +67,7 @@ public record DatasetRequest(
     String value = options.get(name);
     if (value == null) {
       throw new IllegalArgumentException(
-          "dataset option " + name + " is missing (there are " + options.keySet() + ")");
+          "dataset option " + name + " is missing (options given: " + options.keySet() + ")");
     }
     return value;
   }

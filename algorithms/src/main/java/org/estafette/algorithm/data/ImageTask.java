@@ -56,7 +56,7 @@ public record ImageTask(
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "rows=%d, validationRows=%d, noise=%s (expected at least %d, the classes, and >= 0)",
+              "rows=%d, validationRows=%d, noise=%s (expected at least %d rows, one per class, and noise >= 0)",
               rows,
               validationRows,
               noise,

@@ -31,7 +31,7 @@ final class ProcessData implements Dataset {
 
   @Override
   public void fill(Batch batch, int shard, long step) {
-    throw new IllegalStateException("only processes of your own can read this run's data");
+    throw new IllegalStateException("only your training processes can read this run's data");
   }
 
   @Override

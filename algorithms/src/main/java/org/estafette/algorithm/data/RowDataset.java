@@ -124,6 +124,6 @@ public final class RowDataset implements Dataset {
             + (batch instanceof Batch.Rows rows ? " of width " + rows.width() : "")
             + " (expected Rows of width "
             + width
-            + ", as newBatch makes them)");
+            + ", as created by newBatch)");
   }
 }

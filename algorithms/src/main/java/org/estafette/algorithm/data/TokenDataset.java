@@ -175,7 +175,7 @@ public final class TokenDataset extends WindowDataset {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%,d training tokens in %d shards, %,d validation tokens, %.2f bytes a token (%s)",
+        "%,d training tokens in %d shards, %,d validation tokens, %.2f bytes per token (%s)",
         Arrays.stream(shards).mapToLong(Shard::length).sum(),
         shards.length,
         corpus.validation().length(),
@@ -202,12 +202,11 @@ public final class TokenDataset extends WindowDataset {
     }
     if (largest >= tokenizer.vocabulary()) {
       throw new IllegalArgumentException(
-          "the data has the token "
+          "the data contains token "
               + largest
               + " (expected below "
               + tokenizer.vocabulary()
-              + ", the size of the vocabulary): data.tokenizer has to name the tokenizer that made"
-              + " it");
+              + ", the vocabulary size): set data.tokenizer to the tokenizer that produced the data");
     }
   }
 

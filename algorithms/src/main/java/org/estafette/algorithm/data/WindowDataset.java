@@ -83,6 +83,6 @@ abstract class WindowDataset implements Dataset {
             + (batch instanceof Batch.Tokens tokens ? " of length " + tokens.length() : "")
             + " (expected Tokens of length "
             + length
-            + ", as newBatch makes them)");
+            + ", as created by newBatch)");
   }
 }

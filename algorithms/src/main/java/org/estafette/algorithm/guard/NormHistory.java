@@ -100,7 +100,7 @@ public final class NormHistory {
           ? null
           : String.format(
               Locale.ROOT,
-              "norm=%.4g (expected at most %.4g before there is a history)",
+              "norm=%.4g (expected at most %.4g while there is no norm history)",
               norm,
               limit);
     }
@@ -109,13 +109,10 @@ public final class NormHistory {
         ? null
         : String.format(
             Locale.ROOT,
-            "norm=%.4g of %d steps (expected at most %.4g: usual is %.4g, the median of the last"
-                + " %d)",
+            "norm=%.4g after %d steps (expected at most %.4g; the median of the last %d pushes is %.4g)",
             norm,
             steps,
-            bound,
-            typical,
-            window.size());
+            bound, window.size(), typical);
   }
 
   /** The norms, oldest first. */

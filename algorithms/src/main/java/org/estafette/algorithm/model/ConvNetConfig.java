@@ -36,12 +36,10 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
       throw new IllegalArgumentException(
           String.format(
                   Locale.ROOT,
-                  "channels=%s, groups=%d, classes=%d (expected channels that are multiples of"
-                      + " groups,",
+                  "channels=%s, groups=%d, classes=%d (expected channels that are multiples of groups, groups >= 1, classes >= 2)",
                   channels,
                   groups,
-                  classes)
-              + " groups >= 1, classes >= 2)");
+                  classes));
     }
     int poolings = channels.size() - 1;
     if (Math.min(form.height(), form.width()) >> poolings < 1) {

@@ -49,7 +49,7 @@ public final class Gpt extends Decoder<GptTensors> {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "texts of %d tokens (expected at most %d, the positions that the model knows)",
+              "sequences of %d tokens (expected at most %d, the model's context length)",
               limits.length(),
               config.context()));
     }

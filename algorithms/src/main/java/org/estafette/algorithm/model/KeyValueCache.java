@@ -59,7 +59,7 @@ public final class KeyValueCache implements AutoCloseable {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "count=%d with %d of %d tokens known (expected %s)",
+              "count=%d with %d of %d tokens cached (expected %s)",
               count,
               tokens,
               capacity,

@@ -40,7 +40,7 @@ public interface Model extends AutoCloseable {
    */
   default double forwardGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
     throw new UnsupportedOperationException(
-        getClass().getName() + " learns by backpropagation only");
+        getClass().getName() + " supports only backpropagation");
   }
 
   /** Mean loss over the batch, in nats, without a gradient. */

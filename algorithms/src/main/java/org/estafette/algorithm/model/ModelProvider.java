@@ -89,7 +89,7 @@ public interface ModelProvider extends MethodProvider {
         return rows.width();
       }
       throw new IllegalArgumentException(
-          "it needs rows of features, and estafette.data.kind gives text; choose model.kind = gpt"
+          "it needs rows of features, but estafette.data.kind provides text; choose model.kind = gpt"
               + " or data.kind = mixture");
     }
   }

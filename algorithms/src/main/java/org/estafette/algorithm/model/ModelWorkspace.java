@@ -61,12 +61,12 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
       String state =
           closed
               ? "is closed"
-              : own == null ? "was given some before" : "works in memory of its own";
+              : own == null ? "already has memory" : "has allocated its own";
       throw new IllegalStateException(
           String.format(
               Locale.ROOT,
               "%s: memory was given to a model that %s (expected once, before its first loss;"
-                  + " make a model for each trainer)",
+                  + " create one model per trainer)",
               purpose,
               state));
     }

@@ -29,7 +29,7 @@ public final class ProcessModel implements Model {
 
   @Override
   public void initialize(Float32Vector parameters, long seed) {
-    throw elsewhere("its first values come from the first process, or from model.init");
+    throw elsewhere("its initial values come from the first process, or from model.init");
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class ProcessModel implements Model {
 
   private static IllegalStateException elsewhere(String remedy) {
     return new IllegalStateException(
-        "this model is trained by processes of your own, which alone can compute it; " + remedy);
+        "only your training processes can compute this model; " + remedy);
   }
 
   @Override
@@ -61,7 +61,7 @@ public final class ProcessModel implements Model {
 
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of(KIND, "Trained by processes of your own (docs/pytorch.md).", TENSORS);
+      return MethodInfo.of(KIND, "Trained by your own processes (docs/pytorch.md).", TENSORS);
     }
 
     @Override
@@ -69,7 +69,7 @@ public final class ProcessModel implements Model {
       String tensors = request.get(TENSORS);
       if (tensors.isEmpty()) {
         throw new IllegalArgumentException(
-            "process.tensors is empty (expected a command that trains: estafette train --"
+            "process.tensors is empty (expected a training command: estafette train --"
                 + " python3 train.py)");
       }
       return new ProcessModel(LayoutText.parse(tensors));

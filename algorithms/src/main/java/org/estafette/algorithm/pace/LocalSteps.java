@@ -101,7 +101,7 @@ public interface LocalSteps {
    * @param measured whether the worker's speed is known
    */
   default String reason(boolean measured) {
-    return "by the schedule of local steps";
+    return "by the local-step schedule";
   }
 
   /** The same H for all. */
@@ -118,7 +118,7 @@ public interface LocalSteps {
 
     @Override
     public String reason(boolean measured) {
-      return "H of the plan";
+      return "fixed count";
     }
 
     /** {@code local-steps.schedule = "fixed"}. */
@@ -303,7 +303,7 @@ public interface LocalSteps {
 
     @Override
     public String reason(boolean measured) {
-      return "its part of the global batch";
+      return "its share of the global batch";
     }
 
     /** {@code local-steps.schedule = "global-batch"}. */

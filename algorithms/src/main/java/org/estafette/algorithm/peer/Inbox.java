@@ -155,7 +155,7 @@ final class Inbox {
   void leave(long newEpoch, Effects effects) {
     epoch = newEpoch;
     live = new TreeSet<>();
-    dropAll(Refusal.OLD_EPOCH, "epoch=" + newEpoch + " is without this worker", effects);
+    dropAll(Refusal.OLD_EPOCH, "epoch=" + newEpoch + " does not include this worker", effects);
     edges.clear();
   }
 
@@ -221,7 +221,7 @@ final class Inbox {
         // The first message of a new incarnation, but too late for its round.
         w.lease().close();
         effects.decided(
-            new Decision.Refused(h, Refusal.ROUND_OVER, "round=" + h.version() + " was left out"));
+            new Decision.Refused(h, Refusal.ROUND_OVER, "round=" + h.version() + " was skipped"));
       }
       return;
     }
@@ -232,7 +232,7 @@ final class Inbox {
           e,
           0,
           Refusal.BACKLOG,
-          "more than " + lookAhead + " rounds of " + e.id + " wait (this worker is behind)",
+          "more than " + lookAhead + " rounds of " + e.id + " are queued (this worker is behind)",
           effects);
     }
   }
@@ -313,7 +313,7 @@ final class Inbox {
           any |= now;
         } else {
           drop(
-              e, i, Refusal.ROUND_OVER, "round=" + w.header().version() + " was left out", effects);
+              e, i, Refusal.ROUND_OVER, "round=" + w.header().version() + " was skipped", effects);
         }
       }
       fresh += any ? 1 : 0;

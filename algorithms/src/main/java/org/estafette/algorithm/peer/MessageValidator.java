@@ -92,7 +92,7 @@ final class MessageValidator {
         ? null
         : refused(
             Refusal.NOT_FINITE,
-            "the message of round " + h.round() + " of " + h.sender() + " holds NaN or infinity");
+            "the message of round " + h.round() + " of " + h.sender() + " contains NaN or infinity");
   }
 
   /** Checks epoch, edge, incarnation and round; null if the message may be queued. */
@@ -163,7 +163,7 @@ final class MessageValidator {
   private static Outcome.Refused duplicate(Header h) {
     return refused(
         Refusal.DUPLICATE,
-        "round=" + h.version() + " of epoch " + h.epoch() + " came from " + h.sender() + " before");
+        "round=" + h.version() + " of epoch " + h.epoch() + " was already received from " + h.sender());
   }
 
   private Outcome.Refused late(Header h) {

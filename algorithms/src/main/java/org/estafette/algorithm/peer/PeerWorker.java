@@ -120,7 +120,7 @@ public final class PeerWorker implements Peer {
       case Event.RoundDropped e -> {}
       case Event.Rejected e ->
           effects.decided(
-              new Decision.Refused(e.header(), e.reason(), "the mailbox did not take it"));
+              new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
     }
   }
 
@@ -253,7 +253,7 @@ public final class PeerWorker implements Peer {
         refused(
             other.header(),
             Refusal.WRONG_SHAPE,
-            other.getClass().getSimpleName() + " (expected a message of a neighbour)",
+            other.getClass().getSimpleName() + " (expected a message from a neighbour)",
             effects);
         other.discard();
       }

@@ -127,7 +127,7 @@ final class AdmissionGuard {
     }
     if (badValues == null && member.quarantinedRound) {
       return refused(
-          Refusal.QUARANTINED, "its round was given out in quarantine (the next one counts again)");
+          Refusal.QUARANTINED, "the round was assigned during quarantine (the next one counts again)");
     }
     return badValues;
   }
@@ -140,7 +140,7 @@ final class AdmissionGuard {
     if (!Double.isFinite(squared) && !delta.isFinite()) {
       return refused(
           Refusal.NOT_FINITE,
-          "the pseudo-gradient of round " + push.header().round() + " holds NaN or infinity");
+          "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
     }
     norm = Math.sqrt(squared);
     String tooLarge = history.tooLarge(norm, push.report().steps(), parameters);
@@ -252,7 +252,7 @@ final class AdmissionGuard {
 
   /** The outcome for a worker that reported NaN or infinity itself. */
   static Outcome.Refused diverged(Header h) {
-    return refused(Refusal.DIVERGED, "round " + h.round() + " gave NaN or infinity");
+    return refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
   }
 
   static Outcome.Refused refused(Refusal reason, String detail) {

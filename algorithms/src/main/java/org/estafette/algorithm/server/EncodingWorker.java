@@ -80,7 +80,7 @@ public final class EncodingWorker extends ForwardingWorker {
         if (model.base() != answer || parameters == null) {
           return String.format(
               Locale.ROOT,
-              "difference to answer %d (expected %s)",
+              "difference from answer %d (expected %s)",
               model.base(),
               parameters == null ? "none" : answer + ", the last");
         }

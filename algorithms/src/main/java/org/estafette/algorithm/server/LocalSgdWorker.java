@@ -218,7 +218,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   private static String reason(Outcome outcome) {
     return outcome instanceof Outcome.Refused r
         ? "the push before was refused: " + r.reason().key()
-        : "the server has given out another round";
+        : "the server assigned a different round";
   }
 
   private void trained(Event.RoundTrained e, Effects effects) {
@@ -262,7 +262,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
    */
   private void diverged(Event.RoundTrained e, Effects effects) {
     String seen = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
-    abandon("the round before gave NaN or infinity", effects);
+    abandon("the previous round produced NaN or infinity", effects);
     e.delta().close();
     dropUnanswered();
     divergedRound = e.round();

@@ -345,7 +345,7 @@ abstract class ModelServer implements Server {
     names.removeIf(ParameterSnapshots::isKept);
     if (!names.equals(present.keySet())) {
       throw new IllegalArgumentException(
-          "saved state holds "
+          "saved state contains "
               + names
               + " (expected "
               + present.keySet()

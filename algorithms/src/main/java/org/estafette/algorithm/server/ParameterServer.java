@@ -46,7 +46,7 @@ public final class ParameterServer extends ModelServer {
     super(plan, parameters, outer, plan.compensation() != 0);
     if (staged != null) {
       throw new IllegalArgumentException(
-          "rounds of several exchanges (expected a RoundCoordinator: they are synchronous)");
+          "multi-exchange rounds (expected a RoundCoordinator: such rounds are synchronous)");
     }
   }
 

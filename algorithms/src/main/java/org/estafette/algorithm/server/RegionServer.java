@@ -108,7 +108,7 @@ public final class RegionServer implements ServerWorker {
 
     @Override
     public String reason(boolean measured) {
-      return "part of what is left";
+      return "a share of the remaining budget";
     }
   }
 
@@ -153,7 +153,7 @@ public final class RegionServer implements ServerWorker {
               + plan.shards().length
               + " (expected "
               + region.plan.shardSizes().length
-              + ", as its server's plan has)");
+              + ", as in its server's plan)");
     }
     this.upstream = upstream;
     this.region = region;

@@ -63,7 +63,7 @@ final class RoundScheduler {
     if (prefetched != null) {
       // Its steps are already deducted from the budget and the shard.
       member.ahead = null;
-      return assign(member, at, ++member.round, prefetched, "as told with the round before");
+      return assign(member, at, ++member.round, prefetched, "prefetched with the previous round");
     }
     long left = unassigned();
     if (left <= 0) {
@@ -275,7 +275,7 @@ final class RoundScheduler {
               + progress.length
               + " (expected "
               + shardProgress.length
-              + ", as the data has)");
+              + ", the dataset's shard count)");
     }
     this.done = localSteps;
     this.outstanding = workers.stream().mapToLong(WorkerRecord::busySteps).sum();
@@ -284,7 +284,7 @@ final class RoundScheduler {
 
   private String reason(KnownWorkers.Member member, boolean cut) {
     if (cut) {
-      return "what is left of the budget";
+      return "the rest of the budget";
     }
     return plan.localSteps().reason(!Double.isNaN(member.secondsPerStep()));
   }

@@ -266,7 +266,7 @@ public record LocalNewton(
         throw new IllegalArgumentException(
             String.format(
                 Locale.ROOT,
-                "a search over %d lengths with %d parameters (expected at least as many)",
+                "line search over %d step lengths with %d parameters (expected at least one parameter per step length)",
                 grid.length,
                 length));
       }

@@ -188,7 +188,7 @@ public final class ReferenceTrainer implements LocalTrainer {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "state with %d moments (expected %d, as this optimizer has)",
+              "state with %d moments (expected %d for this optimizer)",
               state.moments().size(),
               moments.size()));
     }

@@ -45,7 +45,7 @@ class DatasetProviderTest {
     refused("java.lang.String", "it does not implement " + DatasetProvider.class.getName());
     refused(Hidden.class.getName(), "it does not implement");
     refused(Failing.class.getName(), "no licence file");
-    refused(DatasetProvider.class.getName(), "public constructor without parameters");
+    refused(DatasetProvider.class.getName(), "public no-argument constructor");
   }
 
   @Test

@@ -288,7 +288,7 @@ class TextDatasetTest {
     TextDataset dataset = TextDataset.of(noise(1000), TextOptions.iid(T, 1, 1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> dataset.fill(Batch.Rows.of(1, 1), 0, 0))
-        .withMessage("batch=Rows (expected Tokens of length 16, as newBatch makes them)");
+        .withMessage("batch=Rows (expected Tokens of length 16, as created by newBatch)");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> dataset.fill(Batch.Tokens.of(1, 8), 0, 0))
         .withMessageContaining("Tokens of length 8");

@@ -64,13 +64,13 @@ class ModelWorkspaceTest {
     assertThatThrownBy(() -> given.workIn(memory))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage(
-            "work of a test: memory was given to a model that was given some before"
-                + " (expected once, before its first loss; make a model for each trainer)");
+            "work of a test: memory was given to a model that already has memory"
+                + " (expected once, before its first loss; create one model per trainer)");
     ModelWorkspace<DeviceVector> used = place(100);
     used.get();
     assertThatThrownBy(() -> used.workIn(memory))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("to a model that works in memory of its own");
+        .hasMessageContaining("to a model that has allocated its own");
     used.close();
     assertThatThrownBy(() -> used.workIn(memory))
         .isInstanceOf(IllegalStateException.class)

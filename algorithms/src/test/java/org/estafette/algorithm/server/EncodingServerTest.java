@@ -245,7 +245,7 @@ class EncodingServerTest {
         .isInstanceOfSatisfying(
             Decision.Refused.class,
             r ->
-                assertThat(r.detail()).isEqualTo("difference to answer 99 (expected 1, the last)"));
+                assertThat(r.detail()).isEqualTo("difference from answer 99 (expected 1, the last)"));
     assertThat(fromWorker.trained).as("it still waits").hasSize(1);
     arrive(second);
     assertThat(fromWorker.trained).hasSize(2);

@@ -57,7 +57,7 @@ public record LlamaConfig(
         throw new IllegalArgumentException(
             String.format(
                 Locale.ROOT,
-                "heads=%d, keyHeads=%d (expected a multiple, both >= 1)",
+                "heads=%d, keyHeads=%d (expected heads to be a multiple of keyHeads, both >= 1)",
                 heads,
                 keyHeads));
       }

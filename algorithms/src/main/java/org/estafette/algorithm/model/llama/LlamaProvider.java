@@ -110,8 +110,7 @@ public final class LlamaProvider implements ModelProvider {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "llama.width=%d with llama.heads=%d (expected an even number of elements for each"
-                  + " head)",
+              "llama.width=%d with llama.heads=%d (expected width / heads to be an even integer)",
               width,
               heads));
     }

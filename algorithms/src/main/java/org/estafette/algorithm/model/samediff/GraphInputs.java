@@ -46,7 +46,7 @@ final class GraphInputs {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "placeholder %s: %s of shape %s (expected the number of classes in the last place, or"
+              "placeholder %s: %s of shape %s (expected the number of classes as the last dimension, or"
                   + " an integer type)",
               targets,
               targetType,

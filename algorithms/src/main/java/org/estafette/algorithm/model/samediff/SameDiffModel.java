@@ -87,7 +87,7 @@ public final class SameDiffModel implements Model {
         throw new IllegalArgumentException(
             String.format(
                 Locale.ROOT,
-                "operation %s gathers from %s: ND4J's gradient of it forgets repeated indices"
+                "operation %s gathers from %s: ND4J's gather gradient ignores repeated indices"
                     + " (expected oneHot(indices, rows).mmul(table))",
                 op.getOwnName(),
                 op.arg(0).name()));

@@ -56,7 +56,7 @@ public final class GossipMethods {
     }
     if (name.equals(PAIRWISE)) {
       throw new IllegalArgumentException(
-          "method=" + name + " has no rounds (expected PairwiseWorker to be made for it)");
+          "method=" + name + " has no rounds (create a PairwiseWorker for it instead)");
     }
     throw new IllegalArgumentException(
         "method="
@@ -96,7 +96,7 @@ public final class GossipMethods {
       case GossipOptions.AsyncSum o -> new AsyncPushSum(n, precision, step(o.weighted()));
       case GossipOptions.Power o ->
           throw new IllegalArgumentException(
-              "method=" + o.name() + " (expected to be made with a layout, for its matrices)");
+              "method=" + o.name() + " (expected a layout, from which it takes its matrices)");
       case GossipOptions.QuasiGlobal o ->
           new QuasiGlobalMomentum(make(o.around(), n, precision), n, precision, o.mu());
       case GossipOptions.QuasiGlobalAdaptive o ->

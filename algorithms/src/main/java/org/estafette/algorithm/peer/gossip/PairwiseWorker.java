@@ -173,7 +173,7 @@ public final class PairwiseWorker implements Peer {
       case Event.RoundDropped e -> {}
       case Event.Rejected e ->
           effects.decided(
-              new Decision.Refused(e.header(), e.reason(), "the mailbox did not take it"));
+              new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
     }
   }
 
@@ -350,7 +350,7 @@ public final class PairwiseWorker implements Peer {
         refused(
             other.header(),
             Refusal.WRONG_SHAPE,
-            other.getClass().getSimpleName() + " (expected a message of a neighbour)",
+            other.getClass().getSimpleName() + " (expected a message from a neighbour)",
             effects);
         other.discard();
       }
@@ -390,7 +390,7 @@ public final class PairwiseWorker implements Peer {
         effects.ended(h, Ending.HEARD);
         reply(requester, last, effects); // The answer was lost, or is still in flight.
       } else {
-        refused(h, Refusal.DUPLICATE, "question=" + h.round() + " is answered", effects);
+        refused(h, Refusal.DUPLICATE, "request=" + h.round() + " was already answered", effects);
       }
       return;
     }
@@ -421,7 +421,7 @@ public final class PairwiseWorker implements Peer {
       refused(
           h,
           Refusal.DUPLICATE,
-          "answer=" + h.round() + " (waiting for " + requests + " of " + partner + ")",
+          "reply=" + h.round() + " (expected reply " + requests + " from " + partner + ")",
           effects);
       s.discard();
       return;
