@@ -61,10 +61,7 @@ public final class ConvNet implements Model {
     this.accuracy = new AccuracyCounter(plan.images(), config.classes());
   }
 
-  /** The sizes. */
-  public ConvNetConfig config() {
-    return config;
-  }
+  
 
   @Override
   public Layout layout() {

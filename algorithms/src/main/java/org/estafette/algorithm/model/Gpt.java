@@ -56,10 +56,7 @@ public final class Gpt extends Decoder<GptTensors> {
     return limits;
   }
 
-  /** The sizes. */
-  public GptConfig config() {
-    return config;
-  }
+  
 
   /**
    * GPT-2's initialization: normal with standard deviation 0.02, or 0.02/√(2L) for projections into

@@ -56,10 +56,7 @@ public final class Mlp implements Model {
     this.accuracy = new AccuracyCounter(batch, widths[widths.length - 1]);
   }
 
-  /** The sizes. */
-  public MlpConfig config() {
-    return config;
-  }
+  
 
   @Override
   public Layout layout() {

@@ -63,16 +63,7 @@ public interface ModelProvider extends MethodProvider {
       OptionValues values,
       Map<String, String> options,
       TextLimits limits) {
-    /** A whole batch may be in memory at once. */
-    public Request(
-        Device device,
-        Dataset dataset,
-        int batch,
-        int context,
-        OptionValues values,
-        Map<String, String> options) {
-      this(device, dataset, batch, context, values, options, TextLimits.of(batch, context));
-    }
+    
 
     /** The value of an option that the model declares. */
     public <T> T get(Option<T> option) {

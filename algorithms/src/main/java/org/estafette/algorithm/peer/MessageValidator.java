@@ -38,10 +38,10 @@ final class MessageValidator {
   Outcome.@Nullable Refused checkFormat(Update update, ExchangeTag tag, FlatVector values) {
     Header h = update.header();
     if (h.run() != run) {
-      return refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
+      return new Outcome.Refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
     }
     if (values.length() != x.length() || values.precision() != x.precision()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           values.precision()
               + "["
@@ -54,7 +54,7 @@ final class MessageValidator {
     }
     if (tag.isAnswer()) {
       if (!(update instanceof NeighbourModel)) {
-        return refused(
+        return new Outcome.Refused(
             Refusal.WRONG_SHAPE,
             "part="
                 + tag.part()
@@ -64,7 +64,7 @@ final class MessageValidator {
       }
     } else {
       if (!IncomingEdge.valid(h, tag) || tag.part() >= method.parts()) {
-        return refused(
+        return new Outcome.Refused(
             Refusal.WRONG_SHAPE,
             String.format(
                 Locale.ROOT,
@@ -75,7 +75,7 @@ final class MessageValidator {
                 method.parts()));
       }
       if (update instanceof NeighbourModel != method.conflatable()) {
-        return refused(
+        return new Outcome.Refused(
             Refusal.WRONG_SHAPE,
             update.getClass().getSimpleName()
                 + " (expected a "
@@ -90,7 +90,7 @@ final class MessageValidator {
   Outcome.@Nullable Refused checkFinite(Header h, FlatVector values) {
     return values.isFinite()
         ? null
-        : refused(
+        : new Outcome.Refused(
             Refusal.NOT_FINITE,
             "the message of round " + h.round() + " of " + h.sender() + " contains NaN or infinity");
   }
@@ -98,11 +98,11 @@ final class MessageValidator {
   /** Checks epoch, edge, incarnation and round; null if the message may be queued. */
   Outcome.@Nullable Refused checkPosition(Header h, ExchangeTag p) {
     if (h.epoch() < inbox.epoch()) {
-      return refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + inbox.epoch() + ")");
+      return new Outcome.Refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + inbox.epoch() + ")");
     }
     IncomingEdge e = inbox.known(h.sender());
     if (h.epoch() == inbox.epoch() && !hasEdge(e, h, p)) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.NOT_A_NEIGHBOUR,
           h.sender()
               + ", part="
@@ -115,7 +115,7 @@ final class MessageValidator {
       return null;
     }
     if (h.incarnation() < e.incarnation) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.OLD_INCARNATION,
           "incarnation=" + h.incarnation() + " (expected " + e.incarnation + ")");
     }
@@ -161,13 +161,13 @@ final class MessageValidator {
   }
 
   private static Outcome.Refused duplicate(Header h) {
-    return refused(
+    return new Outcome.Refused(
         Refusal.DUPLICATE,
         "round=" + h.version() + " of epoch " + h.epoch() + " was already received from " + h.sender());
   }
 
   private Outcome.Refused late(Header h) {
-    return refused(
+    return new Outcome.Refused(
         Refusal.ROUND_OVER,
         "round="
             + h.version()
@@ -176,7 +176,5 @@ final class MessageValidator {
             + ")");
   }
 
-  static Outcome.Refused refused(Refusal reason, String detail) {
-    return new Outcome.Refused(reason, detail);
-  }
+  
 }

@@ -266,7 +266,7 @@ public final class PeerWorker implements Peer {
     if (refusal == null && !tag.isAnswer()) {
       refusal =
           context.phase == Phase.DONE
-              ? MessageValidator.refused(
+              ? new Outcome.Refused(
                   Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done")
               : validator.checkPosition(h, tag);
     }

@@ -43,10 +43,10 @@ final class AdmissionGuard {
   /** Refuses messages of another run or of an outdated incarnation. */
   Outcome.@Nullable Refused checkOrigin(Header h, KnownWorkers.@Nullable Member member) {
     if (h.run() != run) {
-      return refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
+      return new Outcome.Refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
     }
     if (member != null && h.incarnation() < member.incarnation) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.OLD_INCARNATION,
           "incarnation=" + h.incarnation() + " (expected >= " + member.incarnation + ")");
     }
@@ -62,31 +62,31 @@ final class AdmissionGuard {
       return origin;
     }
     if (h.epoch() != epoch) {
-      return refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + epoch + ")");
+      return new Outcome.Refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + epoch + ")");
     }
     if (member == null || member.incarnation != h.incarnation()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.UNKNOWN_WORKER,
           h.sender() + " incarnation=" + h.incarnation() + " has not pulled");
     }
     if (h.sequence() <= member.lastSequence) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.DUPLICATE,
           "sequence=" + h.sequence() + " (expected > " + member.lastSequence + ")");
     }
     if (!member.live()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.UNKNOWN_WORKER,
           h.sender() + " has left: the steps of round " + h.round() + " went back to the budget");
     }
     if (h.version() > version || h.version() < 0) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.UNKNOWN_VERSION,
           "base version=" + h.version() + " (expected 0 … " + version + ")");
     }
     FlatVector delta = push.delta().vector();
     if (delta.length() != parameters.length() || delta.precision() != parameters.precision()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           delta.precision()
               + "["
@@ -98,7 +98,7 @@ final class AdmissionGuard {
               + "])");
     }
     if (!(push.report().steps() >= 1) || !(push.report().seconds() >= 0)) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           "report steps="
               + push.report().steps()
@@ -107,7 +107,7 @@ final class AdmissionGuard {
               + " (expected steps >= 1, seconds >= 0)");
     }
     if (member.busySteps > 0 && push.report().steps() > member.busySteps) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           "report steps="
               + push.report().steps()
@@ -117,7 +117,7 @@ final class AdmissionGuard {
     }
     Outcome.Refused badValues = checkValues(push);
     if (badValues == null && member.standing.quarantined()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.QUARANTINED,
           "good pushes="
               + (member.standing.good() + 1)
@@ -126,7 +126,7 @@ final class AdmissionGuard {
               + " in a row)");
     }
     if (badValues == null && member.quarantinedRound) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.QUARANTINED, "the round was assigned during quarantine (the next one counts again)");
     }
     return badValues;
@@ -138,13 +138,13 @@ final class AdmissionGuard {
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
     if (!Double.isFinite(squared) && !delta.isFinite()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.NOT_FINITE,
           "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
     }
     norm = Math.sqrt(squared);
     String tooLarge = history.tooLarge(norm, push.report().steps(), parameters);
-    return tooLarge == null ? null : refused(Refusal.NORM_TOO_LARGE, tooLarge);
+    return tooLarge == null ? null : new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
   }
 
   /**
@@ -252,10 +252,8 @@ final class AdmissionGuard {
 
   /** The outcome for a worker that reported NaN or infinity itself. */
   static Outcome.Refused diverged(Header h) {
-    return refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
+    return new Outcome.Refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
   }
 
-  static Outcome.Refused refused(Refusal reason, String detail) {
-    return new Outcome.Refused(reason, detail);
-  }
+  
 }

@@ -262,7 +262,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
    */
   private void diverged(Event.RoundTrained e, Effects effects) {
     String seen = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
-    abandon("the previous round produced NaN or infinity", effects);
+    if (provisional != null) { provisional = null; effects.giveUp("the previous round produced NaN or infinity"); }
     e.delta().close();
     dropUnanswered();
     divergedRound = e.round();
@@ -305,12 +305,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     pull(effects);
   }
 
-  private void abandon(String why, Effects effects) {
-    if (provisional != null) {
-      provisional = null;
-      effects.giveUp(why);
-    }
-  }
+  
 
   private void dropUnanswered() {
     if (unanswered != null) {

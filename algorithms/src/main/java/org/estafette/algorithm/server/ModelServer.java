@@ -208,7 +208,7 @@ abstract class ModelServer implements Server {
     Outcome.Refused why =
         refused != null
             ? refused
-            : AdmissionGuard.refused(Refusal.UNKNOWN_WORKER, h.sender().toString());
+            : new Outcome.Refused(Refusal.UNKNOWN_WORKER, h.sender().toString());
     push.discard();
     effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
     guard.refused(h, why, effects);

@@ -105,14 +105,14 @@ public final class ParameterServer extends ModelServer {
       KnownWorkers.Member member = knownWorkers.find(push.header().sender());
       Outcome.Refused refused = guard.push(push, member, epoch, version);
       if (refused == null && finished) {
-        refused = AdmissionGuard.refused(Refusal.RUN_OVER, "version=" + version);
+        refused = new Outcome.Refused(Refusal.RUN_OVER, "version=" + version);
       }
       double factor = 1;
       if (refused == null) {
         long staleness = version + admitted.size() - push.header().version();
         factor = plan.staleness().factor(staleness);
         if (Double.isNaN(factor)) {
-          refused = AdmissionGuard.refused(Refusal.TOO_STALE, "staleness=" + staleness);
+          refused = new Outcome.Refused(Refusal.TOO_STALE, "staleness=" + staleness);
         }
       }
       if (refused != null || member == null) {

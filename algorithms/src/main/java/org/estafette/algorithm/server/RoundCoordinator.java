@@ -181,7 +181,7 @@ public final class RoundCoordinator extends ModelServer {
     Outcome.Refused refused = guard.push(push, member, epoch, version);
     if (refused == null && (!running || h.version() != version || !expected.contains(h.sender()))) {
       refused =
-          AdmissionGuard.refused(
+          new Outcome.Refused(
               finished ? Refusal.RUN_OVER : Refusal.ROUND_OVER,
               "base version=" + h.version() + " (expected " + version + ")");
     }

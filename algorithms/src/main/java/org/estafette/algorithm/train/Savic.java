@@ -62,8 +62,7 @@ public record Savic(
     double of(int shard, long batch, long index);
   }
 
-  /** Finite-difference step: small enough for the curvature, large enough for float32. */
-  private static final double DIFFERENCE = 1e-3;
+  
 
   private static final long KEY = CounterRandom.key("savic");
   private static final Signs RANDOM =
@@ -183,7 +182,7 @@ public record Savic(
       each.apply(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {
-              values[0][i] += DIFFERENCE * signs.of(shard, batch, from + i);
+              values[0][i] += InnerOptimizers.DIFFERENCE * signs.of(shard, batch, from + i);
             }
           },
           1,
@@ -193,7 +192,7 @@ public record Savic(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {
               values[0][i] =
-                  signs.of(shard, batch, from + i) * (values[1][i] - values[0][i]) / DIFFERENCE;
+                  signs.of(shard, batch, from + i) * (values[1][i] - values[0][i]) / InnerOptimizers.DIFFERENCE;
             }
           },
           1,

@@ -49,13 +49,13 @@ class GptTest {
 
   @Test
   void shouldHaveTheParametersOfTheTwoMeasuredSizes() {
-    assertThat(GptConfig.ofBytes(128, 4, 4, 128).layout().parameters()).isEqualTo(842_496L);
-    assertThat(GptConfig.ofBytes(256, 6, 6, 384).layout().parameters()).isEqualTo(10_844_160L);
+    assertThat(new GptConfig(256, 128, 4, 4, 128, true).layout().parameters()).isEqualTo(842_496L);
+    assertThat(new GptConfig(256, 256, 6, 6, 384, true).layout().parameters()).isEqualTo(10_844_160L);
   }
 
   @Test
   void shouldBeginLikeGpt2() {
-    GptConfig config = GptConfig.ofBytes(32, 8, 2, 64);
+    GptConfig config = new GptConfig(256, 32, 8, 2, 64, true);
     try (Gpt gpt = new Gpt(device, config, 1)) {
       Float32Vector x = Float32Vector.allocate(gpt.layout().length());
       gpt.initialize(x, 5);

@@ -12,7 +12,7 @@ public final class DirectionalSharpness {
   private DirectionalSharpness() {}
 
   /**
-   * Measures it with two gradients.
+   * Estimates it by a finite difference of two gradients.
    *
    * @param batch number of the batch to measure on
    * @param x the parameters
