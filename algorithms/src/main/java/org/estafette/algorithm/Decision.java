@@ -8,9 +8,9 @@ public sealed interface Decision {
    * A push was applied.
    *
    * @param header of the push
-   * @param report on its round
+   * @param report the worker's report on the round
    * @param staleness τ
-   * @param weight factor
+   * @param weight factor applied to the push
    * @param version the server's version afterwards
    * @param merged whether it was applied in one pass with others
    */
@@ -46,7 +46,7 @@ public sealed interface Decision {
       implements Decision {}
 
   /**
-   * A worker left quarantine: its pushes are accepted again.
+   * A worker was released from quarantine and counts towards training again.
    *
    * @param goodPushes number of consecutive good pushes that ended it; 0 if an operator released it
    * @param by the operator who released it; empty if its pushes ended the quarantine
@@ -81,7 +81,7 @@ public sealed interface Decision {
   /**
    * A worker without a server finished a round: local steps, exchange and average.
    *
-   * @param worker whose round
+   * @param worker the worker
    * @param report of its local steps
    * @param round number of the round, from 1
    * @param fresh neighbours whose message of this round was used

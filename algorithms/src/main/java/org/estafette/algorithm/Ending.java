@@ -6,6 +6,6 @@ public enum Ending {
   AVERAGED,
   /** A newer message on the same edge replaced it. */
   SUPERSEDED,
-  /** It was read but changed no average: requested parameters, or a repeated request. */
+  /** It was read but not averaged: parameters sent on request, or a repeated request. */
   HEARD
 }

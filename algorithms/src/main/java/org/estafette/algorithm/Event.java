@@ -4,7 +4,7 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Lease;
 
 /**
- * What happened. {@code at} is in seconds since the run began: virtual time in the simulator,
+ * An input to a participant. {@code at} is in seconds since the run began: virtual time in the simulator,
  * monotonic time on a node.
  */
 public sealed interface Event {

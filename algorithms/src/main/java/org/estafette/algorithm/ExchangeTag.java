@@ -29,7 +29,7 @@ public record ExchangeTag(int exchange, int part, double mass) {
   }
 
   /**
-   * Part number of a worker's whole parameters, sent to a neighbour that asked for them; no method
+   * Part number of a worker's full parameters, sent to a neighbour that asked for them; no method
    * has this many parts.
    */
   public static final int PARAMETERS_PART = 255;

@@ -8,7 +8,7 @@ public enum Refusal {
   DUPLICATE("an update with the same run, sender, incarnation and sequence was applied before"),
   /** It belongs to another run. */
   WRONG_RUN("the update belongs to another run"),
-  /** The sender is in another epoch, of the server or of the workers' graph. */
+  /** The sender is in a different server epoch or graph epoch. */
   OLD_EPOCH("the sender is in a different server or graph epoch"),
   /** A later incarnation of the same worker has joined. */
   OLD_INCARNATION("a later incarnation of the same worker has joined"),

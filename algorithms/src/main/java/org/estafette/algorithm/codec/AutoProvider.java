@@ -85,10 +85,10 @@ public final class AutoProvider implements CodecProvider {
     }
 
     @Override
-    public void round(long number, double took) {
-      seconds = took;
+    public void round(long number, double roundSeconds) {
+      seconds = roundSeconds;
       flushes = ErrorFeedback.flushes(number, flushEvery);
-      codecs.forEach(c -> c.round(number, took));
+      codecs.forEach(c -> c.round(number, roundSeconds));
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class AutoProvider implements CodecProvider {
       bytesPerSecond = measured;
     }
 
-    /** Whether a round trip of that many bytes takes a small part of the round. */
+    /** Whether a round trip of that many bytes fits within the allowed share of a round. */
     private boolean fitsLink(long bytes) {
       return 2 * bytes / bytesPerSecond <= SHARE_OF_ROUND * seconds;
     }

@@ -12,7 +12,7 @@ import org.estafette.memory.Layout;
 
 /**
  * Encodes pushes in fewer bytes; {@code estafette.exchange.codec} gives its name. The class must be
- * public, have a public constructor without parameters, and be annotated
+ * public, have a public no-argument constructor, and be annotated
  * {@code @AutoService(CodecProvider.class)}. Pushes go to a server, so codecs work with {@code
  * async} and {@code sync} only, which {@link #methodInfo} must state.
  */
@@ -20,7 +20,7 @@ public interface CodecProvider extends MethodProvider {
   /**
    * A codec for the pushes of one worker.
    *
-   * @throws IllegalArgumentException if an option makes no sense; the message should name it
+   * @throws IllegalArgumentException if an option is invalid; the message should name it
    */
   PushCodec create(Request request);
 
@@ -73,7 +73,7 @@ public interface CodecProvider extends MethodProvider {
   }
 
   /**
-   * What a codec is created for.
+   * The settings with which to create a codec.
    *
    * @param layout the tensors of every push
    * @param seed the run's seed

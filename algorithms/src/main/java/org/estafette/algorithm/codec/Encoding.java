@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param version of its byte format
  */
 public record Encoding(String codec, int version) {
-  /** The reverse of {@link #toString}; empty if the text is something else. */
+  /** The reverse of {@link #toString}; empty if the text is malformed. */
   public static Optional<Encoding> parse(String text) {
     int at = text.lastIndexOf('/');
     return at < 1 || !text.substring(at + 1).matches("[0-9]{1,9}")

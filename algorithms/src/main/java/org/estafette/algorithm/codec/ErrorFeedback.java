@@ -36,7 +36,7 @@ final class ErrorFeedback implements PushCodec {
 
   private PushCodec codec;
   private final Float32Vector error;
-  private final KernelCodec whole;
+  private final KernelCodec flushCodec;
   private final int flushEvery;
 
   /** Whether the next push flushes the error. */
@@ -51,7 +51,7 @@ final class ErrorFeedback implements PushCodec {
   ErrorFeedback(PushCodec codec, Float32Vector error, int flushEvery) {
     this.codec = codec;
     this.error = error;
-    this.whole = QuantizedProvider.nearest(8, error.length());
+    this.flushCodec = QuantizedProvider.nearest(8, error.length());
     this.flushEvery = flushEvery;
   }
 
@@ -62,8 +62,7 @@ final class ErrorFeedback implements PushCodec {
 
   /** Upper limit of the bytes of a push of {@code length} elements. */
   static long mostBytes(PushCodec codec, long length, int flushEvery) {
-    long whole = flushEvery == 0 ? 0 : CodecOps.bytes(8, length);
-    return Math.max(codec.mostBytes(), whole);
+    long flushBytes = flushEvery == 0 ? 0 : CodecOps.bytes(8, length); return Math.max(codec.mostBytes(), flushBytes);
   }
 
   /** Switches to another codec and keeps the error. */
@@ -94,7 +93,7 @@ final class ErrorFeedback implements PushCodec {
       return AS_IS;
     }
     if (flushes) {
-      return whole.encode(error, push, to);
+      return flushCodec.encode(error, push, to);
     }
     if (codec instanceof KernelCodec kernel) {
       return kernel.encode(error, push, to);

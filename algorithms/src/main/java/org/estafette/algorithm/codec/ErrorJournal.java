@@ -43,7 +43,7 @@ final class ErrorJournal {
 
   private final PersistentMemory memory;
   private final long length;
-  private long mostBytes;
+  private long maxPushBytes;
   private @Nullable MemorySegment journal;
   private boolean copied;
   private boolean published;
@@ -53,7 +53,7 @@ final class ErrorJournal {
    *
    * @param errors its error buffer
    * @param incarnation of the worker in its last push
-   * @param epoch of the server that this was sent to
+   * @param epoch of the server that the push was sent to
    * @param sequence its number
    * @param encoding of its bytes
    * @param push its bytes; none if its outcome was known
@@ -69,12 +69,12 @@ final class ErrorJournal {
   ErrorJournal(PersistentMemory memory, long length) {
     this.memory = memory;
     this.length = length;
-    this.mostBytes = length * Float.BYTES;
+    this.maxPushBytes = length * Float.BYTES;
   }
 
   /** Upper limit of a push's bytes; called before {@link #errors}. */
-  void mostBytes(long maxBytes) {
-    mostBytes = maxBytes;
+  void maxPushBytes(long maxBytes) {
+    maxPushBytes = maxBytes;
   }
 
   private static long aligned(long bytes) {
@@ -88,16 +88,16 @@ final class ErrorJournal {
   /** Allocates the codec's zeroed error buffer. */
   Float32Vector errors() {
     MemorySegment created =
-        journal == null ? memory.allocate(IMAGES + 2 * image(length, mostBytes)) : null;
+        journal == null ? memory.allocate(IMAGES + 2 * image(length, maxPushBytes)) : null;
     if (created == null) {
       return Float32Vector.allocate(length);
     }
     created.set(ValueLayout.JAVA_LONG, LENGTH, length);
-    created.set(ValueLayout.JAVA_LONG, MAX_BYTES, mostBytes);
+    created.set(ValueLayout.JAVA_LONG, MAX_BYTES, maxPushBytes);
     created.set(ValueLayout.JAVA_LONG, 0, MAGIC);
     journal = created;
     copied = true;
-    return errors(image(created, 1), length, mostBytes);
+    return errors(image(created, 1), length, maxPushBytes);
   }
 
   private static MemorySegment image(MemorySegment journal, long number) {
@@ -182,7 +182,7 @@ final class ErrorJournal {
 
   void sent(SentPush push, String encoding, MemorySegment bytes) {
     if (journal == null
-        || bytes.byteSize() > mostBytes
+        || bytes.byteSize() > maxPushBytes
         || encoding.getBytes(StandardCharsets.UTF_8).length >= PUSH - ENCODING) {
       return;
     }

@@ -6,7 +6,7 @@ import java.util.Arrays;
  * Levels for unbiased rounding, fitted to the distribution of the values: ORQ (arXiv 2002.11082).
  *
  * <p>The first and the last level are the smallest and the largest value. Between levels a and b,
- * the error of values v that are rounded up or down at random is least with a level m for which
+ * the error of values v that are rounded up or down at random is minimized by a level m for which
  *
  * <pre>
  * number of v ≥ m  =  Σ (v − a)/(b − a),  both over a ≤ v ≤ b
@@ -53,15 +53,15 @@ public final class OrqLevels {
       sum += (sorted[i] - a) / (b - a);
     }
     int middle = (lower + upper) / 2;
-    int place = a < b ? to + 1 - (int) Math.max(1, Math.rint(sum)) : from;
-    levels[middle] = sorted[place];
+    int split = a < b ? to + 1 - (int) Math.max(1, Math.rint(sum)) : from;
+    levels[middle] = sorted[split];
     // Equal values belong to both sides.
-    int last = place;
-    while (last < to && sorted[last + 1] == sorted[place]) {
+    int last = split;
+    while (last < to && sorted[last + 1] == sorted[split]) {
       last++;
     }
-    int first = place;
-    while (first > from && sorted[first - 1] == sorted[place]) {
+    int first = split;
+    while (first > from && sorted[first - 1] == sorted[split]) {
       first--;
     }
     halve(sorted, from, last, lower, middle);

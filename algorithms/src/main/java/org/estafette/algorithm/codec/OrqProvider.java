@@ -74,9 +74,9 @@ public final class OrqProvider implements CodecProvider {
   private static long bytes(Layout layout, int levels) {
     long bytes = 1;
     for (TensorSpec t : layout.tensors()) {
-      long whole = t.size() / BLOCK;
+      long fullBlocks = t.size() / BLOCK;
       int rest = (int) (t.size() % BLOCK);
-      bytes += whole * blockBytes(BLOCK, levels) + (rest == 0 ? 0 : blockBytes(rest, levels));
+      bytes += fullBlocks * blockBytes(BLOCK, levels) + (rest == 0 ? 0 : blockBytes(rest, levels));
     }
     return bytes;
   }

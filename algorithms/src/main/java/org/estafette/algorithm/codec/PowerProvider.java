@@ -124,14 +124,14 @@ public final class PowerProvider implements CodecProvider {
       this.parts = parts(request.layout(), rank);
       this.seed = CounterRandom.key(KEY, request.seed());
       this.warm = warm;
-      long most = 1;
-      long all = 1;
+      long leftLength = 1;
+      long rightLength = 1;
       for (Part part : parts) {
-        most = Math.max(most, (long) part.rank() * part.rows());
-        all += (long) part.rank() * part.columns();
+        leftLength = Math.max(leftLength, (long) part.rank() * part.rows());
+        rightLength += (long) part.rank() * part.columns();
       }
-      this.left = Float32Vector.allocate(most);
-      this.right = Float32Vector.allocate(all);
+      this.left = Float32Vector.allocate(leftLength);
+      this.right = Float32Vector.allocate(rightLength);
     }
 
     @Override

@@ -39,10 +39,10 @@ public interface PushCodec extends PushPreparation {
 
   /**
    * Called before {@link #encode} with the worker's round, for codecs that send parts of the model
-   * in turn, or as much as the link can take. Does nothing by default.
+   * in turn, or adapt to the link's throughput. Does nothing by default.
    *
    * @param number of the round
-   * @param seconds that its local steps took; NaN for an answer
+   * @param seconds duration of its local steps; NaN for an answer
    */
   default void round(long number, double seconds) {}
 

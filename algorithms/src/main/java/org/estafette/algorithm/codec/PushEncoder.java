@@ -63,7 +63,7 @@ public final class PushEncoder implements PushPreparation {
   /**
    * An encoder for one worker; empty if the codec never encodes.
    *
-   * @throws IllegalArgumentException if an option makes no sense, or the codec would make pushes
+   * @throws IllegalArgumentException if an option is invalid, or the codec would make pushes
    *     larger
    */
   public static Optional<PushEncoder> of(CodecProvider provider, CodecProvider.Request request) {
@@ -77,16 +77,16 @@ public final class PushEncoder implements PushPreparation {
   public static Optional<PushEncoder> of(
       CodecProvider provider, CodecProvider.Request request, PersistentMemory memory) {
     ErrorJournal journal = new ErrorJournal(memory, request.layout().length());
-    CodecProvider.Request lasting = request.with(journal::errors);
-    PushCodec codec = provider.create(lasting);
+    CodecProvider.Request persistent = request.with(journal::errors);
+    PushCodec codec = provider.create(persistent);
     boolean feedback = request.feedback() && codec.mostBytes() > 0;
     int flushEvery = request.flushEvery();
-    journal.mostBytes(
+    journal.maxPushBytes(
         feedback
             ? ErrorFeedback.mostBytes(codec, request.layout().length(), flushEvery)
             : codec.mostBytes());
     PushCodec complete =
-        feedback ? new ErrorFeedback(codec, lasting.errors().get(), flushEvery) : codec;
+        feedback ? new ErrorFeedback(codec, persistent.errors().get(), flushEvery) : codec;
     Optional<PushEncoder> encoder = of(provider, request, complete, journal);
     encoder.ifPresent(e -> journal.recover().ifPresent(e::resumeFrom));
     return encoder;
@@ -121,7 +121,7 @@ public final class PushEncoder implements PushPreparation {
         : Optional.of(new PushEncoder(provider, codec, request, journal));
   }
 
-  /** Restores the previous incarnation's errors and unanswered push. */
+  /** Restores the previous incarnation's error buffer and unanswered push. */
   private void resumeFrom(ErrorJournal.Recovered recovered) {
     SequencedMap<String, FlatVector> kept = new LinkedHashMap<>();
     kept.put(ErrorFeedback.ERROR, recovered.errors());

@@ -62,11 +62,11 @@ public final class TopKProvider implements CodecProvider {
     Codec(Request request) {
       this.layout = request.layout();
       this.kernels = request.kernels();
-      int most = (int) Math.round(request.get(SHARE) * TopK.CHUNK);
+      int k = (int) Math.round(request.get(SHARE) * TopK.CHUNK);
       this.top =
           new TopK(
               TopK.CHUNK,
-              Math.max(1, most),
+              Math.max(1, k),
               request.get(LEVELS).equals("means") ? TopK.Levels.MEANS : TopK.Levels.SIGMA);
     }
 

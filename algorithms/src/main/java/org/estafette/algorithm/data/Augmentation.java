@@ -3,7 +3,7 @@ package org.estafette.algorithm.data;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Random changes of training images that leave their class as it is: a horizontal flip with
+ * Random label-preserving transformations of training images: a horizontal flip with
  * probability ½, and a shift by up to {@code shift} pixels in each direction with black padding
  * (torchvision's RandomCrop with that padding, and RandomHorizontalFlip).
  *
@@ -11,10 +11,10 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param shift maximum shift in pixels; 0 for none
  */
 public record Augmentation(boolean flip, int shift) {
-  /** Images as they are. */
+  /** No augmentation. */
   public static final Augmentation NONE = new Augmentation(false, 0);
 
-  /** What CIFAR-10 is commonly trained with. */
+  /** The standard augmentation for CIFAR-10. */
   public static final Augmentation FLIP_AND_CROP = new Augmentation(true, 4);
 
   /**

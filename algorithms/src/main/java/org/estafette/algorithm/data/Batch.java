@@ -1,11 +1,11 @@
 package org.estafette.algorithm.data;
 
-/** What a model is trained or evaluated on in one step. Batches are allocated once and refilled. */
+/** The samples of one training or evaluation step. Batches are allocated once and refilled. */
 public sealed interface Batch {
   /** Samples in this batch: sequences of a text, rows of features. */
   int size();
 
-  /** Units that throughput is counted in: tokens of a text, rows of features. */
+  /** The batch's size for throughput metrics: tokens of a text, rows of features. */
   int tokens();
 
   /**

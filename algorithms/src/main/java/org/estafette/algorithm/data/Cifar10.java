@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The binary form of CIFAR-10 (Krizhevsky 2009): records of a label byte and 32×32 pixels of red,
+ * The binary format of CIFAR-10 (Krizhevsky 2009): records of a label byte and 32×32 pixels of red,
  * then green, then blue.
  */
 public final class Cifar10 {

@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * Texts, in a stable order.
  *
- * @param documents the texts; empty ones carry no token and do no harm
+ * @param documents the texts; empty ones are allowed and contribute no tokens
  */
 public record Corpus(List<Document> documents) {
   /** Copies the list, not the texts. */

@@ -8,13 +8,13 @@ import org.estafette.algorithm.method.OptionValues;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link DatasetProvider} is asked for.
+ * The settings with which a {@link DatasetProvider} opens a dataset.
  *
- * @param options what the configuration says under {@code data.options}, as text, with {@code
+ * @param options the configuration's {@code data.options}, as text, with {@code
  *     data.path} as "path"
- * @param shards training shards wanted
+ * @param shards number of training shards
  * @param sequenceLength tokens of a sequence, for datasets of text
- * @param seed decides everything random
+ * @param seed seeds all random choices
  * @param partition how the data is assigned to the shards: {@code data.partition}
  * @param values of the options that {@link DatasetProvider#methodInfo} declares
  * @param progress receives reading progress
@@ -78,16 +78,16 @@ public record DatasetRequest(
   }
 
   /**
-   * A whole number, or the default if it is missing.
+   * An integer option, or the default if it is missing.
    *
-   * @throws IllegalArgumentException if it is not a whole number
+   * @throws IllegalArgumentException if it is not an integer
    */
   public int integer(String name, int defaultValue) {
     return parsed(name, defaultValue, Integer::valueOf, "a whole number");
   }
 
   /**
-   * A number, or the default if it is missing.
+   * A numeric option, or the default if it is missing.
    *
    * @throws IllegalArgumentException if it is not a number
    */

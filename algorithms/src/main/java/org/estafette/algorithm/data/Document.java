@@ -9,7 +9,7 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param name its name within the source, such as a path
  * @param bytes the text; not copied, not changed
  * @param key decides on which side of the validation split the document lies, and in which shard.
- *     Must be the same on every node, or one of them trains on what another validates with
+ *     Must be the same on every node, or one node trains on another's validation data
  */
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory
 public record Document(String source, String name, byte[] bytes, long key) {

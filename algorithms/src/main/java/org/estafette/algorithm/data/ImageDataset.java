@@ -46,7 +46,7 @@ public final class ImageDataset implements Images {
    * @param classes number of classes
    * @param partitionSeed decides which shard gets which image
    * @param seed decides the order of the batches and the augmentation
-   * @throws IllegalArgumentException if a shard would be empty, the tables differ in form or a
+   * @throws IllegalArgumentException if a shard would be empty, the tables differ in image size or a
    *     label is out of range
    */
   public static ImageDataset of(
@@ -95,7 +95,7 @@ public final class ImageDataset implements Images {
     return classes;
   }
 
-  /** Images of each class that a shard has. */
+  /** The number of images of each class in a shard. */
   public int[] classes(int shard) {
     return shards.classes(shard, training.labels());
   }

@@ -3,11 +3,10 @@ package org.estafette.algorithm.data;
 import java.util.Locale;
 
 /**
- * Images as bytes, 0 … 255, each with a class: a quarter of the memory that floats would take. Not
- * copied, not changed.
+ * Images as bytes, 0 … 255, each with a class: a quarter of the memory that floats would take. The arrays are neither copied nor modified.
  *
  * @param form size of each image
- * @param pixels image after image, each as the form says
+ * @param pixels the images in sequence, each laid out as {@link ImageForm} describes
  * @param labels a class for each image, from 0
  */
 @SuppressWarnings("ArrayRecordComponent") // shared on purpose: copies would double the memory

@@ -11,9 +11,9 @@ import org.estafette.algorithm.random.CounterRandom;
 /**
  * Synthetic images, which need no download: each class is a texture. Each class has a tile of
  * {@link #TILE}² random pixels whose mean is zero in every channel; an image repeats its class's
- * tile, beginning at a random place, with a random contrast, under noise.
+ * tile, at a random offset, with random contrast and added noise.
  *
- * <p>As the place is random, the mean image of every class is the same grey: a linear model cannot
+ * <p>Because the offset is random, the mean image of every class is the same grey: a linear model cannot
  * separate the classes, while a convolution finds the texture wherever it is.
  *
  * @param side rows and columns of an image
@@ -85,7 +85,7 @@ public record ImageTask(
         seed);
   }
 
-  /** Class after class, row, column, channel. */
+  /** The tiles in (class, row, column, channel) order. */
   private float[] tiles() {
     int area = TILE * TILE;
     float[] tiles = new float[classes * area * channels];

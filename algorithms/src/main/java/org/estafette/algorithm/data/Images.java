@@ -1,8 +1,8 @@
 package org.estafette.algorithm.data;
 
 /**
- * A dataset whose rows are images: what models of images ask for. Batches are {@link Batch.Rows}
- * with the numbers of {@link #form} as features, so that models of plain rows can be trained on
+ * A dataset of images, as image models require. Batches are {@link Batch.Rows}
+ * with the pixel values as features, laid out as {@link #form} says, so that models for plain rows can be trained on
  * images too.
  */
 public interface Images extends Dataset {

@@ -7,10 +7,10 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Two classes that a linear model can tell apart up to noise: features a are normal, the label is 1
+ * Two classes that are linearly separable up to noise: features a are normal, the label is 1
  * with probability 1 / (1 + exp(−⟨w, a⟩)).
  *
- * <p>Rows belong to groups, which are the sources of the partition: group g has its own truth w_g =
+ * <p>Rows belong to groups, which are the sources of the partition: group g has its own true weights w_g =
  * w + heterogeneity·u_g and its own feature mean heterogeneity·v_g, with w about {@code sharpness}
  * long and u_g, v_g about 1 long, all normal. With heterogeneity 0 all groups are identical.
  *
@@ -20,7 +20,7 @@ import org.estafette.algorithm.random.CounterRandom;
  * @param heterogeneity how much groups differ; 0 for not at all
  * @param rows training rows, equally many of each group
  * @param validationRows rows held out, equally many of each group
- * @param dataSeed decides truth, rows and partitioning, independently of the run's seed
+ * @param dataSeed decides true weights, rows and partitioning, independently of the run's seed
  */
 public record LogisticTask(
     int width,

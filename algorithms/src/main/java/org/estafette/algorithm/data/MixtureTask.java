@@ -68,7 +68,7 @@ public record MixtureTask(
     return new MixtureTask(512, 4, 8, 1, 0.5, 128_000, 10_000, Validation.TRAINING_ROWS, dataSeed);
   }
 
-  /** Its small form: 4,096 rows, one cluster per class, loss measured on all of them. */
+  /** A smaller version of that task: 4,096 rows, one cluster per class, loss measured on all of them. */
   public static MixtureTask asyncLocalSgdSmall(long dataSeed) {
     return new MixtureTask(512, 4, 1, 1, 0.5, 4_096, 4_096, Validation.TRAINING_ROWS, dataSeed);
   }
@@ -131,9 +131,9 @@ public record MixtureTask(
     return table;
   }
 
-  private static void require(String name, int value, int least) {
-    if (value < least) {
-      throw new IllegalArgumentException(name + "=" + value + " (expected >= " + least + ")");
+  private static void require(String name, int value, int min) {
+    if (value < min) {
+      throw new IllegalArgumentException(name + "=" + value + " (expected >= " + min + ")");
     }
   }
 

@@ -3,7 +3,7 @@ package org.estafette.algorithm.data;
 /** Receives progress updates, on the reading thread. */
 @FunctionalInterface
 public interface ReadProgress {
-  /** Ignores them. */
+  /** Ignores all updates. */
   ReadProgress NONE = (bytes, expected, documents) -> {};
 
   /**

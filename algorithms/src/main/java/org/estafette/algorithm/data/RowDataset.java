@@ -29,7 +29,7 @@ public final class RowDataset implements Dataset {
    * @param partitionSeed decides which shard gets which row
    * @param seed decides the order of the batches
    * @throws IllegalArgumentException if a shard would be empty, or there are fewer validation rows
-   *     than wanted
+   *     than requested
    */
   public static RowDataset of(
       RowTable training,
@@ -59,7 +59,7 @@ public final class RowDataset implements Dataset {
     return training.width();
   }
 
-  /** Rows of each class that a shard has. */
+  /** The number of rows of each class in a shard. */
   public int[] classes(int shard) {
     return shards.classes(shard, training.labels());
   }

@@ -63,7 +63,7 @@ final class RowShards {
     return rows[(int) Permutations.at(epochKey, rows.length, position % rows.length)];
   }
 
-  /** Rows of each class that a shard has. */
+  /** The number of rows of each class in a shard. */
   int[] classes(int shard, int[] labels) {
     int[] counts = new int[Arrays.stream(labels).max().orElse(-1) + 1];
     for (int row : own[shard]) {

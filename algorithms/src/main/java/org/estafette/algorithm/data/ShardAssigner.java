@@ -106,14 +106,14 @@ final class ShardAssigner {
     int[] shares = new int[sourceCount];
     Arrays.fill(shares, 1);
     for (int given = sourceCount; given < shards; given++) {
-      int neediest = largestFirst[0];
+      int best = largestFirst[0];
       for (int source : largestFirst) {
         if ((double) sizes[source] / (shares[source] + 1)
-            > (double) sizes[neediest] / (shares[neediest] + 1)) {
-          neediest = source;
+            > (double) sizes[best] / (shares[best] + 1)) {
+          best = source;
         }
       }
-      shares[neediest]++;
+      shares[best]++;
     }
     return shares;
   }

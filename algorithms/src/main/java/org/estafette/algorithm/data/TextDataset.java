@@ -102,7 +102,7 @@ public final class TextDataset extends WindowDataset {
     return split;
   }
 
-  /** Bytes that a shard has of each source. */
+  /** The number of bytes from each source in a shard. */
   public Map<String, Long> sources(int shard) {
     return sources.get(shard);
   }

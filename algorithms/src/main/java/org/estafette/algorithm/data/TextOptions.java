@@ -1,7 +1,7 @@
 package org.estafette.algorithm.data;
 
 /**
- * How a text becomes a dataset.
+ * Settings for turning a text into a dataset.
  *
  * @param sequenceLength tokens of a sequence, T
  * @param shards training shards

@@ -6,8 +6,7 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Tokens outside the heap, for example in a mapped file: unsigned little-endian numbers, in one or
- * more parts that count as one.
+ * Tokens outside the heap, for example in a mapped file: unsigned little-endian numbers, in one or more segments that are read as one sequence.
  */
 public final class TokenArray {
   private static final ValueLayout.OfShort SHORT =
@@ -43,7 +42,7 @@ public final class TokenArray {
     }
   }
 
-  /** Bytes that a token of such a vocabulary needs. */
+  /** Bytes per token for a vocabulary of this size. */
   public static int width(int vocabulary) {
     return vocabulary <= 1 << 8 ? 1 : vocabulary <= 1 << 16 ? 2 : 4;
   }

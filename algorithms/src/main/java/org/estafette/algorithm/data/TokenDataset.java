@@ -89,8 +89,7 @@ public final class TokenDataset extends WindowDataset {
   }
 
   /**
-   * The first block of each piece: consecutive blocks of one source, together about as long as
-   * wanted.
+   * The first block of each piece: consecutive blocks of one source, about {@code wanted} tokens in total.
    */
   private static int[] pieces(TokenCorpus corpus, long wanted) {
     int[] first = new int[corpus.blocks().length];
@@ -154,7 +153,7 @@ public final class TokenDataset extends WindowDataset {
     return corpus.validation().length();
   }
 
-  /** A window may reach over the end of a piece into the next one. */
+  /** A window may span consecutive pieces. */
   @Override
   void copyTraining(int shard, long start, Batch.Tokens into, int row) {
     int to = row * into.length();

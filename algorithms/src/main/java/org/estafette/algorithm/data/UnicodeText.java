@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes text in the encodings that editors and operating systems use. */
 public final class UnicodeText {
-  /** What Windows in Western Europe and America writes; contains Latin-1. */
+  /** The Windows default in Western Europe and America; a superset of Latin-1. */
   public static final Charset WESTERN = Charset.forName("windows-1252");
 
   private static final int PIECE = 1 << 16;
@@ -85,8 +85,7 @@ public final class UnicodeText {
   }
 
   /**
-   * Whether the bytes above 127 are UTF-8, most of them at least: a damaged text, or one that ends
-   * within a character, is still read as it is.
+   * Whether most non-ASCII sequences are valid UTF-8. A damaged text, or one that ends within a character, still counts as UTF-8.
    */
   private static boolean isUtf8(byte[] content) {
     if (isAscii(content)) {
@@ -97,13 +96,13 @@ public final class UnicodeText {
     for (int i = 0; i < content.length; i++) {
       if (content[i] < 0) {
         int following = Integer.numberOfLeadingZeros(~(content[i] << 24)) - 1;
-        boolean whole = following >= 1 && following <= 3;
-        for (int k = 1; whole && k <= following; k++) {
-          whole = i + k >= content.length || (content[i + k] & 0xC0) == 0x80;
+        boolean valid = following >= 1 && following <= 3;
+        for (int k = 1; valid && k <= following; k++) {
+          valid = i + k >= content.length || (content[i + k] & 0xC0) == 0x80;
         }
-        characters += whole ? 1 : 0;
-        others += whole ? 0 : 1;
-        i += whole ? following : 0;
+        characters += valid ? 1 : 0;
+        others += valid ? 0 : 1;
+        i += valid ? following : 0;
       }
     }
     return characters >= others;

@@ -4,8 +4,7 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
 
 /**
- * Text whose batches are windows of T + 1 tokens. Those of a training batch begin at places drawn
- * by (seed, shard, step, row); validation goes through windows that do not overlap, in an order
+ * Text whose batches are windows of T + 1 tokens. Training windows start at offsets drawn from (seed, shard, step, row); validation iterates over non-overlapping windows, in an order
  * that is shuffled once, so that the first few batches are a sample of the whole.
  */
 abstract class WindowDataset implements Dataset {

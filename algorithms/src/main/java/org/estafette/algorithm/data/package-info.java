@@ -2,7 +2,7 @@
  * Data: datasets split into shards, one or more per worker, and batches drawn from them by counter,
  * so that (seed, shard, step) alone decides a batch.
  *
- * <p>May enter: bytes and numbers passed in. May not enter: files, sockets, clocks, unseeded
+ * <p>Allowed here: bytes and numbers passed in. Not allowed: files, sockets, clocks, unseeded
  * randomness.
  */
 @NullMarked

@@ -8,7 +8,7 @@ package org.estafette.algorithm.guard;
  * @param norm the limit as an L2 norm; infinite for none
  */
 public record Clipping(double median, double norm) {
-  /** Every push counts in full. */
+  /** No clipping. */
   public static final Clipping NONE =
       new Clipping(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
 
@@ -31,7 +31,7 @@ public record Clipping(double median, double norm) {
   /**
    * Factor on a push, in (0, 1].
    *
-   * @param length its norm
+   * @param length the push's norm
    * @param typical the median norm; NaN if it is not known
    */
   public double factor(double length, double typical) {

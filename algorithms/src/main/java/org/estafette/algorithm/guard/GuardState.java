@@ -39,11 +39,11 @@ public record GuardState(
   public record Suspect(int slot, long newest, boolean quarantined, int good) {}
 
   /**
-   * A worker that is marked.
+   * A worker that is marked as an outlier.
    *
    * @param slot its slot
    * @param against whether its pushes oppose the others'
-   * @param tooLong whether their norms are far larger
+   * @param tooLong whether its pushes' norms are far above the typical norm
    */
   public record Outlier(int slot, boolean against, boolean tooLong) {}
 
@@ -51,9 +51,9 @@ public record GuardState(
   public static GuardState of(
       NormHistory history, Map<Integer, Standing> workers, @Nullable Outliers outliers) {
     List<Suspect> suspects = new ArrayList<>();
-    workers.forEach((slot, standing) -> {
-      if (!standing.clean()) {
-        suspects.add(standing.state(slot));
+    workers.forEach((slot, status) -> {
+      if (!status.clean()) {
+        suspects.add(status.state(slot));
       }
     });
     return new GuardState(

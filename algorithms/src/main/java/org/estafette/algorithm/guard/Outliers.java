@@ -26,7 +26,7 @@ public final class Outliers {
   private static final double AGAINST = -0.2;
 
   /** It no longer opposes them once its cosine is above this. */
-  private static final double WITH = -0.05;
+  private static final double NOT_AGAINST = -0.05;
 
   /** The others agree if their mean pairwise cosine is significantly above this. */
   private static final double AGREED = 0.05;
@@ -37,10 +37,10 @@ public final class Outliers {
   /** Standard errors needed for significance: in few dimensions, directions align by chance. */
   private static final double STANDARD_ERRORS = 2;
 
-  /** Multiples of the typical norm at which a push starts and stops counting as long. */
+  /** Multiples of the typical norm at which a push starts and stops counting as oversized. */
   private static final double LONG = 5;
 
-  private static final double ORDINARY = 2.5;
+  private static final double NOT_LONG = 2.5;
 
   private static final int CONSECUTIVE_PUSHES = 4;
   private static final int MIN_WORKERS = 3;
@@ -53,7 +53,7 @@ public final class Outliers {
   /** Number of live workers that have pushed. */
   private int present;
 
-  /** Number of those whose newest push was long. */
+  /** Number of live workers whose newest push was oversized. */
   private int longNow;
 
   private static final class Worker {
@@ -130,7 +130,7 @@ public final class Outliers {
     double error = STANDARD_ERRORS * directions.error();
     boolean agreed = directions.agreement() > AGREED + error / Math.sqrt(directions.pairs());
     boolean against = agreed && cosine < AGAINST - error;
-    boolean with = cosine > WITH;
+    boolean with = cosine > NOT_AGAINST;
     if (against || worker.direction.on() && !with) {
       boolean alone = directions.nearest(slot) < ALONG + error;
       against &= alone;
@@ -142,7 +142,7 @@ public final class Outliers {
   private boolean length(Worker worker, double ratio) {
     // If half of the workers have large norms, the whole run has changed.
     boolean apart = present >= MIN_WORKERS && 2 * longNow < present;
-    return worker.length.next(worker.isLong && apart, ratio < ORDINARY);
+    return worker.length.next(worker.isLong && apart, ratio < NOT_LONG);
   }
 
   private void longNow(Worker worker, boolean now) {

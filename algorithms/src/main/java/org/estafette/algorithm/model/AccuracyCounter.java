@@ -7,7 +7,7 @@ import org.estafette.device.DeviceVector;
 final class AccuracyCounter {
   private final float[] logits;
 
-  /** For up to that many rows of that many classes. */
+  /** A counter for at most {@code rows} rows at a time. */
   AccuracyCounter(int rows, int classes) {
     this.logits = new float[Math.multiplyExact(rows, classes)];
   }

@@ -46,19 +46,19 @@ final class ConvNetPlan {
     return config.form(block).height() * config.form(block).width();
   }
 
-  /** Images that go through at once. */
+  /** Images per pass. */
   int images() {
     return images;
   }
 
   /** The sizes for that many images, 1 … {@link #images}; cached. */
   Shapes shapes(int count) {
-    Shapes made = shapes[count];
-    if (made == null) {
-      made = new Shapes(config, count);
-      shapes[count] = made;
+    Shapes cached = shapes[count];
+    if (cached == null) {
+      cached = new Shapes(config, count);
+      shapes[count] = cached;
     }
-    return made;
+    return cached;
   }
 
   /** Sizes of the operations on some number of images. */

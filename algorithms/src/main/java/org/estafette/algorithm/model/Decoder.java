@@ -9,8 +9,8 @@ import org.estafette.memory.Layout;
 /**
  * The logic shared by all decoder-only transformers.
  *
- * <p>A batch goes through in passes of a few sequences each, so that a layer's activations stay in
- * the cache; gradients add up over the passes, in the batch's order.
+ * <p>A batch is processed in passes of a few sequences each, so that a layer's activations stay in
+ * the cache; gradients accumulate over the passes, in the batch's order.
  *
  * @param <T> tensors of the parameters or of their gradients
  */
@@ -21,10 +21,10 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
   private final TextLimits limits;
   private final int sequences;
   private final ModelWorkspace<DecoderPasses<T>> workspace;
-  private final PassShape whole;
-  private PassShape rest;
+  private final PassShape fullShape;
+  private PassShape remainderShape;
 
-  /** Makes the passes of a decoder. */
+  /** Creates a decoder's forward and backward passes. */
   @FunctionalInterface
   protected interface PassesFactory<T extends DecoderTensors> {
     /**
@@ -44,17 +44,17 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
     this.limits = limits;
     this.sequences = limits.together(device.preferredRows(config.width()));
     PassShape largest = new PassShape(config, sequences, limits.length());
-    this.whole = largest;
-    this.rest = largest;
+    this.fullShape = largest;
+    this.remainderShape = largest;
     this.workspace =
         new ModelWorkspace<>(
             device,
             "activations of " + config + " for " + largest.rows() + " tokens",
             SliceAllocator.elements(allocator -> passes.create(layout, largest, allocator)),
             memory -> {
-              DecoderPasses<T> made = passes.create(layout, largest, new SliceAllocator(memory));
-              made.prepare();
-              return made;
+              DecoderPasses<T> created = passes.create(layout, largest, new SliceAllocator(memory));
+              created.prepare();
+              return created;
             });
   }
 
@@ -188,12 +188,12 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
    * Caches the shapes of a full pass and of a batch's remainder, so that steps allocate nothing.
    */
   private PassShape shape(int count, int tokens) {
-    if (whole.is(count, tokens)) {
-      return whole;
+    if (fullShape.is(count, tokens)) {
+      return fullShape;
     }
-    if (!rest.is(count, tokens)) {
-      rest = new PassShape(config, count, tokens);
+    if (!remainderShape.is(count, tokens)) {
+      remainderShape = new PassShape(config, count, tokens);
     }
-    return rest;
+    return remainderShape;
   }
 }

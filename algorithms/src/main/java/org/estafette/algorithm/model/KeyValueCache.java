@@ -43,12 +43,12 @@ public final class KeyValueCache implements AutoCloseable {
     this.scratch = all.slice(2 * layers * each, attended);
   }
 
-  /** Tokens whose keys and values are known. */
+  /** The number of cached tokens. */
   public int tokens() {
     return tokens;
   }
 
-  /** Forgets the text. */
+  /** Empties the cache. */
   public void clear() {
     tokens = 0;
   }
@@ -70,11 +70,11 @@ public final class KeyValueCache implements AutoCloseable {
   }
 
   /**
-   * A layer's attention of the text's next tokens.
+   * Computes one layer's attention for the text's next tokens.
    *
    * @param out see {@link Device#attention}
    * @param kept likewise
-   * @param qkv likewise; the keys and values are remembered
+   * @param qkv likewise; its keys and values are cached
    * @param shape of one sequence of these tokens
    */
   public void attend(
@@ -94,7 +94,7 @@ public final class KeyValueCache implements AutoCloseable {
     }
   }
 
-  /** Counts the tokens whose keys and values have been remembered in all layers. */
+  /** Advances past tokens whose keys and values all layers have cached. */
   public void advance(int count) {
     tokens += count;
   }

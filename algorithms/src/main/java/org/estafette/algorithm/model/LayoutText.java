@@ -48,9 +48,9 @@ public final class LayoutText {
   }
 
   /**
-   * Reads what {@link #of} has written.
+   * Parses the output of {@link #of}.
    *
-   * @throws IllegalArgumentException if it is something else
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Layout parse(String text) {
     Layout.Builder layout = Layout.builder();

@@ -288,14 +288,14 @@ public final class Mlp implements Model {
         return images.classes();
       }
       Batch batch = dataset.newBatch(256);
-      int most = 0;
+      int maxLabel = 0;
       for (long b = 0; b < Math.min(SAMPLED_BATCHES, dataset.validationBatches(256)); b++) {
         dataset.fillValidation(batch, b);
         for (int label : ((Batch.Rows) batch).labels()) {
-          most = Math.max(most, label);
+          maxLabel = Math.max(maxLabel, label);
         }
       }
-      return most + 1;
+      return maxLabel + 1;
     }
   }
 }

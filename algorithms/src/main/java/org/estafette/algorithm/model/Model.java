@@ -26,7 +26,7 @@ public interface Model extends AutoCloseable {
    */
   double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient);
 
-  /** Whether there is a {@link #forwardGradient}. */
+  /** Whether the model supports {@link #forwardGradient}. */
   default boolean learnsForward() {
     return false;
   }
@@ -36,7 +36,7 @@ public interface Model extends AutoCloseable {
    * fixed random projection of the labels, so that there is no backward pass.
    *
    * @param gradient overwritten
-   * @throws UnsupportedOperationException if the model does not {@link #learnsForward}
+   * @throws UnsupportedOperationException unless {@link #learnsForward} is true
    */
   default double forwardGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
     throw new UnsupportedOperationException(

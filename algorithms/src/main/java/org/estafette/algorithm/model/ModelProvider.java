@@ -37,8 +37,7 @@ public interface ModelProvider extends MethodProvider {
   }
 
   /**
-   * The same for a model whose shape depends on the data, such as on the number of tokens that the
-   * dataset's {@linkplain Dataset#tokenizer() tokenizer} has.
+   * Like {@link #transformersConfig(int, OptionValues)}, for a model whose shape depends on the data, for example on the vocabulary size of the dataset's {@linkplain Dataset#tokenizer() tokenizer}.
    */
   default Map<String, Object> transformersConfig(Request request) {
     return transformersConfig(request.context(), request.values());
@@ -48,12 +47,12 @@ public interface ModelProvider extends MethodProvider {
    * The settings with which to create a model.
    *
    * @param device where the worker's state lives
-   * @param dataset what will be trained on
+   * @param dataset the training data
    * @param batch samples of a step
    * @param context maximum tokens per sequence, for models of text
    * @param values of the options that {@link #methodInfo} declares
    * @param options {@code estafette.model.options}, as text
-   * @param limits batch and context again, with how much memory a language model may take
+   * @param limits batch and context, together with a language model's memory limits
    */
   record Request(
       Device device,
@@ -73,7 +72,7 @@ public interface ModelProvider extends MethodProvider {
     /**
      * Features of a row of the dataset.
      *
-     * @throws IllegalArgumentException if it gives text
+     * @throws IllegalArgumentException if the dataset provides text
      */
     public int width() {
       if (dataset.newBatch(1) instanceof Batch.Rows rows) {

@@ -102,10 +102,10 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
     }
     DeviceArena arena = device.allocate(purpose, elements);
     try {
-      A made = slicer.apply(arena.all());
+      A created = slicer.apply(arena.all());
       own = arena;
-      buffers = made;
-      return made;
+      buffers = created;
+      return created;
     } catch (RuntimeException | Error e) {
       arena.close();
       throw e;

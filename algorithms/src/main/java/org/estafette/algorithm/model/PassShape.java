@@ -3,7 +3,7 @@ package org.estafette.algorithm.model;
 import java.util.Arrays;
 import org.estafette.device.AttentionShape;
 
-/** The sequences that go through a decoder together, as the attention of each block sees them. */
+/** The attention shape of each block for the sequences in one pass of a decoder. */
 public final class PassShape {
   private final AttentionShape[] blocks;
 

@@ -8,8 +8,7 @@ public final class SpecialTokens {
   private SpecialTokens() {}
 
   /**
-   * Writes them if the model has a tokenizer that transformers can read. Bytes have no such tokens
-   * there.
+   * Writes their ids if the model has a tokenizer that transformers can read; the byte tokenizer is not one.
    */
   public static void put(Map<String, Object> config, Tokenizer tokenizer) {
     if (tokenizer.files().isEmpty()) {

@@ -38,7 +38,7 @@ public record TextLimits(int batch, int atOnce, int length, boolean recompute) {
   }
 
   /**
-   * Sequences that go through the model together.
+   * Sequences per pass.
    *
    * @param rows tokens that the device prefers at once
    */

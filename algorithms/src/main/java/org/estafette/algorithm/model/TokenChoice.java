@@ -49,7 +49,7 @@ final class TokenChoice {
     if (topK == 0 || topK >= logits.length) {
       return Double.NEGATIVE_INFINITY;
     }
-    // The largest K so far, ascending: few logits get in, so that a large vocabulary costs little.
+    // The largest K so far, ascending. Insertions are rare, so a large vocabulary costs little.
     float[] largest = Arrays.copyOf(logits, topK);
     Arrays.sort(largest);
     for (int i = topK; i < logits.length; i++) {

@@ -85,7 +85,7 @@ public final class AdamOuter implements OuterOptimizer {
   /** {@code outer.rule = "adamw"}. */
   @AutoService(OuterProvider.class)
   public static final class Provider implements OuterProvider {
-    /** Steps are about as long as the rate, however short the pushes are. */
+    /** Adam's step size is about the rate, regardless of the pushes' norm. */
     private static final Option<Double> RATE = OuterOptions.RATE.withDefault(0.01);
 
     static final Option<Double> BETA2 =

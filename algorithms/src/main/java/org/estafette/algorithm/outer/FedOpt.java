@@ -26,21 +26,21 @@ import org.estafette.memory.Precision;
 public final class FedOpt implements OuterOptimizer {
   /** How the second moment follows the squares of the pseudo-gradients. */
   public enum SecondMoment {
-    /** Their sum. */
+    /** The sum of the squares. */
     ADAGRAD {
       @Override
       double next(double v, double square, double beta2) {
         return v + square;
       }
     },
-    /** Their running mean. */
+    /** The running mean of the squares. */
     ADAM {
       @Override
       double next(double v, double square, double beta2) {
         return beta2 * v + (1 - beta2) * square;
       }
     },
-    /** Moves towards them by steps whose length does not depend on v. */
+    /** Moves towards the squares by steps whose size does not depend on v. */
     YOGI {
       @Override
       double next(double v, double square, double beta2) {
@@ -222,7 +222,7 @@ public final class FedOpt implements OuterOptimizer {
     }
   }
 
-  /** What the three rules have in common. */
+  /** Base class of the three rules' providers. */
   abstract static class Provider implements OuterProvider {
     @Override
     public boolean needsRateSearch() {

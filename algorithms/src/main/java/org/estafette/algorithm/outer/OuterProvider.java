@@ -9,14 +9,14 @@ import org.estafette.memory.Precision;
 
 /**
  * Creates an outer optimizer. {@code estafette.outer.rule} gives its name or its class, which must
- * be public and have a public constructor without parameters.
+ * be public and have a public no-argument constructor.
  */
 @FunctionalInterface
 public interface OuterProvider extends MethodProvider {
   /**
    * A new optimizer.
    *
-   * @throws IllegalArgumentException if an option makes no sense; the message should name it
+   * @throws IllegalArgumentException if an option is invalid; the message should name it
    */
   OuterOptimizer create(Request request);
 
@@ -43,7 +43,7 @@ public interface OuterProvider extends MethodProvider {
   }
 
   /**
-   * What an optimizer is created for.
+   * The settings with which to create an optimizer.
    *
    * @param length number of parameters
    * @param precision of parameters and pushes; float32 in runs

@@ -62,7 +62,7 @@ public record GraceWindow(
     }
   }
 
-  /** Whether workers are held at all. */
+  /** Whether answers are ever delayed. */
   public boolean open() {
     return seconds > 0 || share > 0 || slack > 0 || quorum > 0;
   }

@@ -83,7 +83,7 @@ public interface LocalSteps {
    * leaves no gap and no overlap.
    */
   record Share(double from, double to) {
-    /** All of it. */
+    /** The whole interval. */
     public static final Share WHOLE = new Share(0, 1);
   }
 
@@ -197,22 +197,22 @@ public interface LocalSteps {
    * keeps small changes in the measured cost from changing H. Slower workers take fewer steps, so
    * that all rounds last about as long.
    *
-   * @param least H if exchanges cost nothing
+   * @param minSteps H if exchanges cost nothing
    * @param share of a round that an exchange may take
    */
-  record ByCost(int least, double share) implements LocalSteps {
+  record ByCost(int minSteps, double share) implements LocalSteps {
     private static final int MAX_STEPS = 1 << 12;
     private static final int MAX_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
 
     /** Checks the range. */
     public ByCost {
-      check(least);
+      check(minSteps);
     }
 
     @Override
     public int fastest() {
-      return least;
+      return minSteps;
     }
 
     @Override
@@ -227,11 +227,11 @@ public interface LocalSteps {
       if (Double.isNaN(speed) || Double.isNaN(fastestSpeed)) {
         return 1;
       }
-      int fastest = least;
+      int fastest = minSteps;
       if (now.slowestAwaited() > 0) {
         // Steps that the fastest worker takes while the slowest takes one.
         double during = Math.ceil(fastestSpeed / now.slowestAwaited() - Dynamic.ROUNDING);
-        fastest = (int) Math.clamp(during, least, MAX_PER_SLOWEST_STEP);
+        fastest = (int) Math.clamp(during, minSteps, MAX_PER_SLOWEST_STEP);
       }
       while (now.exchange() * fastestSpeed > share * fastest && fastest < MAX_STEPS) {
         fastest *= 2;

@@ -11,42 +11,42 @@ import org.estafette.algorithm.method.StrategyKind;
  * The quadratic synchronization rule (Gu et al., arXiv 2310.14423): workers exchange less often as
  * the learning rate η falls, which leads to flatter minima.
  *
- * <pre>H = max(least, ⌊(α/η)²⌋)</pre>
+ * <pre>H = max(minSteps, ⌊(α/η)²⌋)</pre>
  *
  * <p>η is that of a round's first step. While it rises, H stays at its minimum. The last steps are
  * split among the workers, so that the last exchange ends the run.
  *
- * @param least minimum H, used at large learning rates
+ * @param minSteps minimum H, used at large learning rates
  * @param alpha α; 0 keeps H at its minimum
  */
-public record QuadraticSync(int least, double alpha) implements LocalSteps {
+public record QuadraticSync(int minSteps, double alpha) implements LocalSteps {
   /** Checks the numbers. */
   public QuadraticSync {
-    if (least < 1 || !(alpha >= 0)) {
+    if (minSteps < 1 || !(alpha >= 0)) {
       throw new IllegalArgumentException(
-          "least=" + least + ", alpha=" + alpha + " (expected least >= 1, alpha >= 0)");
+          "minSteps=" + minSteps + ", alpha=" + alpha + " (expected minSteps >= 1, alpha >= 0)");
     }
   }
 
   @Override
   public int fastest() {
-    return least;
+    return minSteps;
   }
 
   @Override
   public int steps(double speed, double fastestSpeed) {
-    return least;
+    return minSteps;
   }
 
   @Override
   public int steps(Situation now) {
     double rate = now.rate().at(0);
     if (now.rate().at(1) > rate) {
-      return least;
+      return minSteps;
     }
     double ratio = alpha / rate;
     double longer = Math.min(ratio * ratio, Math.min(now.left(), Integer.MAX_VALUE));
-    return longer > least ? (int) longer : least;
+    return longer > minSteps ? (int) longer : minSteps;
   }
 
   @Override

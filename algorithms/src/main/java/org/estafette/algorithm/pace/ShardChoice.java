@@ -26,11 +26,11 @@ public sealed interface ShardChoice {
   record LeastVisited() implements ShardChoice {
     @Override
     public int choose(int slot, long[] sizes, long[] progress, double uniform) {
-      long least = Arrays.stream(progress).min().orElseThrow();
-      int ties = (int) Arrays.stream(progress).filter(p -> p == least).count();
+      long min = Arrays.stream(progress).min().orElseThrow();
+      int ties = (int) Arrays.stream(progress).filter(p -> p == min).count();
       int pick = (int) (uniform * ties);
       for (int i = 0; i < progress.length; i++) {
-        if (progress[i] == least && pick-- == 0) {
+        if (progress[i] == min && pick-- == 0) {
           return i;
         }
       }

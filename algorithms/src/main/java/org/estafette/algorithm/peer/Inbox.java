@@ -45,7 +45,7 @@ final class Inbox {
   private long epoch = Long.MIN_VALUE;
   private int lookAhead = LOOK_AHEAD;
 
-  /** Position of the messages that the next average uses. */
+  /** Position of the messages needed for the next average. */
   private long need;
 
   private long highestRound;

@@ -28,7 +28,7 @@ public record Neighbourhood(
     List<Double> fromWeights,
     List<Double> toWeights,
     List<List<PeerId>> partners) {
-  /** Before the graph is known. */
+  /** A placeholder until the graph is known. */
   public static final Neighbourhood NONE =
       new Neighbourhood(PeerId.worker(0), 1, List.of(), List.of(), 1, List.of(), List.of());
 

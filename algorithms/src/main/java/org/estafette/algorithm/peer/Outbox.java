@@ -34,7 +34,7 @@ final class Outbox {
         to, new NeighbourModel(context.header(context.round), ExchangeTag.PARAMETERS, copy));
   }
 
-  /** Sends them to every worker that may be waiting for this one. */
+  /** Sends the parameters to every worker that may be waiting for this one. */
   void parametersToAll(Effects effects) {
     // In a time-varying graph, any worker may be the next to wait.
     for (PeerId other : graphView.varying() ? context.live : context.neighbourhood().to()) {

@@ -61,14 +61,14 @@ public interface PeerProvider extends MethodProvider {
    * A worker.
    *
    * @param first its initial parameters, which it owns from now on
-   * @param joins whether it joins a running training and must ask another worker for parameters
+   * @param joins whether it joins an active run and must ask another worker for parameters
    * @throws IllegalArgumentException if the options do not fit the pace; the message is shown to
    *     the user
    */
   Peer create(Request request, GraphView graphView, Layout layout, FlatVector first, boolean joins);
 
   /**
-   * What a worker is created for.
+   * The settings with which to create a worker.
    *
    * @param plan rounds and waiting, at one of the {@link #paces}
    * @param seed {@code estafette.seed}

@@ -85,7 +85,7 @@ final class PeerRounds {
     needNext();
   }
 
-  /** Sets which messages the next average will need, while the worker trains. */
+  /** While the worker trains, tells the inbox which messages the next average will need. */
   private void needNext() {
     inbox.need(plan.pace() == Pace.OVERLAPPED ? context.tick : context.tick + 1, 0);
   }
@@ -293,7 +293,7 @@ final class PeerRounds {
     }
   }
 
-  /** A timer of this name fired. */
+  /** Handles an expired timer. */
   void timer(String name, Effects effects) {
     if (name.equals(TIMEOUT) && context.phase == Phase.WAITING && timerRunning) {
       timerRunning = false;

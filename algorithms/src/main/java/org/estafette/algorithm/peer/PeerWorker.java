@@ -91,7 +91,7 @@ public final class PeerWorker implements Peer {
   }
 
   /**
-   * A worker that joins a running training and first asks another one for parameters.
+   * A worker that joins an active run and first asks another one for parameters.
    *
    * @param x vector of the model's length and precision; its content is used only if nobody answers
    */

@@ -219,7 +219,7 @@ public final class MaskingServer extends ForwardingServer {
     return true;
   }
 
-  /** Too few are left to hide each other: the round is repeated. */
+  /** Refuses the pushes and repeats the round: with so few workers, the sum would reveal a push. */
   private void refuse(SortedSet<Integer> present, double at, AssignmentTracker tracker) {
     List<Header> all = present.stream().map(slot -> push(slot).header()).toList();
     clear();
@@ -244,14 +244,14 @@ public final class MaskingServer extends ForwardingServer {
   /** Gives the inner server the mean as the push of each worker that is in it. */
   private void submitMean(
       Lease mean, SortedSet<Integer> present, double at, AssignmentTracker tracker) {
-    List<PseudoGradient> whole = new ArrayList<>();
+    List<PseudoGradient> unmasked = new ArrayList<>();
     for (int slot : present) {
       PseudoGradient push = push(slot);
-      whole.add(new PseudoGradient(push.header(), mean.retain(), push.report()));
+      unmasked.add(new PseudoGradient(push.header(), mean.retain(), push.report()));
     }
     mean.close();
     clear();
-    for (PseudoGradient push : whole) {
+    for (PseudoGradient push : unmasked) {
       super.on(new Event.Received(push, at), tracker);
     }
   }

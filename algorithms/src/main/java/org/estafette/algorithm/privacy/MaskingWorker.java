@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@link MaskingServer}.
  */
 public final class MaskingWorker extends ForwardingWorker {
-  /** Fewer pushes than that would not hide each other. */
+  /** Minimum pushes per sum: the sum of a single push would reveal that push. */
   static final int MIN_PARTICIPANTS = 2;
 
   private final MaskKeys keys;
@@ -50,7 +50,7 @@ public final class MaskingWorker extends ForwardingWorker {
   /** Workers whose pushes the server claims to have; the set may only shrink. */
   private SortedSet<Integer> present = new TreeSet<>();
 
-  /** A round that was done before the participants were known. */
+  /** A round that finished before the participants were known. */
   private Event.@Nullable RoundTrained pending;
 
   /**
@@ -155,7 +155,7 @@ public final class MaskingWorker extends ForwardingWorker {
 
   /**
    * Reveals the seeds of its own mask and of those shared with missing workers: never both for one
-   * worker, and none if too few are left to hide each other.
+   * worker, and none if so few workers remain that the sum would reveal a push.
    */
   private void unmask(KeyMessage m, Effects effects) {
     Header h = m.header();
@@ -192,7 +192,7 @@ public final class MaskingWorker extends ForwardingWorker {
     }
   }
 
-  /** Never: a simulation with masks cannot be saved and resumed. */
+  /** Always false: a simulation with masks cannot be saved and resumed. */
   @Override
   public boolean atRest() {
     return false;

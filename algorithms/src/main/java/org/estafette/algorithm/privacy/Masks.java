@@ -36,9 +36,9 @@ final class Masks {
         push,
         (x, bits) -> {
           double exact = Math.clamp(x, -range, range) / unit;
-          double whole = Math.floor(exact);
-          double up = exact - whole > bits * 0x1.0p-32 ? 1 : 0;
-          return modulo(whole + up);
+          double floor = Math.floor(exact);
+          double up = exact - floor > bits * 0x1.0p-32 ? 1 : 0;
+          return modulo(floor + up);
         });
   }
 

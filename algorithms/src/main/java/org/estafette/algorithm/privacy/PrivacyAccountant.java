@@ -106,7 +106,7 @@ public final class PrivacyAccountant {
   }
 
   /**
-   * The least noise with which that many rounds stay within ε.
+   * The smallest noise multiplier with which that many rounds stay within ε.
    *
    * @throws IllegalArgumentException if no amount of noise suffices
    */

@@ -35,7 +35,7 @@ public final class PrivateMean implements Aggregation {
   private long round;
 
   /**
-   * A mean whose noise is as secret as the key.
+   * Creates the rule; whoever knows the key can remove the noise.
    *
    * @param layout of the pushes
    * @param key of {@link KeyedNoise#KEY_BYTES} bytes, new for each server

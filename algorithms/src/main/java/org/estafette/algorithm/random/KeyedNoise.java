@@ -16,7 +16,7 @@ public final class KeyedNoise {
   private final byte[] key;
   private final Elementwise each = new Elementwise(1);
 
-  /** Noise of this key, of {@link #KEY_BYTES} bytes. */
+  /** Creates a noise source from a key of {@link #KEY_BYTES} bytes. */
   public KeyedNoise(byte[] key) {
     this.key = key.clone();
   }

@@ -27,17 +27,17 @@ public final class Permutations {
       throw new IllegalArgumentException("index=" + index + " (expected 0 ... " + (n - 1) + ")");
     }
     int half = Math.max(1, (65 - Long.numberOfLeadingZeros(n - 1)) / 2);
-    long place = index;
+    long position = index;
     do {
-      place = feistel(key, half, place);
-    } while (place >= n);
-    return place;
+      position = feistel(key, half, position);
+    } while (position >= n);
+    return position;
   }
 
-  private static long feistel(long key, int half, long place) {
+  private static long feistel(long key, int half, long position) {
     long mask = (1L << half) - 1;
-    long left = place >>> half;
-    long right = place & mask;
+    long left = position >>> half;
+    long right = position & mask;
     for (int round = 0; round < ROUNDS; round++) {
       long next = left ^ (CounterRandom.bits(key, right * ROUNDS + round) & mask);
       left = right;

@@ -4,7 +4,7 @@ import org.estafette.memory.FlatVector;
 
 /**
  * Combines several pseudo-gradients into one. Their order does not matter, except for rounding. A
- * user's own rule implements this, is public, has a public constructor without parameters, and is
+ * user's own rule implements this, is public, has a public no-argument constructor, and is
  * named as {@code estafette.outer.aggregation.rule}; it is used by one thread at a time, and should
  * allocate nothing after its first use.
  */
@@ -20,7 +20,7 @@ public interface Aggregation {
   void aggregate(FlatVector into, FlatVector[] deltas, double[] weights, int count);
 
   /**
-   * Whether another synchronous round may begin; otherwise the run ends. Called before each.
+   * Whether another synchronous round may begin; otherwise the run ends. Called before each round.
    *
    * @param round number of the round, from 0
    */

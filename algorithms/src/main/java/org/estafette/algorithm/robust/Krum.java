@@ -41,13 +41,13 @@ public final class Krum implements Aggregation {
   }
 
   /** Minimum number of pushes to tolerate f faulty ones: 2f + 3. */
-  public static int least(int byzantine) {
+  static int minPushes(int byzantine) {
     return 2 * byzantine + 3;
   }
 
   @Override
   public int least() {
-    return Math.max(least(byzantine), keep + byzantine + 2);
+    return Math.max(minPushes(byzantine), keep + byzantine + 2);
   }
 
   @Override

@@ -17,7 +17,7 @@ import org.estafette.memory.FlatVector;
  * the outer learning rate need not follow the number of workers.
  */
 public record RadialMean() implements Aggregation {
-  /** A shorter vector has no direction. */
+  /** Vectors with a smaller norm are treated as zero. */
   private static final double SHORTEST = 1e-12;
 
   @Override

@@ -116,11 +116,11 @@ final class AdmissionGuard {
               + " that were assigned)");
     }
     Outcome.Refused badValues = checkValues(push);
-    if (badValues == null && member.standing.quarantined()) {
+    if (badValues == null && member.guardStatus.quarantined()) {
       return new Outcome.Refused(
           Refusal.QUARANTINED,
           "good pushes="
-              + (member.standing.good() + 1)
+              + (member.guardStatus.good() + 1)
               + " (released after "
               + plan.probation()
               + " in a row)");
@@ -157,7 +157,7 @@ final class AdmissionGuard {
     double typical = history.typical(steps);
     double factor = plan.clip().factor(norm, typical);
     history.accepted(norm, steps);
-    member.standing.accepted();
+    member.guardStatus.accepted();
     if (outliers != null) {
       Outliers.Finding found =
           outliers.accepted(member.id.slot(), push.delta().vector(), norm / typical);
@@ -185,10 +185,10 @@ final class AdmissionGuard {
     if (member == null) {
       return Release.UNKNOWN_WORKER;
     }
-    if (!member.standing.quarantined()) {
+    if (!member.guardStatus.quarantined()) {
       return Release.NOT_IN_QUARANTINE;
     }
-    member.standing.release();
+    member.guardStatus.release();
     effects.decided(new Decision.Released(worker, 0, by));
     return Release.DONE;
   }
@@ -199,22 +199,22 @@ final class AdmissionGuard {
     if (member == null) {
       return;
     }
-    Standing standing = member.standing;
+    Standing status = member.guardStatus;
     if (why.reason() == Refusal.QUARANTINED) {
       // A worker released by an operator may still push a round assigned in quarantine.
-      if (standing.quarantined() && standing.good(plan)) {
+      if (status.quarantined() && status.good(plan)) {
         effects.decided(new Decision.Released(member.id, plan.probation(), ""));
       }
     } else if (why.reason().badContent()) {
-      if (why.reason() == Refusal.NORM_TOO_LARGE && !standing.quarantined()) {
+      if (why.reason() == Refusal.NORM_TOO_LARGE && !status.quarantined()) {
         history.refused();
       }
-      if (standing.bad(plan) && mayQuarantineOneMore()) {
-        standing.quarantine();
+      if (status.bad(plan) && mayQuarantineOneMore()) {
+        status.quarantine();
         left(member);
         effects.decided(
             new Decision.Quarantined(
-                member.id, standing.bad(plan.within()), why.reason(), why.detail()));
+                member.id, status.bad(plan.within()), why.reason(), why.detail()));
       }
     }
   }
@@ -225,15 +225,15 @@ final class AdmissionGuard {
     int quarantined = 1;
     for (KnownWorkers.Member m : knownWorkers.all()) {
       live += m.live() ? 1 : 0;
-      quarantined += m.live() && m.standing.quarantined() ? 1 : 0;
+      quarantined += m.live() && m.guardStatus.quarantined() ? 1 : 0;
     }
     return 2 * quarantined < live;
   }
 
   GuardState state() {
-    Map<Integer, Standing> standings = new TreeMap<>();
-    knownWorkers.all().forEach(m -> standings.put(m.id.slot(), m.standing));
-    return GuardState.of(history, standings, outliers);
+    Map<Integer, Standing> statuses = new TreeMap<>();
+    knownWorkers.all().forEach(m -> statuses.put(m.id.slot(), m.guardStatus));
+    return GuardState.of(history, statuses, outliers);
   }
 
   /** Restores a saved state; the workers must be restored first. */
@@ -245,7 +245,7 @@ final class AdmissionGuard {
     for (GuardState.Suspect s : state.suspects()) {
       KnownWorkers.Member member = knownWorkers.find(PeerId.worker(s.slot()));
       if (member != null) {
-        member.standing.restore(s);
+        member.guardStatus.restore(s);
       }
     }
   }

@@ -144,7 +144,7 @@ public final class EncodingServer extends ForwardingServer {
       Lease lease = lease();
       Float32Vector difference = (Float32Vector) lease.vector();
       difference.difference(x, known.vector());
-      // The header has the next round, and this answers the one before.
+      // The header carries the next round's number; this answers the previous round.
       encoder.round(model.header().round() - 1, Double.NaN);
       EncodedVector.Payload payload =
           encoder.encodeAnswer(difference, to.slot(), receiver.answer, base);
@@ -166,7 +166,7 @@ public final class EncodingServer extends ForwardingServer {
     }
   }
 
-  /** Includes what each worker has, so that the next differences are the same. */
+  /** Includes each worker's last parameters, so that a resumed server encodes the same differences. */
   @Override
   public ServerState exactState() {
     ServerState state = super.exactState();

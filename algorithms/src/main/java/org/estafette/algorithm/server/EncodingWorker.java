@@ -237,7 +237,7 @@ public final class EncodingWorker extends ForwardingWorker {
   private static boolean applied(SentPush push, Outcome outcome) {
     return switch (outcome) {
       case Outcome.Applied a -> true;
-      case Outcome.Refused r -> r.reason() == Refusal.DUPLICATE; // Its original was applied.
+      case Outcome.Refused r -> r.reason() == Refusal.DUPLICATE; // The original push was applied.
       case Outcome.Welcome w -> w.includes(push.incarnation(), push.sequence());
     };
   }

@@ -42,7 +42,7 @@ final class KnownWorkers {
     /** Whether its rounds are assigned ahead. */
     boolean overlaps;
 
-    final HiddenExchange hidden = new HiddenExchange();
+    final OverlapEstimator overlap = new OverlapEstimator();
 
     /** Order of the current round; set only if rounds are assigned ahead. */
     @Nullable TrainOrder order;
@@ -55,7 +55,7 @@ final class KnownWorkers {
     /** Whether the current round was assigned in quarantine, so that its push will not count. */
     boolean quarantinedRound;
 
-    final Standing standing = new Standing();
+    final Standing guardStatus = new Standing();
 
     /** Whether its round began with whole parameters, while later answers are encoded. */
     boolean begins;

@@ -261,13 +261,13 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
    * nothing of this round remains.
    */
   private void diverged(Event.RoundTrained e, Effects effects) {
-    String seen = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
+    String detail = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
     if (provisional != null) { provisional = null; effects.giveUp("the previous round produced NaN or infinity"); }
     e.delta().close();
     dropUnanswered();
     divergedRound = e.round();
     Pull report = new Pull(header(++sequence, e.round()), secondsPerStep, true);
-    effects.decided(new Decision.Refused(report.header(), Refusal.DIVERGED, seen));
+    effects.decided(new Decision.Refused(report.header(), Refusal.DIVERGED, detail));
     ask(report, effects);
   }
 

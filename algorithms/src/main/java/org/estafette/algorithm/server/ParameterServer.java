@@ -131,8 +131,7 @@ public final class ParameterServer extends ModelServer {
       }
     }
     apply(admitted, at, effects);
-    // Only now, because the original of a duplicate may be among the pushes just applied and is
-    // answered with them.
+    // Answer refusals last: a duplicate's original may be among the pushes just applied.
     for (RefusedPush r : senders) {
       onRefused(r.header(), r.why(), at, effects);
     }
@@ -172,7 +171,7 @@ public final class ParameterServer extends ModelServer {
       longestRound = Math.max(longestRound, at - member.assignedAt);
       double overhead = at - member.assignedAt - push.report().seconds();
       if (!member.begins) {
-        member.hidden.measured(at - member.assignedAt, push.report().seconds(), member.overlaps);
+        member.overlap.measured(at - member.assignedAt, push.report().seconds(), member.overlaps);
       }
       // A worker that starts rounds early may arrive before its steps would be done: the overhead
       // is negative then.
@@ -233,7 +232,7 @@ public final class ParameterServer extends ModelServer {
     }
   }
 
-  /** The window that all workers whose answers are held can spare. */
+  /** The longest window that stalls none of the workers whose answers are held. */
   private double slack(double at) {
     double window = Double.POSITIVE_INFINITY;
     for (Reply reply : held) {
@@ -241,7 +240,7 @@ public final class ParameterServer extends ModelServer {
       if (m.ahead == null || Double.isNaN(m.secondsPerStep())) {
         return 0;
       }
-      double used = at - m.pushedAt + m.hidden.seconds();
+      double used = at - m.pushedAt + m.overlap.seconds();
       window =
           Math.min(window, plan.grace().slackSeconds(m.ahead.steps(), m.secondsPerStep(), used));
     }

@@ -65,19 +65,19 @@ public final class PersonalWorker extends ForwardingWorker {
 
   private FlatVector withPersonal(FlatVector parameters) {
     FlatVector local = kept;
-    FlatVector whole = mixed;
+    FlatVector combined = mixed;
     if (local == null) {
       local = parameters.precision().zeros(personal.stream().mapToLong(TensorSpec::size).sum());
       copy(parameters, local, true);
       kept = local;
     }
-    if (whole == null) {
-      whole = parameters.precision().zeros(parameters.length());
-      mixed = whole;
+    if (combined == null) {
+      combined = parameters.precision().zeros(parameters.length());
+      mixed = combined;
     }
-    whole.copyFrom(parameters);
-    copy(whole, local, false);
-    return whole;
+    combined.copyFrom(parameters);
+    copy(combined, local, false);
+    return combined;
   }
 
   /** Copies the personal tensors out of a model, or back into it. */

@@ -88,22 +88,22 @@ public final class RegionServer implements ServerWorker {
    * Unused steps return to the budget.
    *
    * @param budget of the run
-   * @param least K·H, the steps of a region's round, excluding those taken in transit
+   * @param minSteps K·H, the steps of a region's round, excluding those taken in transit
    */
-  public record Steps(long budget, int regions, int least) implements LocalSteps {
+  public record Steps(long budget, int regions, int minSteps) implements LocalSteps {
     @Override
     public int fastest() {
-      return least;
+      return minSteps;
     }
 
     @Override
     public int steps(double speed, double fastestSpeed) {
-      return least;
+      return minSteps;
     }
 
     @Override
     public int steps(double speed, double fastestSpeed, double done) {
-      return (int) Math.clamp((long) ((1 - done) * budget / (2 * regions)), least, 1 << 30);
+      return (int) Math.clamp((long) ((1 - done) * budget / (2 * regions)), minSteps, 1 << 30);
     }
 
     @Override
@@ -375,7 +375,7 @@ public final class RegionServer implements ServerWorker {
     upstream.restore(state);
   }
 
-  /** Never: the region's workers always have rounds in progress. */
+  /** Always false: the region's workers always have rounds in progress. */
   @Override
   public boolean atRest() {
     return false;

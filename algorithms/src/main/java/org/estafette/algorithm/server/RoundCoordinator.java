@@ -303,7 +303,7 @@ public final class RoundCoordinator extends ModelServer {
       }
       anyone = true;
       // A quarantined worker gets the round too, but the round does not wait for it.
-      if (send(m, at, effects, outcomeOf(m)) && !m.standing.quarantined()) {
+      if (send(m, at, effects, outcomeOf(m)) && !m.guardStatus.quarantined()) {
         expected.add(m.id);
       }
     }

@@ -97,7 +97,7 @@ final class RoundScheduler {
                     synchronous ? knownWorkers.slowestSpeed() : Double.NaN,
                     assigned,
                     shouldOverlap(member, plan.localSteps().fastest())
-                        ? member.hidden.cost()
+                        ? member.overlap.cost()
                         : member.overhead,
                     () -> knownWorkers.shareOf(member),
                     step -> plan.rate().at(first.scheduleStep() + step * first.scheduleStride()),
@@ -141,7 +141,7 @@ final class RoundScheduler {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
     int steps = scheduledSteps(member, first);
     long left = unassigned();
-    if (member.standing.quarantined() || left < (long) steps * knownWorkers.live()) {
+    if (member.guardStatus.quarantined() || left < (long) steps * knownWorkers.live()) {
       return null;
     }
     return reserve(first, steps);
@@ -240,7 +240,7 @@ final class RoundScheduler {
    * not count.
    */
   void flagQuarantinedRound(KnownWorkers.Member member) {
-    member.quarantinedRound = member.standing.quarantined();
+    member.quarantinedRound = member.guardStatus.quarantined();
     if (member.quarantinedRound) {
       reclaim(member);
     }

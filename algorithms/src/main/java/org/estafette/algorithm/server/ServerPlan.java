@@ -55,7 +55,7 @@ public record ServerPlan(
   public enum ScheduleScope {
     /** Local steps on the current shard: one schedule per shard, as published. */
     SHARD,
-    /** Local steps of the whole run: the rate decays alike for slow and fast workers. */
+    /** Local steps of the whole run: the rate decays equally for slow and fast workers. */
     RUN
   }
 

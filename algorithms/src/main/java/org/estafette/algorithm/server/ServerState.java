@@ -15,8 +15,8 @@ import org.estafette.memory.FlatVector;
  * @param epoch fencing epoch in which it was saved
  * @param version pushes applied, or synchronous rounds closed
  * @param counter the outer optimizer's counter t
- * @param localSteps local steps behind the applied pushes
- * @param tokens tokens behind the applied pushes
+ * @param localSteps local steps in the applied pushes
+ * @param tokens tokens in the applied pushes
  * @param sent messages sent
  * @param finished whether the budget is used up
  * @param shardProgress local steps assigned on each shard, less those lost

@@ -34,7 +34,7 @@ public record WorkerRecord(
     int appliedIncarnation,
     long applied,
     boolean begins) {
-  /** A worker of which no push was applied. */
+  /** A worker none of whose pushes has been applied. */
   public WorkerRecord(
       int slot,
       int incarnation,

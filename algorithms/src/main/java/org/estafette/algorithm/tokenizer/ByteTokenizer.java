@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Takes each byte of a text in UTF-8 as a token. The zero byte, which no text has, ends it. */
+/** Treats each UTF-8 byte as a token. The zero byte, which does not occur in text, ends a document. */
 public final class ByteTokenizer implements Tokenizer {
   /** Number of tokens. */
   public static final int VOCABULARY = 256;

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 import org.estafette.algorithm.method.MethodInfo;
 
-/** Bytes, the tokenizer without files. */
+/** Provides the byte tokenizer, which needs no files. */
 @AutoService(TokenizerProvider.class)
 public final class ByteTokenizerProvider implements TokenizerProvider {
   @Override
@@ -15,7 +15,7 @@ public final class ByteTokenizerProvider implements TokenizerProvider {
 
   @Override
   public boolean reads(Set<String> names) {
-    // A model over bytes may have this one, too.
+    // A byte-level model may still have a generation config.
     return Set.of("generation_config.json").containsAll(names);
   }
 

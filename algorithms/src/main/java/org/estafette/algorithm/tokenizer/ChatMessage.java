@@ -1,9 +1,9 @@
 package org.estafette.algorithm.tokenizer;
 
 /**
- * A part of a conversation.
+ * One message of a conversation.
  *
- * @param role who says it: "system", "user" or "assistant"
- * @param content what is said
+ * @param role the author: "system", "user" or "assistant"
+ * @param content the text
  */
 public record ChatMessage(String role, String content) {}

@@ -3,8 +3,7 @@ package org.estafette.algorithm.tokenizer;
 import java.util.Arrays;
 
 /**
- * Turns tokens into text one after another, as a model chooses them. A character that several
- * tokens make up appears with its last one.
+ * Decodes tokens incrementally, as a model generates them. A character that spans several tokens is emitted with the last of them.
  */
 public final class TokenStream {
   /** Preceding tokens that can affect how a token is decoded, such as its leading space. */
@@ -35,7 +34,7 @@ public final class TokenStream {
     this.emitted = text().length();
   }
 
-  /** The text that is complete with this token; may be empty. */
+  /** The text that this token completes; may be empty. */
   public String next(int token) {
     if (count == tokens.length) {
       tokens = Arrays.copyOf(tokens, 2 * count);
@@ -60,7 +59,7 @@ public final class TokenStream {
     return added;
   }
 
-  /** The rest, if the last tokens do not end with a whole character. */
+  /** The remaining text, if the last tokens end within a character. */
   public String end() {
     String text = text();
     String rest = text.substring(Math.min(emitted, text.length()));

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.estafette.algorithm.method.Methods;
 
-/** Finds the tokenizer that files belong to. */
+/** Creates a tokenizer from its files. */
 public final class Tokenizers {
   private Tokenizers() {}
 
@@ -12,7 +12,7 @@ public final class Tokenizers {
    * The tokenizer of these files; the byte tokenizer if there are none.
    *
    * @param files contents by name, as stored with a model's weights
-   * @throws IllegalArgumentException if nothing reads them, or they are damaged
+   * @throws IllegalArgumentException if no provider can read them, or they are damaged
    */
   public static Tokenizer of(Map<String, byte[]> files) {
     Methods<TokenizerProvider> formats = Methods.of(TokenizerProvider.class);

@@ -1,7 +1,7 @@
 /**
  * Tokenizers: text to the numbers that language models read, and back.
  *
- * <p>May enter: texts, and the contents of a tokenizer's files. May not enter: reading these files,
+ * <p>Allowed here: texts, and the contents of a tokenizer's files. Not allowed: reading these files,
  * models, datasets.
  */
 @NullMarked

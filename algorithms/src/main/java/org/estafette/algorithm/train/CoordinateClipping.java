@@ -84,8 +84,8 @@ public record CoordinateClipping(double fraction, double momentum, double weight
     public double below(FlatVector vector, long larger) {
       long known = 0;
       long rest = larger;
-      int least = vector.precision() == Precision.FLOAT32 ? BEYOND_FLOAT32 - DIGIT : -1;
-      for (int shift = Long.SIZE - DIGIT; shift > least; shift -= DIGIT) {
+      int minShift = vector.precision() == Precision.FLOAT32 ? BEYOND_FLOAT32 - DIGIT : -1;
+      for (int shift = Long.SIZE - DIGIT; shift > minShift; shift -= DIGIT) {
         Arrays.fill(counts, 0);
         count(vector, known, shift);
         int digit = counts.length - 1;

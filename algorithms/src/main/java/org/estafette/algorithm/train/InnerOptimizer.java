@@ -65,21 +65,21 @@ public interface InnerOptimizer {
   }
 
   /**
-   * The same steps in float64, for small tasks with exactly reproducible numbers. Without a layout,
-   * all elements are treated alike.
+   * Prepares steps in float64, for small tasks with exactly reproducible numbers. Without a layout,
+   * all elements are treated the same.
    */
   Step inFloat64(Float64Vector x, Float64Vector gradient, List<FlatVector> moments);
 
-  /** The same steps in float64, for optimizers that treat tensors differently. */
+  /** Prepares steps in float64, for optimizers that treat tensors differently. */
   default Step inFloat64(
       Layout layout, Float64Vector x, Float64Vector gradient, List<FlatVector> moments) {
     return inFloat64(x, gradient, moments);
   }
 
   /**
-   * The same steps in float64, for optimizers that look at other parameters or batches.
+   * Prepares steps in float64, for optimizers that evaluate other parameters or batches.
    *
-   * @param layout null if all elements are to be treated alike
+   * @param layout null if all elements are to be treated the same
    */
   default Step inFloat64(
       @Nullable Layout layout,
@@ -137,7 +137,7 @@ public interface InnerOptimizer {
       return NONE;
     }
 
-    /** No numbers. */
+    /** No scalar state. */
     double[] NONE = {};
 
     /**

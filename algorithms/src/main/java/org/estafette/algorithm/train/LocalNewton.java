@@ -19,7 +19,7 @@ import org.estafette.memory.Precision;
  * <pre>
  * local direction   u ← u − CG(∇²fₖ(u) + ridge, ∇fₖ(u)), several times;  pₖ = u − x
  * global direction  pₖ = −CG(∇²fₖ(x) + ridge, mean ∇f(x)), as in GIANT (arXiv 1709.03528)
- * global search     x ← x + μ·mean p, with the μ of a grid that has the least mean loss
+ * global search     x ← x + μ·mean p, with the μ of a grid that has the lowest mean loss
  * </pre>
  *
  * <p>The workers' gradients and losses for it take one more exchange each. {@code inner.rate} is
@@ -36,7 +36,7 @@ public record LocalNewton(
     implements PortableOptimizer {
   /** Who chooses the length of the step. */
   public enum Search {
-    /** Nobody: μ = 1. */
+    /** No line search: μ = 1. */
     NONE,
     /** Each worker for its own step. */
     LOCAL,
@@ -133,7 +133,7 @@ public record LocalNewton(
         begun[0] = 1;
         loss = globalDirection ? meanGradient(batch, order.steps()) : newtonSteps(order);
       } else if (begun[0] == 0) {
-        loss = Double.NaN; // After a reset nothing is known of this round.
+        loss = Double.NaN; // A reset has discarded this round's starting point.
       } else if (order.stage() == 1 && globalDirection) {
         loss = solveForMeanGradient(batch);
       } else {
@@ -192,8 +192,8 @@ public record LocalNewton(
       solution.fill(0);
       direction.copyFrom(residual);
       double square = residual.squaredNorm();
-      double least = 1e-30 * square;
-      for (int i = 0; i < iterations && square > least; i++) {
+      double tolerance = 1e-30 * square;
+      for (int i = 0; i < iterations && square > tolerance; i++) {
         multiply(batch);
         double curvature = direction.dot(product);
         if (!(curvature > 0)) {
@@ -224,14 +224,14 @@ public record LocalNewton(
       product.axpy(ridge, direction);
     }
 
-    /** The μ for which x − μ·step has the least loss. */
+    /** The μ that minimizes the loss at x − μ·step. */
     private double best(long batch, FlatVector step) {
-      double least = Double.POSITIVE_INFINITY;
+      double minLoss = Double.POSITIVE_INFINITY;
       double best = 0;
       for (double mu : grid) {
         double loss = loss(batch, mu, step);
-        if (loss < least) {
-          least = loss;
+        if (loss < minLoss) {
+          minLoss = loss;
           best = mu;
         }
       }
@@ -249,9 +249,9 @@ public record LocalNewton(
       gradient.fill(0);
       double loss = losses.loss(batch, start);
       for (int i = 0; i < grid.length; i++) {
-        double seen = loss(batch, grid[i], x);
+        double candidate = loss(batch, grid[i], x);
         // A step that is far too long may give infinity, which would look like a broken worker.
-        gradient.set(i, Double.isFinite(seen) ? Math.min(seen, 1e30) : 1e30);
+        gradient.set(i, Double.isFinite(candidate) ? Math.min(candidate, 1e30) : 1e30);
       }
       return loss;
     }

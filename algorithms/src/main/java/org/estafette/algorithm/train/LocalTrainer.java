@@ -68,8 +68,7 @@ public interface LocalTrainer extends AutoCloseable {
   void rebase();
 
   /**
-   * Measures other parameters on validation data; the round is not affected. Null if this trainer
-   * has none.
+   * Evaluates the given parameters on validation data without affecting the round. Null if this trainer has no validation data.
    */
   default @Nullable Score evaluate(FlatVector parameters) {
     return null;

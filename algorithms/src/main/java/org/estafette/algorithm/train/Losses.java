@@ -22,7 +22,7 @@ public interface Losses {
     return 0;
   }
 
-  /** The factor by which {@code inner.clip} shortens a gradient; 1 if it is short enough. */
+  /** The factor by which {@code inner.clip} scales a gradient; 1 if it is not clipped. */
   default double clipped(FlatVector gradient) {
     return 1;
   }

@@ -83,7 +83,7 @@ public record Muon(
     return layout.hidden().stream().map(HiddenWeights::tensor).collect(Collectors.toSet());
   }
 
-  /** Whether it is the turn of the hidden tensor with this index. */
+  /** Whether the hidden tensor with this index is updated at this step. */
   private boolean moves(int index, long step) {
     return (step + index) % period == 0;
   }

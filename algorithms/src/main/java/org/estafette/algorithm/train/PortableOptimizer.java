@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An inner optimizer that is written once, for float32 on every device and for float64. It computes
- * on the host: on the CPU in place, with a GPU on copies, which take longer than the steps of the
- * optimizers that have kernels of their own.
+ * on the host: in place on the CPU, and on copies with a GPU, which is slower than optimizers that have their own kernels.
  */
 public interface PortableOptimizer extends InnerOptimizer {
   /** Vectors, as long as the parameters, that steps need besides the moments. Not saved. */

@@ -108,12 +108,12 @@ public record Savic(
     each.apply(
         (values, from, count) -> {
           double[] diagonal = values[0];
-          double[] seen = values[1];
+          double[] statistic = values[1];
           for (int i = 0; i < count; i++) {
             diagonal[i] =
                 squares
-                    ? Math.sqrt(decay * diagonal[i] * diagonal[i] + (1 - decay) * seen[i] * seen[i])
-                    : decay * diagonal[i] + (1 - decay) * seen[i];
+                    ? Math.sqrt(decay * diagonal[i] * diagonal[i] + (1 - decay) * statistic[i] * statistic[i])
+                    : decay * diagonal[i] + (1 - decay) * statistic[i];
           }
         },
         1,
@@ -230,7 +230,7 @@ public record Savic(
         return new TrainedRound(order.steps(), 0, loss, loss, 0);
       }
       if (rounds[0] == 0) {
-        // Without the round's start, as after a reset, the answer would be meaningless.
+        // A reset has discarded the round's starting point, so no valid answer exists.
         return new TrainedRound(order.steps(), 0, Double.NaN, Double.NaN, 0);
       }
       d.copyFrom(x);

@@ -35,11 +35,11 @@ public record ZerothOrder(
     implements PortableOptimizer {
   /** How the variance is reduced. */
   public enum Reduction {
-    /** Not at all. */
+    /** No variance reduction. */
     PLAIN,
-    /** By the estimates at a snapshot. */
+    /** Using the estimates at a snapshot. */
     SVRG,
-    /** By the latest estimate of each batch. */
+    /** Using the latest estimate of each batch. */
     SAGA
   }
 

@@ -12,15 +12,15 @@ import org.estafette.device.DeviceVector;
 /** Records the allocations on a device, and refuses those above a limit. */
 public final class Allocations {
   private final Device device;
-  private final long most;
+  private final long limit;
   private final List<String> purposes = new ArrayList<>();
   private final List<Long> elements = new ArrayList<>();
   private int open;
 
-  /** Simulates a device on which no more than {@code most} elements are allocated at once. */
-  public Allocations(Device device, long most) {
+  /** Simulates a device on which no more than {@code limit} elements are allocated at once. */
+  public Allocations(Device device, long limit) {
     this.device = device;
-    this.most = most;
+    this.limit = limit;
   }
 
   /** The device, wrapped so that allocations are recorded. */
@@ -44,9 +44,9 @@ public final class Allocations {
   private DeviceArena allocate(String purpose, long count) {
     purposes.add(purpose);
     elements.add(count);
-    if (count > most) {
+    if (count > limit) {
       throw new DeviceMemoryException(
-          "%s needs %d elements (expected <= %d)".formatted(purpose, count, most));
+          "%s needs %d elements (expected <= %d)".formatted(purpose, count, limit));
     }
     DeviceArena arena = device.allocate(purpose, count);
     open++;

@@ -71,7 +71,7 @@ class QuadraticSyncTest {
 
   @Test
   void shouldRefuseInvalidNumbers() {
-    assertThatThrownBy(() -> new QuadraticSync(0, 1)).hasMessageContaining("least=0");
+    assertThatThrownBy(() -> new QuadraticSync(0, 1)).hasMessageContaining("minSteps=0");
     assertThatThrownBy(() -> new QuadraticSync(1, -1)).hasMessageContaining("alpha=-1.0");
   }
 }

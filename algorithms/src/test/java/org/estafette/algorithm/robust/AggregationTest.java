@@ -141,7 +141,7 @@ class AggregationTest {
   @MethodSource("precisions")
   void krumShouldTakeThePushThatIsNearestToTheOthers(Precision p) {
     for (int f = 0; f < 4; f++) {
-      for (int count : new int[] {Krum.least(f), Krum.least(f) + 1, Krum.least(f) + 4}) {
+      for (int count : new int[] {Krum.minPushes(f), Krum.minPushes(f) + 1, Krum.minPushes(f) + 4}) {
         for (int length : new int[] {1, 3, 31, 4097}) {
           Random random = new Random(17L * f + count + length);
           double[][] xs = new double[count][length];

@@ -55,7 +55,7 @@ final class JoinedTensors {
     return new JoinedTensors(all, parts, copies);
   }
 
-  /** Brings the copies up to date. */
+  /** Refreshes the copies from the flat vector. */
   void gather(Device device) {
     for (int i = 0; i < parts.length; i++) {
       device.copy(parts[i], copies[i]);

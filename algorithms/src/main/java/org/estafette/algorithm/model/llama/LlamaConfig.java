@@ -41,7 +41,7 @@ public record LlamaConfig(
    * Attention of a block.
    *
    * @param heads number of heads
-   * @param keyHeads those with keys and values of their own; the others share them
+   * @param keyHeads number of key-value heads, which the query heads share
    * @param headWidth elements of a query, key or value, an even number
    * @param bias whether queries, keys and values have biases
    * @param outBias whether the output projection has one
@@ -168,7 +168,7 @@ public record LlamaConfig(
 
   /**
    * The content of {@code config.json} for {@code LlamaForCausalLM} of Python's transformers, for a
-   * new model: without windows, normed queries and stretched rotations, which other classes have.
+   * new model: without sliding windows, query norms or RoPE scaling, which other model classes have.
    *
    * @param positions maximum tokens per text
    */

@@ -292,7 +292,7 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     ops.rmsNormBackward(a.dResidual, g.norm1, a.branch, x.in, x.rstd1, w.norm1, r, c, true);
   }
 
-  /** Through the rotation and the norms of queries and keys. */
+  /** Backpropagates through the rotation and the norms of queries and keys. */
   private void headsBackward(
       LlamaTensors.Block w, LlamaTensors.Block g, LlamaActivations.Block x, PassShape shape) {
     int r = shape.rows();

@@ -8,7 +8,7 @@ package org.estafette.algorithm.model.llama;
  * @param stretch the RoPE scaling that extends the model's original context
  */
 public record Rotary(double base, Stretch stretch) {
-  /** Changes frequencies. */
+  /** A RoPE scaling rule. */
   public sealed interface Stretch {
     /** The frequency that replaces {@code frequency}. */
     double of(double frequency);
@@ -53,14 +53,14 @@ public record Rotary(double base, Stretch stretch) {
     }
   }
 
-  /** The usual rotation of a new model. */
+  /** The default for a new model: base 10,000 without scaling. */
   public static Rotary usual() {
     return new Rotary(10_000, new None());
   }
 
   /**
    * For each position the cosines of a head's first half, then the sines. Frequencies and angles
-   * are rounded to float32 as by Python's transformers, because trained models have seen these.
+   * are rounded to float32 as by Python's transformers, because pretrained models were trained with these values.
    */
   float[] angles(int positions, int headWidth) {
     int half = headWidth / 2;

@@ -1,7 +1,7 @@
 /**
  * The Llama family: decoders with RMS norms, rotary positions and SwiGLU networks.
  *
- * <p>May enter: what such a model computes. May not enter: files and their formats.
+ * <p>Allowed here: what such a model computes. Not allowed: files and their formats.
  */
 @NullMarked
 package org.estafette.algorithm.model.llama;

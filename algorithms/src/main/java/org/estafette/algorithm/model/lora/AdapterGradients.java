@@ -46,7 +46,7 @@ final class AdapterGradients implements FrozenProducts {
     gradient = AdapterMatrices.NONE;
   }
 
-  /** Must precede a batch. */
+  /** Call before each batch. */
   void begin(AdapterMatrices parameters, AdapterMatrices gradient) {
     this.parameters = parameters;
     this.gradient = gradient;
@@ -54,7 +54,7 @@ final class AdapterGradients implements FrozenProducts {
     device.fill(gradient.source, 0);
   }
 
-  /** Must follow it. */
+  /** Call after each batch. */
   void finish() {
     device.scale(gradient.source, (float) layout.config().scale());
   }

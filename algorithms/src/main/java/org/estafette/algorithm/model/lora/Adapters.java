@@ -10,7 +10,7 @@ public final class Adapters {
   private final Device device;
   private final LoraLayout layout;
 
-  /** A, times its factor. */
+  /** A, scaled by alpha/r. */
   private final DeviceVector scaled;
 
   Adapters(Device device, LoraLayout layout, DeviceVector scaled) {

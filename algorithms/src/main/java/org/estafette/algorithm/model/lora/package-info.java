@@ -1,7 +1,7 @@
 /**
  * Low-rank adapters (LoRA): small matrices that are trained in place of a model's own.
  *
- * <p>May enter: any model with its layout. May not enter: what kind of model it is, files.
+ * <p>Allowed here: any model with its layout. Not allowed: what kind of model it is, files.
  */
 @NullMarked
 package org.estafette.algorithm.model.lora;

@@ -79,12 +79,12 @@ final class GraphParameters {
     return layout;
   }
 
-  /** The flat vector; {@link #load} takes it into the graph. */
+  /** The flat vector; {@link #load} copies it into the graph. */
   Float32Vector values() {
     return values;
   }
 
-  /** The graph computes with {@link #values} from now on. */
+  /** Copies {@link #values} into the graph's variables. */
   void load() {
     for (Slot slot : slots) {
       slot.ofGraph().assign(slot.flat());

@@ -65,7 +65,7 @@ public final class LessBit implements PeerMethod {
   private double spread = Double.NaN;
 
   /**
-   * A worker's side.
+   * Creates one worker's side of the method.
    *
    * @param parts m, the exchanges in which every parameter is sent once
    * @param theta θ

@@ -246,7 +246,7 @@ public final class PairwiseWorker implements Peer {
       alsoJoining.add(h.sender());
       List<PeerId> others = others();
       if (alsoJoining.containsAll(others) && others.stream().allMatch(p -> self.compareTo(p) < 0)) {
-        startFromOwnParameters(effects); // Nobody has parameters of the run.
+        startFromOwnParameters(effects); // No live worker has trained parameters.
       }
     } else {
       Lease copy = effects.lease();

@@ -32,7 +32,7 @@ import org.estafette.topology.advice.GraphRequirements;
  * {@link AsyncPushSum} is for lossy networks.
  */
 public final class PushSum extends AbstractPushSum {
-  /** How a step of z becomes one of x. */
+  /** How a step on z is applied to x. */
   public enum Step {
     /** x ← x − Δ: as published. Diverges if w becomes small, as with unequal speeds. */
     PLAIN,
@@ -49,7 +49,7 @@ public final class PushSum extends AbstractPushSum {
 
   @Override
   public void rewire(Neighbourhood to, long epoch) {
-    settle(); // What was composed for a former graph is gone.
+    settle(); // Shares composed for the previous graph count as sent.
     around = to;
   }
 
@@ -90,7 +90,7 @@ public final class PushSum extends AbstractPushSum {
     }
   }
 
-  /** What both forms have in common. */
+  /** Base class of the synchronous and asynchronous providers. */
   abstract static class OnDirectedGraphs implements PeerMethodProvider {
     @Override
     public Set<Pace> paces() {

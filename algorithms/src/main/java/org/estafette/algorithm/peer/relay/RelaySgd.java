@@ -53,7 +53,7 @@ public final class RelaySgd implements PeerMethod {
    * For vectors of that length and precision.
    *
    * @param keep a in [0, 1): how much of its own parameters a worker keeps out of the average; 0
-   *     for RelaySGD itself
+   *     for plain RelaySGD
    */
   public RelaySgd(Fill fill, double keep, long length, Precision precision) {
     if (!(keep >= 0 && keep < 1)) {
@@ -66,7 +66,7 @@ public final class RelaySgd implements PeerMethod {
     this.start = fill == Fill.START ? precision.zeros(length) : null;
   }
 
-  /** RelaySGD itself. */
+  /** Plain RelaySGD, with {@code keep} = 0. */
   public RelaySgd(Fill fill, long length, Precision precision) {
     this(fill, 0, length, precision);
   }
@@ -265,7 +265,7 @@ public final class RelaySgd implements PeerMethod {
     return new RelaySgd(fill, keep, layout.length(), precision);
   }
 
-  /** What both forms have in common. */
+  /** Base class of the two providers. */
   abstract static class BaseProvider implements PeerMethodProvider {
     @Override
     public Set<Pace> paces() {

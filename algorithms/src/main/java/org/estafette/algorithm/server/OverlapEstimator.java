@@ -4,8 +4,8 @@ package org.estafette.algorithm.server;
  * Estimates the duration of a worker's overlapped exchanges. The server can measure it only when a
  * round is too short to hide the exchange, so the estimate decays slowly until that happens again.
  */
-final class HiddenExchange {
-  /** A push that is later than this multiple of its steps' time had to wait for its base. */
+final class OverlapEstimator {
+  /** If a round takes longer than this multiple of its training time, the worker had to wait. */
   private static final double WAITED = 1.1;
 
   private static final double DECAY = 0.9;
@@ -28,7 +28,7 @@ final class HiddenExchange {
         !overlapped
             ? Math.max(0, cycle - training)
             : cycle > WAITED * training ? cycle : Math.min(cycle, DECAY * seconds);
-    // One slow exchange may have queued behind a whole model for a worker that joined.
+    // Ignore a single slow exchange: it may have queued behind a full model for a joining worker.
     seconds = Math.min(last, now);
     last = now;
   }

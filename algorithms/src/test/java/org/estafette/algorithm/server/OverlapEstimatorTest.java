@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.junit.jupiter.api.Test;
 
-class HiddenExchangeTest {
-  private final HiddenExchange exchange = new HiddenExchange();
+class OverlapEstimatorTest {
+  private final OverlapEstimator exchange = new OverlapEstimator();
   private final LocalSteps schedule = new LocalSteps.ByCost(3, 0.3);
 
   /** Steps take one second each. */
