@@ -30,8 +30,8 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 
 /**
- * Workers without a server that take their rounds together, with messages that arrive at once or
- * never: for traces that are to be followed number by number. One local step per round.
+ * Runs workers without a server in lock step, to replay traces exactly. Messages arrive immediately
+ * or never. One local step per round.
  */
 public final class LockStep implements AutoCloseable {
   /** The local step's direction s; the worker goes from x to x − rate·s. */
@@ -43,7 +43,7 @@ public final class LockStep implements AutoCloseable {
   /** What was sent in a round. */
   public record Sent(int from, int to, ExchangeTag tag, double[] values) {}
 
-  private record Flight(int from, int to, Message message) {}
+  private record InFlight(int from, int to, Message message) {}
 
   private final class Node implements Effects {
     final PeerWorker peer;
@@ -70,7 +70,7 @@ public final class LockStep implements AutoCloseable {
                 : ((NeighbourShare) message).values().vector();
         sent.add(new Sent(slot, to.slot(), tag, ServerRig.numbers(values)));
       }
-      wire.add(new Flight(slot, to.slot(), message));
+      wire.add(new InFlight(slot, to.slot(), message));
     }
 
     @Override
@@ -119,7 +119,7 @@ public final class LockStep implements AutoCloseable {
   public final List<Sent> sent = new ArrayList<>();
 
   private final List<Node> nodes = new ArrayList<>();
-  private final ArrayDeque<Flight> wire = new ArrayDeque<>();
+  private final ArrayDeque<InFlight> wire = new ArrayDeque<>();
   private final Step step;
   private final double rate;
   private long epoch = 1;
@@ -219,7 +219,7 @@ public final class LockStep implements AutoCloseable {
     } while (impatient || !wire.isEmpty());
   }
 
-  private void arrive(Flight f, Set<List<Integer>> lost) {
+  private void arrive(InFlight f, Set<List<Integer>> lost) {
     Node to = nodes.get(f.to);
     if (!to.live || lost.contains(List.of(f.from, f.to))) {
       if (f.message instanceof Update u) {
@@ -231,11 +231,11 @@ public final class LockStep implements AutoCloseable {
   }
 
   /**
-   * Delivers the newest message of one edge, and forgets the older ones; nothing if none is under
-   * way.
+   * Delivers the newest message of one edge, and forgets the older ones; does nothing if none is in
+   * flight.
    */
   public void deliverNewest(int from, int to) {
-    List<Flight> mine = wire.stream().filter(f -> f.from == from && f.to == to).toList();
+    List<InFlight> mine = wire.stream().filter(f -> f.from == from && f.to == to).toList();
     wire.removeAll(new HashSet<>(mine));
     for (int i = 0; i < mine.size(); i++) {
       boolean newest = i == mine.size() - 1;
@@ -256,7 +256,7 @@ public final class LockStep implements AutoCloseable {
     }
   }
 
-  /** What a worker's last round told; null if it has not ended. */
+  /** The decision that ended a worker's last round; null if it has not ended. */
   public Decision.Mixed mixed(int slot) {
     return nodes.get(slot).mixed;
   }
@@ -267,7 +267,7 @@ public final class LockStep implements AutoCloseable {
 
   @Override
   public void close() {
-    for (Flight f : wire) {
+    for (InFlight f : wire) {
       if (f.message instanceof Update u) {
         u.discard();
       }

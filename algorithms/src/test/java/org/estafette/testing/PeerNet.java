@@ -28,9 +28,9 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 
 /**
- * A small network of workers without a server in virtual time: messages are late, overtake each
- * other, come twice or never; workers die and join. Worker i descends on ½‖x − center_i‖². The same
- * seed gives the same run.
+ * A small network of workers without a server in virtual time: messages are delayed, reordered,
+ * duplicated or lost; workers die and join. Worker i descends on ½‖x − center_i‖². The same seed
+ * gives the same run.
  */
 public final class PeerNet implements AutoCloseable {
   /** What the network does to messages. */
@@ -154,7 +154,7 @@ public final class PeerNet implements AutoCloseable {
     this.pool = VectorPool.unbounded("net", Precision.FLOAT64, centers[0].length);
   }
 
-  /** A place for a worker; {@link #start} starts all that have one. */
+  /** Adds a worker; {@link #start} starts all that were added. */
   public Node add(int slot, int incarnation, double stepSeconds, PeerWorker peer) {
     Node node = new Node(slot, incarnation, stepSeconds, peer);
     nodes.put(slot, node);
@@ -188,9 +188,9 @@ public final class PeerNet implements AutoCloseable {
         null);
   }
 
-  private void tell(Node but) {
+  private void tell(Node except) {
     for (Node n : nodes.values()) {
-      if (n.live && n != but) {
+      if (n.live && n != except) {
         View view = view(n);
         after(
             random.nextDouble(),

@@ -16,7 +16,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
 
-/** Records what a participant asks for, with leases of a pool that shows what was not closed. */
+/** Records what a participant asks for, with pooled leases so that leaks can be detected. */
 public final class PooledEffects implements Effects, AutoCloseable {
   /** What was sent, with its receiver. */
   public record Sent(PeerId to, Message message) {
@@ -38,7 +38,7 @@ public final class PooledEffects implements Effects, AutoCloseable {
   public final List<Long> rebased = new ArrayList<>();
   public final List<String> givenUp = new ArrayList<>();
 
-  /** What is to come after each round, where the worker does not wait. */
+  /** The prefetched order after each round, if the worker does not wait. */
   public final Map<Long, TrainOrder> aheads = new LinkedHashMap<>();
 
   public final Map<String, Double> timers = new LinkedHashMap<>();

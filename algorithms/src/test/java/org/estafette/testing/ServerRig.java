@@ -25,7 +25,10 @@ import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 
-/** A server between honest workers that a test moves by hand; no lease may be left at its end. */
+/**
+ * A server with honest workers that a test drives step by step; closing it checks for leaked
+ * leases.
+ */
 public final class ServerRig implements AutoCloseable {
   public static final int DIMENSION = 3;
   public static final long RUN = 7;
@@ -40,7 +43,7 @@ public final class ServerRig implements AutoCloseable {
     this.server = server;
   }
 
-  /** What plans have in common: ten local steps, four shards. */
+  /** A plan with the common settings: ten local steps, four shards. */
   public static ServerPlan plan(long budget) {
     return plan(
         budget, new StalenessPolicy.Constant(), 0, new LocalSteps.Fixed(10), GraceWindow.NONE);

@@ -79,11 +79,11 @@ class CodecContractTest {
     Layout matrices =
         Layout.builder().add("w", 40, 24).add("b", 40).add("k", 8, 3, 3, 3).add("s", 2, 2).build();
     for (Layout layout : List.of(layout(1), layout(5, 300), layout(1000, 16, 31, 4096), matrices)) {
-      codecs(provider, layout).forEach(codec -> hold(provider, codec, layout));
+      codecs(provider, layout).forEach(codec -> assertContract(provider, codec, layout));
     }
   }
 
-  private static void hold(CodecProvider provider, PushCodec codec, Layout layout) {
+  private static void assertContract(CodecProvider provider, PushCodec codec, Layout layout) {
     MemorySegment bytes = Float32Vector.allocate(layout.length()).segment();
     for (int round = 0; round < 3; round++) {
       Float32Vector push = random(layout, round);
@@ -208,7 +208,7 @@ class CodecContractTest {
     for (PushCodec codec :
         List.of(provider.create(request), provider.createForAnswers(request).orElseThrow())) {
       calls.clear();
-      hold(provider, codec, layout);
+      assertContract(provider, codec, layout);
       assertThat(calls).hasSize(3);
     }
   }

@@ -176,7 +176,7 @@ class ErrorJournalTest {
   }
 
   @Test
-  void aSuccessorThatDiesAtOnceShouldLeaveWhatItHasFound() {
+  void aSuccessorThatDiesImmediatelyShouldLeaveTheRecoveredState() {
     CodecProvider codec = Methods.of(CodecProvider.class).get("top-k");
     SnapshotMemory memory = new SnapshotMemory(null);
     PushEncoder first = encoder(codec, memory);
@@ -189,7 +189,7 @@ class ErrorJournalTest {
   }
 
   @Test
-  void memoryOfAnotherModelShouldBeLeftAlone() {
+  void aJournalOfAnotherModelShouldBeIgnored() {
     MemorySegment other = Float32Vector.allocate(1000).segment();
     other.fill((byte) 7);
     ErrorJournal journal = new ErrorJournal(new SnapshotMemory(other), LENGTH);

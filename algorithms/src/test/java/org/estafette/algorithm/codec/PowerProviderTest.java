@@ -40,7 +40,7 @@ class PowerProviderTest {
   }
 
   /** The relative error of an encoded matrix. */
-  private double leftOut(PushCodec codec, Float32Vector x) {
+  private double relativeError(PushCodec codec, Float32Vector x) {
     Float32Vector sent = Float32Vector.allocate(x.length());
     sent.copyFrom(x);
     codec.encode(sent, 0, bytes);
@@ -49,24 +49,24 @@ class PowerProviderTest {
   }
 
   @Test
-  void eachPushShouldStartFromTheLastOnesFactors() {
+  void eachPushShouldStartFromThePreviousFactors() {
     PushCodec codec = codec(2);
     Float32Vector x = matrix();
-    double first = leftOut(codec, x);
-    double second = leftOut(codec, x);
+    double first = relativeError(codec, x);
+    double second = relativeError(codec, x);
     assertThat(second).isLessThan(0.9 * first).isLessThan(0.1);
     codec.forget();
-    assertThat(leftOut(codec, x)).isEqualTo(first);
+    assertThat(relativeError(codec, x)).isEqualTo(first);
   }
 
   @Test
   void aPushOfZerosShouldNotStopLaterOnes() {
     PushCodec codec = codec(4);
-    assertThat(leftOut(codec, matrix())).isLessThan(0.1);
+    assertThat(relativeError(codec, matrix())).isLessThan(0.1);
     Float32Vector zeros = Float32Vector.allocate(LAYOUT.length());
     codec.encode(zeros, 0, bytes);
     assertThat(zeros.squaredNorm()).isZero();
-    assertThat(leftOut(codec, matrix())).isLessThan(0.1);
+    assertThat(relativeError(codec, matrix())).isLessThan(0.1);
   }
 
   @Test

@@ -22,7 +22,7 @@ class Cifar10Test {
   }
 
   @Test
-  void shouldPutThePlanesOfAPixelSideBySide() {
+  void shouldInterleaveTheColourPlanes() {
     ImageTable table =
         Cifar10.table(
             List.of(new Cifar10.Part("a", records(3, 9)), new Cifar10.Part("b", records(0))));
@@ -38,7 +38,7 @@ class Cifar10Test {
   }
 
   @Test
-  void shouldRefuseAFileThatIsCutOffAndNameIt() {
+  void shouldRefuseATruncatedFileAndNameIt() {
     byte[] cut = new byte[3073 + 5];
     assertThatThrownBy(() -> Cifar10.table(List.of(new Cifar10.Part("data_batch_1.bin", cut))))
         .isInstanceOf(IllegalArgumentException.class)
@@ -46,7 +46,7 @@ class Cifar10Test {
   }
 
   @Test
-  void shouldRefuseALabelThatIsNotAClassAndSayWhereItStands() {
+  void shouldRefuseAnInvalidLabelAndReportItsOffset() {
     assertThatThrownBy(() -> Cifar10.table(List.of(new Cifar10.Part("x.bin", records(1, 10)))))
         .hasMessageContaining("x.bin: label 10 at byte 3073 (expected 0 … 9");
   }

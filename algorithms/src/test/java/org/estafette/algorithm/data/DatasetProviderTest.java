@@ -18,7 +18,7 @@ class DatasetProviderTest {
 
   static final class Hidden {}
 
-  /** Fails when made. */
+  /** Fails in its constructor. */
   public static final class Failing implements DatasetProvider {
     /** Always fails. */
     public Failing() {
@@ -49,7 +49,7 @@ class DatasetProviderTest {
   }
 
   @Test
-  void shouldNameTheOptionThatMakesNoSense() {
+  void shouldNameAnInvalidOption() {
     DatasetRequest request = new DatasetRequest(Map.of("rows", "many", "noise", "0.5"), 1, 0, 1);
     assertThat(request.number("noise", 1)).isEqualTo(0.5);
     assertThat(request.integer("width", 32)).isEqualTo(32);
@@ -63,7 +63,7 @@ class DatasetProviderTest {
   }
 
   @Test
-  void shouldKnowPartitionsByName() {
+  void shouldFindPartitionsByName() {
     assertThat(Partition.named("dirichlet", 0.3)).isEqualTo(new Partition.Dirichlet(0.3));
     assertThat(Partition.named("by-source", 0)).isEqualTo(new Partition.BySource());
     assertThat(Partition.named("iid", 0)).isEqualTo(new Partition.Iid());

@@ -110,7 +110,7 @@ class ImageDatasetTest {
   }
 
   @Test
-  void theSameCallShouldGiveTheSameImagesInWhateverOrder() {
+  void batchesShouldNotDependOnTheOrderOfCalls() {
     ImageDataset data = of(table(20, 4), 3, Augmentation.FLIP_AND_CROP);
     Batch.Rows first = (Batch.Rows) data.newBatch(4);
     Batch.Rows later = (Batch.Rows) data.newBatch(4);
@@ -141,7 +141,7 @@ class ImageDatasetTest {
   }
 
   @Test
-  void balancedDirichletShouldGiveShardsOfOneSizeWithEverFewerClassesForASmallerAlpha() {
+  void balancedDirichletShouldGiveEqualShardsWithFewerClassesForASmallerAlpha() {
     int rows = 4000;
     ImageTable table = ImageTable.empty(new ImageForm(1, 1, 1), rows);
     Arrays.setAll(table.labels(), r -> r % 10);
@@ -169,15 +169,15 @@ class ImageDatasetTest {
           distance += Math.abs(classes[c] / 250.0 - 0.1) / 2 / 16;
         }
       }
-      assertThat(all).as("every image is dealt once").containsOnly(400);
+      assertThat(all).as("every image is assigned once").containsOnly(400);
       assertThat(distance).as("unevenness for alpha=%s", alpha).isGreaterThan(before + 0.05);
       before = distance;
     }
-    assertThat(before).as("about one class a shard").isGreaterThan(0.7);
+    assertThat(before).as("about one class per shard").isGreaterThan(0.7);
   }
 
   @Test
-  void balancedDirichletShouldSurviveAnAlphaThatLeavesNothingButZeros() {
+  void balancedDirichletShouldHandleAnAlphaThatUnderflows() {
     ImageTable table = table(120, 4);
     ImageDataset data =
         ImageDataset.of(
@@ -199,7 +199,7 @@ class ImageDatasetTest {
   }
 
   @Test
-  void theScaleShouldRefuseAChannelWithoutSpread() {
+  void theScaleShouldRefuseAZeroDeviation() {
     assertThatThrownBy(() -> new ChannelScale(List.of(0.5), List.of(0.0)))
         .hasMessageContaining("deviations=[0.0]");
   }

@@ -35,10 +35,9 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldMakeClassesThatTheNearestCentreTellsApart() {
-    // Unit centres in 512 dimensions are about √2 apart, noise along their line is 0.5: the error
-    // of
-    // the best classifier is about 3·8·Q(√2/2/0.5) at most.
+  void shouldGenerateClassesSeparableByNearestCentre() {
+    // Unit centres in 512 dimensions are about √2 apart, noise along their line is 0.5: the best
+    // classifier's error is about 3·8·Q(√2/2/0.5) at most.
     RowDataset dataset =
         new MixtureTask(512, 4, 1, 1, 0.5, 4_000, 1_000, MixtureTask.Validation.HELD_OUT, 5)
             .dataset(1, IID, 1);
@@ -73,7 +72,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldSeeEveryRowOfAShardOnceInAnEpochAndInAnotherOrderTheNext() {
+  void shouldVisitEveryRowOncePerEpochAndReshuffle() {
     RowDataset dataset = MixtureTask.localMethods(1, 3).dataset(5, IID, 1);
     int rows = (int) dataset.shardTokens(2);
     assertThat(rows).isEqualTo(4_000);
@@ -95,7 +94,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldNotSharePlacesBetweenShards() {
+  void shouldNotShareRowsBetweenShards() {
     RowDataset dataset = MixtureTask.localMethods(1, 3).dataset(4, IID, 1);
     Set<Float> all = new HashSet<>();
     for (int shard = 0; shard < 4; shard++) {
@@ -107,7 +106,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldMeasureOnTrainingRowsOnlyWhenAskedTo() {
+  void shouldValidateOnTrainingRowsOnlyIfRequested() {
     RowDataset held = MixtureTask.localMethods(1, 3).dataset(1, IID, 1);
     RowDataset same = MixtureTask.asyncLocalSgdSmall(3).dataset(1, IID, 1);
     assertThat(overlap(held, 20_000, 4_000)).isLessThan(10);
@@ -152,7 +151,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldHaveTheNumbersOfThePublicToyTask() {
+  void shouldMatchTheSizesOfThePublishedToyTask() {
     MixtureTask task = MixtureTask.asyncLocalSgd(42);
     assertThat(task.rows()).isEqualTo(128_000);
     assertThat(task.width()).isEqualTo(512);
@@ -160,7 +159,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldMakeLogisticLabelsThatFollowTheTruth() {
+  void shouldGenerateLogisticLabelsFromTheTrueWeights() {
     LogisticTask task = new LogisticTask(20, 4, 5, 0, 20_000, 4_000, 9);
     RowDataset dataset = task.dataset(4, new Partition.BySource(), 1);
     Batch.Rows batch = (Batch.Rows) dataset.newBatch(5_000);
@@ -189,7 +188,7 @@ class RowDatasetTest {
   }
 
   @Test
-  void shouldGiveGroupsTruthsOfTheirOwnWhenHeterogeneous() {
+  void shouldGiveHeterogeneousGroupsTheirOwnWeights() {
     double same = disagreement(new LogisticTask(20, 2, 5, 0, 20_000, 10, 9));
     double apart = disagreement(new LogisticTask(20, 2, 5, 5, 20_000, 10, 9));
     assertThat(same).isLessThan(0.15);
@@ -268,7 +267,7 @@ class RowDatasetTest {
     return again.size();
   }
 
-  /** The first feature of each row, which names it. */
+  /** The first feature of each row, which identifies it. */
   private static void collect(Batch.Rows batch, Set<Float> into) {
     for (int row = 0; row < batch.size(); row++) {
       into.add(batch.features()[row * batch.width()]);

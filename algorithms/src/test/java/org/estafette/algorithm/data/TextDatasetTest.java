@@ -20,7 +20,7 @@ class TextDatasetTest {
   private static final int T = 16;
 
   @Test
-  void shouldGiveTheSameBatchForTheSameShardAndStepWhateverWasAskedBefore() {
+  void shouldDetermineABatchByShardAndStepAlone() {
     TextDataset one = TextDataset.of(modules(300, 5), TextOptions.iid(T, 3, 7));
     TextDataset other = TextDataset.of(modules(300, 5), TextOptions.iid(T, 3, 7));
     Batch.Tokens a = tokens(one, 4);
@@ -128,7 +128,7 @@ class TextDatasetTest {
   }
 
   @Test
-  void shouldKeepADocumentOnItsSideWhenOthersComeAndGo() {
+  void shouldKeepADocumentInItsSplitWhenOthersAreAddedOrRemoved() {
     List<Document> few = numbered(100).documents();
     List<Document> many = numbered(300).documents();
     List<String> before =
@@ -174,7 +174,7 @@ class TextDatasetTest {
   }
 
   @Test
-  void shouldGiveIidShardsLikeSizesAndAllSources() {
+  void shouldGiveIidShardsSimilarSizesAndAllSources() {
     TextDataset dataset = TextDataset.of(modules(400, 4), options(new Partition.Iid(), 4, 3));
     long largest = 0;
     long smallest = Long.MAX_VALUE;
@@ -207,7 +207,7 @@ class TextDatasetTest {
   }
 
   @Test
-  void shouldMixSourcesByDirichletMoreTheLargerAlphaIs() {
+  void shouldMixSourcesMoreForALargerDirichletAlpha() {
     assertThat(concentration(0.05)).isGreaterThan(0.7);
     assertThat(concentration(1000)).isLessThan(0.35);
   }
@@ -284,7 +284,7 @@ class TextDatasetTest {
   }
 
   @Test
-  void shouldRefuseABatchOfAnotherForm() {
+  void shouldRefuseABatchOfAnotherShape() {
     TextDataset dataset = TextDataset.of(noise(1000), TextOptions.iid(T, 1, 1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> dataset.fill(Batch.Rows.of(1, 1), 0, 0))

@@ -25,7 +25,7 @@ class TokenDatasetTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 4})
-  void tokensOfAnyWidthComeAsTheyWere(int width) {
+  void tokensOfAnyWidthShouldBeReadBackUnchanged(int width) {
     int[] tokens = IntStream.range(0, 200).toArray();
     TokenArray array = array(tokens, width, 3, 70, 71, 200);
     int[] read = new int[202];
@@ -37,7 +37,7 @@ class TokenDatasetTest {
   }
 
   @Test
-  void eachShardTrainsOnPiecesOfItsOwnAndOnAllOfThem() {
+  void eachShardShouldTrainOnExactlyItsOwnPieces() {
     int blocks = 200;
     int[] tokens = IntStream.range(0, blocks * BLOCK).toArray();
     TokenDataset dataset =
@@ -59,7 +59,7 @@ class TokenDatasetTest {
         .isEqualTo(tokens.length);
   }
 
-  /** The successor of a token is the next one, but where a piece ends. */
+  /** Each target is its input plus one, except where a piece ends. */
   private static void assertSuccessors(Batch.Tokens batch) {
     boolean right = true;
     for (int i = 0; i < batch.inputs().length; i++) {
@@ -71,7 +71,7 @@ class TokenDatasetTest {
   }
 
   @Test
-  void validationGoesThroughAllWindows() {
+  void validationShouldCoverAllWindows() {
     int[] tokens = IntStream.range(0, 10 * BLOCK).toArray();
     TokenDataset dataset = TokenDataset.toMeasure(corpus(tokens, 2), many(tokens.length), T);
     Batch.Tokens batch = (Batch.Tokens) dataset.newBatch(1);
@@ -85,7 +85,7 @@ class TokenDatasetTest {
   }
 
   @Test
-  void tokensThatTheTokenizerDoesNotHaveAreRefused() {
+  void tokensOutsideTheVocabularyShouldBeRefused() {
     int[] tokens = IntStream.range(0, 10 * BLOCK).toArray();
     TokenDataset dataset =
         TokenDataset.of(corpus(tokens, 2), new ByteTokenizer(), TextOptions.iid(T, 1, 5));

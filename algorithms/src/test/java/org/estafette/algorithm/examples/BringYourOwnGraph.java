@@ -8,7 +8,7 @@ import org.nd4j.linalg.api.buffer.DataType;
 import org.nd4j.linalg.factory.Nd4j;
 
 /**
- * A model of one's own: a network with one hidden layer, built with ND4J's SameDiff and trained by
+ * A user-defined model: a network with one hidden layer, built with ND4J's SameDiff and trained by
  * Estafette like any other.
  */
 public final class BringYourOwnGraph {

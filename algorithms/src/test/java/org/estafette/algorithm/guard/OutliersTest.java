@@ -47,7 +47,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldFindTheOneThatGoesAgainstTheOthersBelowTheNoise() {
+  void shouldMarkAnOpposingWorkerDespiteNoise() {
     // Single pushes of two workers have a cosine of 0.08: only their means reveal the outlier.
     assertThat(rounds(20, 0.3, 0.3, 0.3, -0.3, 0.3)).containsExactly("3 true");
     assertThat(outliers.state()).containsExactly(new GuardState.Outlier(3, true, false));
@@ -65,19 +65,19 @@ class OutliersTest {
   }
 
   @Test
-  void shouldFindNobodyWhenNobodyAgreesOrHalfAreAgainstTheOthers() {
+  void shouldMarkNobodyWithoutAnAgreeingMajority() {
     assertThat(rounds(60, 0, 0, 0, 0)).isEmpty();
     assertThat(rounds(60, 1, -1, 1, -1)).isEmpty();
   }
 
   @Test
-  void shouldNeedTwoThatAgreeAgainstOne() {
+  void shouldNeedTwoAgreeingWorkersToMarkAThird() {
     assertThat(rounds(60, 1, -1)).isEmpty();
     assertThat(rounds(20, 1, -1, 1)).containsExactly("1 true");
   }
 
   @Test
-  void shouldFindTheOneThatIsFarTooLongAndReportBothNumbers() {
+  void shouldMarkAWorkerWithOversizedPushesAndReportBothNumbers() {
     List<Outliers.Finding> found = new ArrayList<>();
     for (int round = 0; round < 4; round++) {
       for (int slot = 0; slot < 4; slot++) {
@@ -90,7 +90,7 @@ class OutliersTest {
     assertThat(found)
         .containsExactly(
             new Outliers.Finding(true, "8.0 times the usual length (expected below 5)"));
-    // Between long and ordinary the mark stays.
+    // Between the two thresholds the mark stays.
     for (int i = 0; i < 10; i++) {
       assertThat(outliers.accepted(2, push(0), i % 2 == 0 ? 1 : 3)).isNull();
     }
@@ -103,7 +103,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldFindNobodyWhenTheWholeRunBecomesLong() {
+  void shouldMarkNobodyWhenAllNormsGrow() {
     for (int round = 0; round < 20; round++) {
       for (int slot = 0; slot < 4; slot++) {
         assertThat(outliers.accepted(slot, push(0), 9)).isNull();
@@ -123,7 +123,7 @@ class OutliersTest {
   }
 
   @Test
-  void shouldContinueWithSavedMarksUntilPushesDenyThem() {
+  void shouldKeepRestoredMarksUntilNewPushesClearThem() {
     outliers.restore(
         List.of(new GuardState.Outlier(1, true, false), new GuardState.Outlier(2, true, false)));
     assertThat(rounds(20, 0.5, 0.5, -0.5, 0.5, 0.5)).containsExactly("1 false");

@@ -67,12 +67,12 @@ public final class Allocations {
     };
   }
 
-  /** What was asked for, in words. */
+  /** The purpose of each allocation. */
   public List<String> purposes() {
     return purposes;
   }
 
-  /** How much was asked for. */
+  /** The requested sizes. */
   public List<Long> elements() {
     return elements;
   }

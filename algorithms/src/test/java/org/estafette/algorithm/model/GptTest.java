@@ -48,13 +48,14 @@ class GptTest {
   }
 
   @Test
-  void shouldHaveTheParametersOfTheTwoMeasuredSizes() {
+  void shouldHaveTheExpectedParameterCounts() {
     assertThat(new GptConfig(256, 128, 4, 4, 128, true).layout().parameters()).isEqualTo(842_496L);
-    assertThat(new GptConfig(256, 256, 6, 6, 384, true).layout().parameters()).isEqualTo(10_844_160L);
+    assertThat(new GptConfig(256, 256, 6, 6, 384, true).layout().parameters())
+        .isEqualTo(10_844_160L);
   }
 
   @Test
-  void shouldBeginLikeGpt2() {
+  void shouldInitializeLikeGpt2() {
     GptConfig config = new GptConfig(256, 32, 8, 2, 64, true);
     try (Gpt gpt = new Gpt(device, config, 1)) {
       Float32Vector x = Float32Vector.allocate(gpt.layout().length());
@@ -105,7 +106,7 @@ class GptTest {
     }
   }
 
-  /** Nothing may be left of the gradient before: some of it is added to, some overwritten. */
+  /** The previous gradient must leave no trace, whether a tensor is accumulated or overwritten. */
   @Test
   void theSameBatchShouldHaveTheSameGradientTwice() {
     for (boolean tied : new boolean[] {true, false}) {
@@ -158,7 +159,7 @@ class GptTest {
   }
 
   @Test
-  void generationShouldBeDecidedByTheSeedAndGoOnBeyondTheContext() {
+  void generationShouldBeSeededAndContinueBeyondTheContext() {
     GptConfig config = new GptConfig(11, 8, 1, 2, 8, true);
     try (Gpt gpt = new Gpt(device, config, 1);
         DeviceArena arena = device.allocate("test", gpt.layout().length())) {
@@ -176,9 +177,9 @@ class GptTest {
     }
   }
 
-  /** What a cache remembers must be what the model would compute again. */
+  /** The key-value cache must give the same result as recomputation. */
   @Test
-  void generationShouldBeThatOfReadingTheWholeTextForEachToken() {
+  void cachedGenerationShouldMatchFullRecomputation() {
     GptConfig config = new GptConfig(31, 40, 2, 2, 16, true);
     try (Gpt gpt = new Gpt(device, config, 1);
         DeviceArena arena = device.allocate("test", gpt.layout().length())) {
@@ -200,7 +201,7 @@ class GptTest {
   }
 
   @Test
-  void samplingShouldKeepToTheLikeliestTokens() {
+  void samplingShouldChooseOnlyTheTopKTokens() {
     float[] logits = {0.1f, 2f, -1f, 1.5f};
     TokenChoice choice = new TokenChoice(4);
     assertThat(choice.of(logits, Sampling.greedy(), 0.99)).isEqualTo(1);

@@ -15,7 +15,7 @@ import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A model in memory that it was given, and one that allocates its own. */
+/** Compares a model in provided memory with one that allocates its own. */
 class ModelMemoryTest {
   private static final int VECTORS = 2048;
 

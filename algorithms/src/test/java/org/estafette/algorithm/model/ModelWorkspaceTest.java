@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Test;
 class ModelWorkspaceTest {
   private final Allocations allocations = new Allocations(Devices.open("cpu"), 1000);
 
-  private ModelWorkspace<DeviceVector> place(long elements) {
+  private ModelWorkspace<DeviceVector> newWorkspace(long elements) {
     return new ModelWorkspace<>(
         allocations.device(), "work of a test", elements, memory -> memory.slice(0, elements));
   }
 
   @Test
   void shouldAllocateOnFirstUseAndReleaseOnClose() {
-    try (ModelWorkspace<DeviceVector> place = place(100)) {
+    try (ModelWorkspace<DeviceVector> newWorkspace = newWorkspace(100)) {
       assertThat(allocations.elements()).isEmpty();
-      DeviceVector first = place.get();
+      DeviceVector first = newWorkspace.get();
       assertThat(first.length()).isEqualTo(100);
-      assertThat(place.get()).isSameAs(first);
+      assertThat(newWorkspace.get()).isSameAs(first);
       assertThat(allocations.elements()).containsExactly(100L);
       assertThat(allocations.purposes()).containsExactly("work of a test");
     }
@@ -30,12 +30,12 @@ class ModelWorkspaceTest {
   }
 
   @Test
-  void shouldWorkInMemoryThatItWasGivenAndLeaveItOpen() {
+  void shouldUseProvidedMemoryWithoutReleasingIt() {
     try (DeviceArena arena = allocations.device().allocate("given", 200)) {
-      ModelWorkspace<DeviceVector> place = place(100);
-      place.workIn(arena.all().slice(32, 168));
-      assertThat(place.get()).isEqualTo(arena.all().slice(32, 100));
-      place.close();
+      ModelWorkspace<DeviceVector> newWorkspace = newWorkspace(100);
+      newWorkspace.workIn(arena.all().slice(32, 168));
+      assertThat(newWorkspace.get()).isEqualTo(arena.all().slice(32, 100));
+      newWorkspace.close();
       assertThat(allocations.elements()).containsExactly(200L);
       assertThat(allocations.open()).isOne();
     }
@@ -43,30 +43,30 @@ class ModelWorkspaceTest {
 
   @Test
   void shouldRefuseMemoryThatIsTooShortOrNotAligned() {
-    try (ModelWorkspace<DeviceVector> place = place(100)) {
-      assertThatThrownBy(() -> place.workIn(new DeviceVector(0x1000, 99)))
+    try (ModelWorkspace<DeviceVector> newWorkspace = newWorkspace(100)) {
+      assertThatThrownBy(() -> newWorkspace.workIn(new DeviceVector(0x1000, 99)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessage(
               "work of a test: memory of 99 elements at address 0x1000"
                   + " (expected at least elements()=100 at a multiple of 64)");
-      assertThatThrownBy(() -> place.workIn(new DeviceVector(0x1010, 200)))
+      assertThatThrownBy(() -> newWorkspace.workIn(new DeviceVector(0x1010, 200)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("memory of 200 elements at address 0x1010");
-      place.workIn(new DeviceVector(0x1000, 100));
+      newWorkspace.workIn(new DeviceVector(0x1000, 100));
     }
   }
 
   @Test
-  void shouldRefuseMemoryASecondTimeAfterItsFirstUseAndAfterItsEnd() {
+  void shouldRefuseMemoryASecondTimeAfterFirstUseAndAfterClose() {
     DeviceVector memory = new DeviceVector(0x1000, 100);
-    ModelWorkspace<DeviceVector> given = place(100);
+    ModelWorkspace<DeviceVector> given = newWorkspace(100);
     given.workIn(memory);
     assertThatThrownBy(() -> given.workIn(memory))
         .isInstanceOf(IllegalStateException.class)
         .hasMessage(
             "work of a test: memory was given to a model that already has memory"
                 + " (expected once, before its first loss; create one model per trainer)");
-    ModelWorkspace<DeviceVector> used = place(100);
+    ModelWorkspace<DeviceVector> used = newWorkspace(100);
     used.get();
     assertThatThrownBy(() -> used.workIn(memory))
         .isInstanceOf(IllegalStateException.class)
@@ -82,9 +82,9 @@ class ModelWorkspaceTest {
 
   @Test
   void shouldReleaseItsMemoryIfSlicingFails() {
-    ModelWorkspace<DeviceVector> place =
+    ModelWorkspace<DeviceVector> newWorkspace =
         new ModelWorkspace<>(allocations.device(), "work", 10, memory -> memory.slice(0, 11));
-    assertThatThrownBy(place::get).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(newWorkspace::get).isInstanceOf(IllegalArgumentException.class);
     assertThat(allocations.open()).isZero();
   }
 }

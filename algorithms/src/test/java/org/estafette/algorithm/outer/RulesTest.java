@@ -77,7 +77,7 @@ class RulesTest {
   }
 
   @Test
-  void adamShouldTakeAStepAPushAndHaveNoDisplacement() {
+  void adamShouldTakeOneStepPerPushAndHaveNoDisplacement() {
     AdamOuter one = new AdamOuter(0.1, 0.9, 0.999, 1e-8, 0.01, 1, Precision.FLOAT64);
     AdamOuter both = new AdamOuter(0.1, 0.9, 0.999, 1e-8, 0.01, 1, Precision.FLOAT64);
     Float64Vector x = Float64Vector.of(1);
@@ -93,7 +93,7 @@ class RulesTest {
   }
 
   @Test
-  void shouldRefuseRatesAndPeriodsThatMakeNoSense() {
+  void shouldRefuseInvalidRatesAndPeriods() {
     assertThatThrownBy(() -> new Rules.Sgd(0))
         .hasMessageContaining("outer rate=0.0 (expected > 0)");
     assertThatThrownBy(() -> new Rules.Nesterov(1, 1)).hasMessageContaining("outer momentum=1.0");

@@ -23,16 +23,16 @@ class PaceTest {
   @Test
   void choicesShouldBeShardsForEveryUniformNumber() {
     ShardChoice proportional = new ShardChoice.Proportional();
-    ShardChoice least = new ShardChoice.LeastVisited();
+    ShardChoice leastVisited = new ShardChoice.LeastVisited();
     long[] sizes = {3, 3, 3, 0};
     assertThat(proportional.choose(0, sizes, new long[4], ALMOST_ONE))
         .as("never an empty one")
         .isEqualTo(2);
     assertThat(proportional.choose(0, sizes, new long[4], 0)).isZero();
-    assertThat(least.choose(0, sizes, new long[] {5, 2, 2, 7}, 0)).isEqualTo(1);
-    assertThat(least.choose(0, sizes, new long[] {5, 2, 2, 7}, ALMOST_ONE)).isEqualTo(2);
+    assertThat(leastVisited.choose(0, sizes, new long[] {5, 2, 2, 7}, 0)).isEqualTo(1);
+    assertThat(leastVisited.choose(0, sizes, new long[] {5, 2, 2, 7}, ALMOST_ONE)).isEqualTo(2);
     assertThat(new ShardChoice.Own().choose(9, sizes, new long[4], 0.5)).isEqualTo(1);
-    assertThatThrownBy(() -> least.choose(0, sizes, new long[4], 1))
+    assertThatThrownBy(() -> leastVisited.choose(0, sizes, new long[4], 1))
         .hasMessageContaining("uniform=1.0");
   }
 
@@ -62,12 +62,12 @@ class PaceTest {
     assertThat(byCost(2, Double.NaN, 0)).isEqualTo(6);
     assertThat(byCost(1, Double.NaN, 0)).as("half as fast").isEqualTo(3);
     assertThat(byCost(0.1, Double.NaN, 0)).as("at least one").isEqualTo(1);
-    assertThat(byCost(1.95, Double.NaN, 0)).as("as fast but for noise").isEqualTo(6);
+    assertThat(byCost(1.95, Double.NaN, 0)).as("equally fast up to noise").isEqualTo(6);
     assertThat(byCost(2, Double.NaN, 0.15)).as("0.15 s of 3 s").isEqualTo(6);
     assertThat(byCost(2, Double.NaN, 0.16)).isEqualTo(12);
     assertThat(byCost(1, Double.NaN, 0.16)).isEqualTo(6);
     assertThat(byCost(2, Double.NaN, Double.MAX_VALUE)).as("it ends").isBetween(100, 10_000);
-    assertThat(byCost(Double.NaN, Double.NaN, 9)).as("to be measured on").isEqualTo(1);
+    assertThat(byCost(Double.NaN, Double.NaN, 9)).as("a probe").isEqualTo(1);
   }
 
   @Test
@@ -114,7 +114,7 @@ class PaceTest {
     assertThat(dylu.steps(2, 1)).as("a worker faster than the fastest live one").isEqualTo(100);
     assertThat(dylu.steps(0.001, 1)).isEqualTo(5);
     assertThat(dylu.steps(0, 1)).isEqualTo(5);
-    assertThat(dylu.steps(Double.NaN, 1)).as("a tenth, to be measured on").isEqualTo(10);
+    assertThat(dylu.steps(Double.NaN, 1)).as("a tenth, as a probe").isEqualTo(10);
     assertThat(dylu.steps(1, Double.NaN)).isEqualTo(10);
     double[] seconds = {0.58, 0.75, 1.51, 3.33};
     int[] steps = {50, 38, 19, 8};

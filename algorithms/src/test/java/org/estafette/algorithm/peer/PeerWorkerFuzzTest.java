@@ -32,7 +32,9 @@ import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever happens, live workers finish their rounds, with finite numbers and no lease left. */
+/**
+ * Whatever happens, live workers finish their rounds, with finite parameters and no leaked lease.
+ */
 class PeerWorkerFuzzTest {
   private static final Layout LAYOUT = Layout.builder().add("matrix", 3, 3).build();
   private static final int DIMENSION = (int) LAYOUT.length();
@@ -112,7 +114,7 @@ class PeerWorkerFuzzTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldEndWhateverHappens(long seed) {
+  void shouldFinishUnderAnyFaults(long seed) {
     Scenario scene = new Scenario(seed);
     int places = scene.workers + 2;
     try (PeerNet net =

@@ -247,7 +247,7 @@ class PeerWorkerNetTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void shouldReplaceADeadWorkerInItsPlace(long seed) {
+  void shouldReplaceADeadWorkerInItsSlot(long seed) {
     try (PeerNet net = net(seed, new NetworkConditions(0.2, 0, 0.1), 4)) {
       PeerPlan plan = PeerPlan.of(1, 1, 300);
       GraphView graph = tree("chain", 4);
@@ -307,7 +307,7 @@ class PeerWorkerNetTest {
   }
 
   @Test
-  void shouldMakeNoMoreVectorsInManyRoundsThanInAFew() {
+  void shouldAllocateNoMoreVectorsInManyRoundsThanInAFew() {
     int[] made = new int[2];
     for (int i = 0; i < 2; i++) {
       try (PeerNet net = net(1, new NetworkConditions(0.2, 0, 0), 9)) {

@@ -34,7 +34,7 @@ import org.estafette.topology.TopologyOptions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The inner worker of a chain of three, moved by hand. */
+/** The inner worker of a chain of three, driven step by step. */
 class PeerWorkerTest {
   private static final GraphView CHAIN =
       GraphView.relay(RelayTree.of(Topologies.named("chain", 3, TopologyOptions.defaults()), 0));
@@ -44,10 +44,10 @@ class PeerWorkerTest {
   private final List<PeerWorker> workers = new ArrayList<>();
 
   @AfterEach
-  void nothingIsLeft() {
+  void noLeaseShouldBeLeft() {
     effects.close();
     workers.forEach(PeerWorker::close);
-    assertThat(pool.outstanding()).as("leases that were not given back").isZero();
+    assertThat(pool.outstanding()).as("leases that were not released").isZero();
   }
 
   private PeerWorker worker(PeerPlan plan) {
@@ -87,7 +87,7 @@ class PeerWorkerTest {
         lease);
   }
 
-  private void hear(PeerWorker w, NeighbourModel message) {
+  private void receive(PeerWorker w, NeighbourModel message) {
     w.on(new Event.Received(message, 1), effects);
   }
 
@@ -99,9 +99,9 @@ class PeerWorkerTest {
   void shouldAverageWhenEachNeighboursMessageHasArrived() {
     PeerWorker w = started(PeerPlan.of(1, 4, 10));
     train(w, -3);
-    hear(w, model(0, 1, 1, 1, 6));
+    receive(w, model(0, 1, 1, 1, 6));
     assertThat(w.round()).isZero();
-    hear(w, model(2, 1, 1, 1, 9));
+    receive(w, model(2, 1, 1, 1, 9));
     assertThat(w.round()).isEqualTo(1);
     assertThat(w.parameters().get(0)).isEqualTo(6);
     Decision.Mixed mixed = effects.decisions(Decision.Mixed.class).getLast();
@@ -118,8 +118,8 @@ class PeerWorkerTest {
     w.pace(new RoundPace(1, 2, 1), 0);
     for (int round = 1; round <= 2; round++) {
       train(w, -3);
-      hear(w, model(0, 1, 1, round, 0));
-      hear(w, model(2, 1, 1, round, 0));
+      receive(w, model(0, 1, 1, round, 0));
+      receive(w, model(2, 1, 1, round, 0));
     }
     assertThat(w.parameters().get(0)).as("(3/3 + 2·3)/3").isEqualTo(7 / 3.0);
   }
@@ -127,19 +127,19 @@ class PeerWorkerTest {
   @Test
   void shouldCountMessagesForRoundsThatItNeverRuns() {
     PeerWorker w = started(PeerPlan.of(1, 1, 1));
-    hear(w, model(0, 1, 1, 1, 0));
-    hear(w, model(0, 1, 1, 2, 0));
+    receive(w, model(0, 1, 1, 1, 0));
+    receive(w, model(0, 1, 1, 2, 0));
     train(w, 0);
-    hear(w, model(2, 1, 1, 1, 0));
+    receive(w, model(2, 1, 1, 1, 0));
     assertThat(w.finished()).isTrue();
     assertThat(effects.decisions(Decision.Refused.class)).hasSize(1);
     assertThat(lastRefusal()).isEqualTo(Refusal.RUN_OVER);
   }
 
   @Test
-  void shouldCountWhatWaitsWhenTheOthersContinueWithoutIt() {
+  void shouldCountQueuedMessagesWhenTheOthersContinueWithoutIt() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
-    hear(w, model(0, 1, 1, 1, 0));
+    receive(w, model(0, 1, 1, 1, 0));
     w.on(new Event.PeersChanged(view(2, 0, 2), 1), effects);
     assertThat(effects.decisions(Decision.Refused.class)).hasSize(1);
     assertThat(lastRefusal()).isEqualTo(Refusal.OLD_EPOCH);
@@ -154,11 +154,11 @@ class PeerWorkerTest {
       w.on(new Event.TimerFired("neighbours", 6), effects);
     }
     assertThat(w.round()).isEqualTo(3);
-    hear(w, model(0, 1, 1, 1, 70));
+    receive(w, model(0, 1, 1, 1, 70));
     assertThat(lastRefusal()).isEqualTo(Refusal.ROUND_OVER);
     train(w, 0);
     w.on(new Event.TimerFired("neighbours", 9), effects);
-    assertThat(w.parameters().get(0)).as("nobody's message of this round was there").isEqualTo(7);
+    assertThat(w.parameters().get(0)).as("no message of this round had arrived").isEqualTo(7);
   }
 
   private PeerWorker overlapped(PeerPlan plan) {
@@ -177,66 +177,66 @@ class PeerWorkerTest {
   }
 
   @Test
-  void shouldKeepAMessageOfTheRoundToCome() {
+  void shouldQueueAMessageForTheNextRound() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
-    hear(w, model(0, 1, 1, 1, 0));
-    hear(w, model(0, 1, 1, 2, 0));
+    receive(w, model(0, 1, 1, 1, 0));
+    receive(w, model(0, 1, 1, 2, 0));
     train(w, 0);
-    hear(w, model(2, 1, 1, 1, 0));
+    receive(w, model(2, 1, 1, 1, 0));
     assertThat(w.round()).isEqualTo(1);
     train(w, 0);
-    hear(w, model(2, 1, 1, 2, 0));
+    receive(w, model(2, 1, 1, 2, 0));
     assertThat(w.round()).isEqualTo(2);
   }
 
   @Test
-  void shouldContinueWithWhatItHoldsWhenItsTimeoutEndsAndTakeALateMessage() {
+  void shouldContinueAfterATimeoutAndAcceptALateMessage() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10).withTimeout(5));
     train(w, 0);
-    hear(w, model(0, 1, 1, 1, 3));
+    receive(w, model(0, 1, 1, 1, 3));
     assertThat(effects.timers).containsKey("neighbours");
     w.on(new Event.TimerFired("neighbours", 6), effects);
     assertThat(w.round()).isEqualTo(1);
-    assertThat(w.parameters().get(0)).as("the own half step fills").isEqualTo(1);
+    assertThat(w.parameters().get(0)).as("filled with its own half step").isEqualTo(1);
     assertThat(effects.decisions(Decision.Mixed.class).getLast().held()).isEqualTo(1);
-    hear(w, model(2, 1, 1, 1, 30));
+    receive(w, model(2, 1, 1, 1, 30));
     train(w, 0);
-    hear(w, model(0, 1, 1, 2, 3));
+    receive(w, model(0, 1, 1, 2, 3));
     w.on(new Event.TimerFired("neighbours", 12), effects);
     assertThat(w.parameters().get(0)).as("the late message is held").isEqualTo((1 + 3 + 30) / 3.0);
-    hear(w, model(2, 1, 1, 1, 30));
+    receive(w, model(2, 1, 1, 1, 30));
     assertThat(lastRefusal()).isEqualTo(Refusal.DUPLICATE);
   }
 
   @Test
-  void shouldRefuseWhatDoesNotBelongAndChangeNothing() {
+  void shouldRefuseInvalidMessagesAndChangeNothing() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
     train(w, 0);
     NeighbourModel wrongRun = model(0, 1, 1, 1, 1);
-    hear(
+    receive(
         w,
         new NeighbourModel(
             new Header(9, PeerId.worker(0), 1, 1, 1, 1, 1),
             ExchangeTag.MODEL,
             wrongRun.parameters()));
     assertThat(lastRefusal()).isEqualTo(Refusal.WRONG_RUN);
-    hear(w, model(7, 1, 1, 1, 1));
+    receive(w, model(7, 1, 1, 1, 1));
     assertThat(lastRefusal()).isEqualTo(Refusal.NOT_A_NEIGHBOUR);
-    hear(w, model(0, 1, 0, 1, 1));
+    receive(w, model(0, 1, 0, 1, 1));
     assertThat(lastRefusal()).isEqualTo(Refusal.OLD_EPOCH);
-    hear(w, model(0, 1, 1, 1, Double.NaN));
+    receive(w, model(0, 1, 1, 1, Double.NaN));
     assertThat(lastRefusal()).isEqualTo(Refusal.NOT_FINITE);
-    hear(
+    receive(
         w,
         new NeighbourModel(
             new Header(1, PeerId.worker(0), 1, 1, 1, 1, 1),
             ExchangeTag.MODEL,
             Lease.unpooled(Float64Vector.zeros(3))));
     assertThat(lastRefusal()).isEqualTo(Refusal.WRONG_SHAPE);
-    hear(w, model(0, 2, 1, 1, 4));
-    hear(w, model(0, 2, 1, 1, 5));
+    receive(w, model(0, 2, 1, 1, 4));
+    receive(w, model(0, 2, 1, 1, 5));
     assertThat(lastRefusal()).isEqualTo(Refusal.DUPLICATE);
-    hear(w, model(0, 1, 1, 2, 1));
+    receive(w, model(0, 1, 1, 2, 1));
     assertThat(lastRefusal()).isEqualTo(Refusal.OLD_INCARNATION);
     Lease share = pool.lease();
     w.on(
@@ -246,19 +246,19 @@ class PeerWorkerTest {
             1),
         effects);
     assertThat(lastRefusal()).isEqualTo(Refusal.WRONG_SHAPE);
-    hear(w, model(2, 1, 1, 1, 2));
+    receive(w, model(2, 1, 1, 1, 2));
     assertThat(w.parameters().get(0)).isEqualTo((4 + 2) / 3.0);
   }
 
   @Test
-  void shouldKeepAMessageOfALaterEpochUntilItHearsOfIt() {
+  void shouldQueueAMessageOfALaterEpochUntilThatEpochBegins() {
     PeerWorker w = started(PeerPlan.of(1, 1, 10));
     train(w, 0);
-    hear(w, model(0, 1, 2, 1, 8));
-    hear(w, model(0, 1, 1, 1, 5));
+    receive(w, model(0, 1, 2, 1, 8));
+    receive(w, model(0, 1, 1, 1, 5));
     w.on(new Event.PeersChanged(view(2, 0, 1), 2), effects);
-    assertThat(lastRefusal()).as("what waited for the old graph").isEqualTo(Refusal.OLD_EPOCH);
-    assertThat(w.round()).as("exchanged again, without the one who is gone").isEqualTo(1);
+    assertThat(lastRefusal()).as("queued for the old graph").isEqualTo(Refusal.OLD_EPOCH);
+    assertThat(w.round()).as("exchanged again, without the departed worker").isEqualTo(1);
     assertThat(w.parameters().get(0)).isEqualTo(4);
     assertThat(effects.decisions(Decision.Rewired.class).getLast().neighbours())
         .containsExactly(PeerId.worker(0));

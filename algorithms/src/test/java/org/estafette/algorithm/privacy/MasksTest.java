@@ -35,7 +35,7 @@ class MasksTest {
 
   /** RFC 7748, section 6.1. */
   @Test
-  void aPublicKeyShouldBeThatOfTheStandard() {
+  void aPublicKeyShouldMatchTheRfcTestVector() {
     HexFormat hex = HexFormat.of();
     MaskKeys alice =
         new MaskKeys(

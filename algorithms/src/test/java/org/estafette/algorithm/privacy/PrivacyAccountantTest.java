@@ -20,7 +20,7 @@ class PrivacyAccountantTest {
     "50, 2.5, 0.01, 50, 0.023846",
     "100, 2.5, 0.01, 50, 167.416307",
   })
-  void shouldKnowTheDivergenceOfSampledNoise(
+  void shouldComputeTheDivergenceOfTheSampledGaussian(
       double order, double noise, double sampling, int rounds, double expected) {
     assertThat(rounds * PrivacyAccountant.divergence(order, noise, sampling))
         .isCloseTo(expected, within(1e-5));
@@ -51,7 +51,7 @@ class PrivacyAccountantTest {
   }
 
   @Test
-  void anEpsilonThatNoNoiseCanKeepShouldBeRefused() {
+  void anUnreachableEpsilonShouldBeRefused() {
     double least = PrivacyAccountant.leastEpsilon(1e-5);
     double noise = PrivacyAccountant.noiseFor(least, 1e-5, 1000, 1);
     assertThat(new PrivacyAccountant(noise, 1).epsilon(1000, 1e-5)).isLessThanOrEqualTo(least);

@@ -35,7 +35,7 @@ class PrivateMeanTest {
   }
 
   @Test
-  void theNoiseShouldHaveItsSizeAndSparePadding() {
+  void theNoiseShouldHaveTheConfiguredDeviationAndSkipPadding() {
     Float64Vector into = Float64Vector.zeros(LAYOUT.length());
     PrivateMean mean = mean(2, 3, 0.5);
     mean.aggregate(into, new FlatVector[0], new double[0], 0);
@@ -62,7 +62,7 @@ class PrivateMeanTest {
   }
 
   @Test
-  void shouldInviteAsManyAsItSays() {
+  void shouldSampleWorkersAtTheConfiguredRate() {
     PrivateMean mean = mean(1, 5, 0.3);
     int invited = 0;
     for (int round = 0; round < 1000; round++) {

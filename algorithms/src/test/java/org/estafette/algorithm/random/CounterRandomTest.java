@@ -23,7 +23,7 @@ class CounterRandomTest {
 
   @Test
   void shouldKeepItsNumbersFromReleaseToRelease() {
-    // Saved runs are repeated by these; a change here is a change of every run.
+    // Saved runs depend on these numbers; changing them changes every run.
     assertThat(CounterRandom.key(7, 1)).isEqualTo(-3418611193627298839L);
     assertThat(CounterRandom.key(7, 1, 2)).isEqualTo(CounterRandom.key(-3418611193627298839L, 2));
     assertThat(CounterRandom.key("java.base")).isEqualTo(-3817804216114296899L);
@@ -133,7 +133,7 @@ class CounterRandomTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 16, 17, 1000, 4096, 4097})
-  void shouldPermuteEveryIndexToExactlyOnePlace(long n) {
+  void shouldMapEveryIndexToExactlyOnePosition(long n) {
     for (long key = 0; key < 3; key++) {
       Set<Long> places = new HashSet<>();
       for (long i = 0; i < n; i++) {
@@ -146,8 +146,8 @@ class CounterRandomTest {
   }
 
   @Test
-  void shouldPermuteWithoutAPreferenceForPlaces() {
-    // Index 0 of 10 must come to each place a tenth of the time over the keys; so must index 7.
+  void shouldPermuteUniformly() {
+    // Index 0 of 10 must land on each position a tenth of the time over the keys; so must index 7.
     for (long index : new long[] {0, 7}) {
       int[] counts = new int[10];
       for (int i = 0; i < 20_000; i++) {

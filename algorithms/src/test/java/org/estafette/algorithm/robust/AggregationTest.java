@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each rule against a plain one that shares no code with it. */
+/** Compares each rule with a naive implementation that shares no code with it. */
 class AggregationTest {
   private static final int[] LENGTHS = {0, 1, 3, 31, 511, 513, 1025};
   private static final int[] COUNTS = {1, 2, 3, 4, 5, 7, 8, 13, 16, 17};
@@ -141,7 +141,8 @@ class AggregationTest {
   @MethodSource("precisions")
   void krumShouldTakeThePushThatIsNearestToTheOthers(Precision p) {
     for (int f = 0; f < 4; f++) {
-      for (int count : new int[] {Krum.minPushes(f), Krum.minPushes(f) + 1, Krum.minPushes(f) + 4}) {
+      for (int count :
+          new int[] {Krum.minPushes(f), Krum.minPushes(f) + 1, Krum.minPushes(f) + 4}) {
         for (int length : new int[] {1, 3, 31, 4097}) {
           Random random = new Random(17L * f + count + length);
           double[][] xs = new double[count][length];
@@ -212,7 +213,7 @@ class AggregationTest {
 
   @ParameterizedTest
   @MethodSource("robust")
-  void wrongPushesShouldNotMoveTheResultOutOfTheOthersRange(Aggregation rule) {
+  void faultyPushesShouldNotMoveTheResultOutOfTheOthersRange(Aggregation rule) {
     Random random = new Random(9);
     double[][] attacks = {{1e30, -1e30}, {1e5, 1e5}, {-40, 40}, {3e38, 3e38}};
     for (double[] attack : attacks) {
@@ -241,7 +242,7 @@ class AggregationTest {
   }
 
   @Test
-  void rulesShouldSayWhatTheyNeed() {
+  void rulesShouldReportTheirMinimumPushes() {
     assertThatThrownBy(() -> new TrimmedMean(0.5)).hasMessageContaining("expected 0 < trim < 0.5");
     assertThatThrownBy(() -> new Krum(-1, 1)).hasMessageContaining("byzantine=-1");
     assertThat(new Krum(2, 1).least()).isEqualTo(7);
@@ -281,7 +282,7 @@ class AggregationTest {
   }
 
   @Test
-  void aRobustBufferShouldContinueWithWhatItKept() {
+  void aRobustBufferShouldResumeWithItsBufferedPushes() {
     int n = 5;
     OuterOptimizer first = buffer(new CoordinateMedian(), n, Precision.FLOAT64);
     FlatVector x = Precision.FLOAT64.zeros(n);

@@ -58,7 +58,7 @@ class AdmissionGuardTest {
         .start(4);
   }
 
-  /** The next push of a worker, all elements {@code value}; what became of it. */
+  /** The next push of a worker, with all elements equal to {@code value}; returns its outcome. */
   private Decision push(ServerRig rig, int slot, double value) {
     rig.give(rig.push(slot, ++sequence[slot], value));
     return rig.effects.decisions.stream()
@@ -78,7 +78,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldRefuseAPushThatIsFarLongerThanIsUsualAndReportBothNumbers() {
+  void shouldRefuseAnOversizedPushAndReportBothNumbers() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 16);
       double[] before = rig.parameters();
@@ -93,7 +93,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldNotMistakeALongRoundForALongPush() {
+  void shouldScaleTheNormLimitWithTheLocalSteps() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       for (int i = 0; i < 20; i++) {
         int slot = i % 4;
@@ -120,7 +120,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldFollowARunThatChangesItsPaceAsAWhole() {
+  void shouldRaiseTheLimitWhenAllNormsGrow() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 40);
       int refused = 0;
@@ -133,7 +133,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldLetNothingThroughOfOneWorkerAmongOthers() {
+  void shouldKeepRefusingASingleWorkersOversizedPushes() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 40);
       for (int i = 0; i < 50; i++) {
@@ -217,7 +217,7 @@ class AdmissionGuardTest {
       assertThat(push(rig, 3, 1)).isInstanceOf(Decision.Applied.class);
       push(rig, 3, 1e6);
       assertThat(rig.effects.decisions(Decision.Quarantined.class))
-          .as("the past is forgiven")
+          .as("earlier refusals are cleared")
           .hasSize(1);
     }
   }
@@ -234,14 +234,14 @@ class AdmissionGuardTest {
       assertThat(rig.effects.decisions(Decision.Released.class))
           .containsExactly(new Decision.Released(PeerId.worker(3), 0, "ada"));
       Decision.Refused last = (Decision.Refused) push(rig, 3, 1);
-      assertThat(last.reason()).as("a round of no budget").isEqualTo(Refusal.QUARANTINED);
+      assertThat(last.reason()).as("a round outside the budget").isEqualTo(Refusal.QUARANTINED);
       assertThat(last.detail()).contains("the next one counts");
       assertThat(rig.server.state().localSteps()).isEqualTo(done);
       assertThat(push(rig, 3, 1)).isInstanceOf(Decision.Applied.class);
       push(rig, 3, 1e6);
       push(rig, 3, 1e6);
       assertThat(rig.effects.decisions(Decision.Quarantined.class))
-          .as("the past is forgiven")
+          .as("earlier refusals are cleared")
           .hasSize(1);
     }
   }
@@ -294,7 +294,7 @@ class AdmissionGuardTest {
       for (int slot = 0; slot < 3; slot++) {
         push(rig, slot, 1);
       }
-      assertThat(rig.server.version()).as("the round under way").isEqualTo(4);
+      assertThat(rig.server.version()).as("the round in progress").isEqualTo(4);
       for (int slot = 0; slot < 3; slot++) {
         push(rig, slot, 1);
       }
@@ -330,7 +330,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void shouldNotQuarantineForWhatIsNobodysFault() {
+  void shouldNotQuarantineForLateOrDuplicatePushes() {
     try (ServerRig rig = asynchronous(GuardPlan.STANDARD)) {
       history(rig, 40);
       for (int i = 0; i < 10; i++) {
@@ -456,7 +456,7 @@ class AdmissionGuardTest {
   }
 
   @Test
-  void clippingShouldMakeALongPushCountAsMuchAsTheLimit() {
+  void clippingShouldScaleALargePushDownToTheLimit() {
     GuardPlan plan = GuardPlan.STANDARD.with(new Clipping(2, Double.POSITIVE_INFINITY));
     try (ServerRig rig = asynchronous(plan)) {
       history(rig, 16);

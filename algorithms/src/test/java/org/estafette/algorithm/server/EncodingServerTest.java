@@ -45,7 +45,7 @@ class EncodingServerTest {
   private final Float32Vector x = Float32Vector.allocate(LENGTH);
   private final EncodingServer server =
       new EncodingServer(
-          new Answering(),
+          new StubServer(),
           encoding ->
               encoding.codec().equals("largest")
                   ? Optional.of(codec.answerEncoder(LENGTH))
@@ -66,7 +66,7 @@ class EncodingServerTest {
       new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), codec.encoder(LENGTH));
 
   /** Answers everything with the parameters as they are. */
-  private final class Answering implements Server {
+  private final class StubServer implements Server {
     private long sent;
 
     @Override
@@ -207,7 +207,7 @@ class EncodingServerTest {
   }
 
   @Test
-  void afterALostAnswerTheParametersShouldComeWhole() {
+  void afterALostAnswerFullParametersShouldBeSent() {
     join();
     arrive(fromServer.sent.getLast().model());
     train();
@@ -224,7 +224,7 @@ class EncodingServerTest {
   }
 
   @Test
-  void aDifferenceToAnAnswerThatHasNotComeShouldBeRefused() {
+  void aDifferenceFromAMissingAnswerShouldBeRefused() {
     join();
     GlobalModel first = fromServer.sent.getLast().model();
     arrive(first);
@@ -245,7 +245,8 @@ class EncodingServerTest {
         .isInstanceOfSatisfying(
             Decision.Refused.class,
             r ->
-                assertThat(r.detail()).isEqualTo("difference from answer 99 (expected 1, the last)"));
+                assertThat(r.detail())
+                    .isEqualTo("difference from answer 99 (expected 1, the last)"));
     assertThat(fromWorker.trained).as("it still waits").hasSize(1);
     arrive(second);
     assertThat(fromWorker.trained).hasSize(2);

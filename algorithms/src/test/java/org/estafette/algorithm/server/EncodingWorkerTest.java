@@ -139,7 +139,7 @@ class EncodingWorkerTest {
     trained(3, -5);
     long question = effects.sent.getLast().message().header().sequence();
     answer(1, question - 1, refused(Refusal.TOO_STALE));
-    assertThat(codec.fates).as("of an earlier question").isEmpty();
+    assertThat(codec.fates).as("of an earlier request").isEmpty();
     answer(1, question, refused(Refusal.DUPLICATE));
     answer(1, question, refused(Refusal.TOO_STALE));
     assertThat(codec.fates).containsExactly((PushReturn) null);
@@ -159,7 +159,7 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void aPushThatSomebodyHasChangedShouldBeSentUnencodedWheneverItIsSent() {
+  void aModifiedPushShouldAlwaysBeSentUnencoded() {
     PseudoGradient push = trained(3, -5);
     push.delta().vector().set(0, 100);
     EncodedVector.changed(push.delta());
@@ -205,7 +205,7 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void theNextIncarnationOfAWorkerShouldLearnWhatBecameOfTheLastPushOfTheFormerOne() {
+  void aNewIncarnationShouldLearnTheOutcomeOfItsPredecessorsLastPush() {
     trained(3, -5);
     worker.close();
     assertThat(codec.fates).isEmpty();
@@ -228,7 +228,7 @@ class EncodingWorkerTest {
     answer(1, new Outcome.Applied(6, 0, 1));
     codec.fates.clear();
     // A worker that does not look at its pushes: LocalSgdWorker reports this one as diverged.
-    try (EncodingWorker careless = new EncodingWorker(new Careless(), encoder)) {
+    try (EncodingWorker careless = new EncodingWorker(new UncheckedWorker(), encoder)) {
       careless.on(round(Double.NaN, 1), effects);
       PseudoGradient push = (PseudoGradient) effects.sent.getLast().message();
       assertThat(EncodedVector.payload(push.delta())).isNull();
@@ -240,7 +240,7 @@ class EncodingWorkerTest {
 
   @Test
   void aPushThatALaterOneHasOvertakenShouldGoBackToTheCodec() {
-    try (EncodingWorker careless = new EncodingWorker(new Careless(), encoder)) {
+    try (EncodingWorker careless = new EncodingWorker(new UncheckedWorker(), encoder)) {
       careless.on(round(3, -5), effects);
       careless.on(round(4, 0), effects);
       assertThat(error()).containsExactly(0.0, 0.0);
@@ -260,7 +260,7 @@ class EncodingWorkerTest {
   }
 
   /** Pushes every round at once, whatever is in it, and never waits. */
-  private static final class Careless implements ServerWorker {
+  private static final class UncheckedWorker implements ServerWorker {
     private long sequence;
 
     @Override
@@ -297,7 +297,7 @@ class EncodingWorkerTest {
     LargestElement other = new LargestElement();
     PushEncoder restored = other.encoder(LENGTH);
     WorkerState saved = worker.state();
-    try (EncodingWorker next = new EncodingWorker(new Careless(), restored)) {
+    try (EncodingWorker next = new EncodingWorker(new UncheckedWorker(), restored)) {
       next.restore(copied(saved));
       assertThat(next.state().codec().keySet()).isEqualTo(saved.codec().keySet()).hasSize(2);
       next.on(
@@ -336,7 +336,7 @@ class EncodingWorkerTest {
   }
 
   @Test
-  void aRoundShouldBeginWithItsShareOfWhatWasNotSent() {
+  void aRoundShouldStartWithItsShareOfTheUnsentError() {
     CodecProvider.Request request =
         new CodecProvider.Request(Layout.of("x", LENGTH), 1, OptionValues.none(), true);
     PushEncoder bits = PushEncoder.of(new OneBitProvider(), request).orElseThrow();

@@ -64,7 +64,7 @@ class LocalSgdWorkerTest {
         effects);
   }
 
-  private void timeoutEnds() {
+  private void timeOut() {
     worker.on(new Event.TimerFired("answer", 9), effects);
   }
 
@@ -89,8 +89,8 @@ class LocalSgdWorkerTest {
     answer(7, 1, 1, 1, true);
     trained(1, 4);
     Header first = last();
-    timeoutEnds();
-    timeoutEnds();
+    timeOut();
+    timeOut();
     assertThat(effects.sent).hasSize(4);
     assertThat(last()).isEqualTo(first);
     assertThat(worker.atRest()).isFalse();
@@ -102,7 +102,7 @@ class LocalSgdWorkerTest {
   void shouldAskForWorkAgainWhenItWasGivenNone() {
     answer(7, 1, 1, 0, false);
     assertThat(effects.timers).containsEntry("answer", 3.0);
-    timeoutEnds();
+    timeOut();
     assertThat(effects.sent.getLast().message()).isInstanceOf(Pull.class);
     answer(7, 1, last().sequence(), 1, true);
     assertThat(effects.trained).containsExactly(1L);
@@ -110,8 +110,8 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void shouldIgnoreASecondAnswerAndAnAnswerToAnEarlierQuestion() {
-    timeoutEnds();
+  void shouldIgnoreASecondAnswerAndAnAnswerToAnEarlierRequest() {
+    timeOut();
     assertThat(effects.sent).hasSize(2);
     assertThat(last().sequence()).isEqualTo(1);
     answer(7, 1, 1, 1, true);
@@ -176,13 +176,13 @@ class LocalSgdWorkerTest {
     trained(1, 4);
     long push = last().sequence();
     answer(7, 1, push, 1, false);
-    timeoutEnds();
+    timeOut();
     assertThat(effects.sent.getLast().message()).isInstanceOf(Pull.class);
     assertThat(last().sequence())
-        .as("a push's name is never another message's")
+        .as("a push's sequence number is never reused")
         .isEqualTo(push + 1);
-    timeoutEnds();
-    assertThat(last().sequence()).as("the same question again").isEqualTo(push + 1);
+    timeOut();
+    assertThat(last().sequence()).as("the same request again").isEqualTo(push + 1);
   }
 
   private void trainedTo(long round, double loss, double delta) {
@@ -206,7 +206,7 @@ class LocalSgdWorkerTest {
           .hasSize(i + 1)
           .last()
           .satisfies(r -> assertThat(r.reason()).isEqualTo(Refusal.DIVERGED));
-      timeoutEnds();
+      timeOut();
       assertThat(effects.sent.getLast().message()).as("asked again").isEqualTo(pull);
       assertThat(worker.atRest()).isFalse();
     }
@@ -233,7 +233,7 @@ class LocalSgdWorkerTest {
   }
 
   /** The round's steps are done, and the driver has started the next round. */
-  private void wentOn(long round, double delta) {
+  private void trainedAndContinued(long round, double delta) {
     var lease = pool.lease();
     lease.vector().fill(delta);
     worker.on(
@@ -245,23 +245,23 @@ class LocalSgdWorkerTest {
   void shouldContinueAndUseTheAnswerAsTheBaseOfTheRoundThatHasBegun() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
     assertThat(effects.aheads).containsEntry(1L, SECOND);
-    wentOn(1, 0);
+    trainedAndContinued(1, 0);
     assertThat(effects.sent.getLast().message()).isInstanceOf(PseudoGradient.class);
     assertThat(worker.atRest()).isFalse();
     answerAhead(last().sequence(), 2, 4, new Outcome.Applied(7, 0, 1));
     assertThat(effects.trained).as("not trained anew").containsExactly(1L);
     assertThat(effects.rebased).containsExactly(2L);
     assertThat(effects.givenUp).isEmpty();
-    wentOn(2, 0);
+    trainedAndContinued(2, 0);
     assertThat(last().version()).as("the base's version").isEqualTo(7);
     assertThat(last().round()).isEqualTo(2);
   }
 
   @Test
-  void theSameRoundAgainShouldBeAsGoodAsTheLostAnswer() {
+  void aReassignedRoundShouldReplaceTheLostAnswer() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
-    wentOn(1, 0);
-    timeoutEnds();
+    trainedAndContinued(1, 0);
+    timeOut();
     answerAhead(
         last().sequence(), 2, 4, new Outcome.Refused(Refusal.DUPLICATE, "it was there before"));
     assertThat(effects.rebased).containsExactly(2L);
@@ -269,9 +269,9 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void anyOtherAnswerShouldMakeItRestartAndCountWhatItHadBegun() {
+  void anyOtherAnswerShouldDiscardTheProvisionalRoundAndReportIt() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
-    wentOn(1, 0);
+    trainedAndContinued(1, 0);
     answerAhead(last().sequence(), 3, 0, new Outcome.Refused(Refusal.TOO_STALE, "staleness=9"));
     assertThat(effects.givenUp).containsExactly("the push before was refused: too_stale");
     assertThat(effects.rebased).isEmpty();
@@ -282,23 +282,23 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void otherWorkUnderTheSameNumberShouldNotBeTakenForWhatItHasBegun() {
+  void differentWorkUnderTheSameNumberShouldNotMatchTheProvisionalRound() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
-    wentOn(1, 0);
+    trainedAndContinued(1, 0);
     answerAhead(last().sequence(), 2, 40, new Outcome.Applied(7, 0, 1));
     assertThat(effects.givenUp).hasSize(1);
     assertThat(effects.trained).containsExactly(1L, 2L);
   }
 
   @Test
-  void aNewServerShouldMakeItGiveUpWhatItHasBegunAndWhatItWouldBegin() {
+  void aNewServerShouldAbortTheProvisionalRound() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
-    wentOn(1, 0);
+    trainedAndContinued(1, 0);
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     assertThat(effects.givenUp).hasSize(1);
     assertThat(effects.sent.getLast().message()).isInstanceOf(Pull.class);
     worker.on(new Event.PeersChanged(view(3), 2), effects);
-    assertThat(effects.givenUp).as("nothing is under way").hasSize(1);
+    assertThat(effects.givenUp).as("no round is in progress").hasSize(1);
   }
 
   @Test
@@ -311,7 +311,7 @@ class LocalSgdWorkerTest {
   @Test
   void aRoundThatDivergedShouldAbortTheProvisionalRound() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
-    wentOn(1, Double.NaN);
+    trainedAndContinued(1, Double.NaN);
     assertThat(effects.givenUp).hasSize(1);
     assertThat(((Pull) effects.sent.getLast().message()).diverged()).isTrue();
     answerAhead(last().sequence(), 3, 0, new Outcome.Refused(Refusal.DIVERGED, ""));
@@ -321,7 +321,7 @@ class LocalSgdWorkerTest {
   @Test
   void withoutMoreWorkItShouldGiveUpAndListen() {
     answerAhead(1, 1, 0, new Outcome.Welcome());
-    wentOn(1, 0);
+    trainedAndContinued(1, 0);
     answer(7, 1, last().sequence(), 0, false);
     assertThat(effects.givenUp).hasSize(1);
     assertThat(effects.timers).containsKey("answer");

@@ -48,17 +48,18 @@ class ParameterServerTest {
     return new ServerRig(server(plan)).start(workers);
   }
 
-  private static Header but(Header h, Function<Header, Header> change) {
+  private static Header modified(Header h, Function<Header, Header> change) {
     return change.apply(h);
   }
 
-  /** A push that is to be refused for that reason, to a server that has applied one of worker 0. */
+  /** A push that a server refuses for that reason after it has applied one push of worker 0. */
   private static PseudoGradient bad(ServerRig rig, Refusal reason) {
     PseudoGradient good = rig.push(0, 3, 1);
     Header h = good.header();
     return switch (reason) {
       case DUPLICATE ->
-          new PseudoGradient(but(h, x -> rig.header(0, 1, 2, 0, 1)), good.delta(), good.report());
+          new PseudoGradient(
+              modified(h, x -> rig.header(0, 1, 2, 0, 1)), good.delta(), good.report());
       case WRONG_RUN ->
           new PseudoGradient(
               new Header(8, h.sender(), 1, 3, 1, h.version(), h.round()),
@@ -118,7 +119,7 @@ class ParameterServerTest {
         "NOT_FINITE",
         "WRONG_SHAPE"
       })
-  void shouldRefuseABadPushChangeNoBitAndGiveItsSenderWork(Refusal reason) {
+  void shouldRefuseABadPushWithoutChangesAndAssignItsSenderWork(Refusal reason) {
     try (ServerRig rig = rig(ServerRig.plan(1000), 2)) {
       rig.give(rig.push(0, 2, 1));
       double[] before = rig.parameters();
@@ -216,7 +217,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void aWorkerThatIsHeardOfAgainShouldBeLiveAgain() {
+  void aWorkerThatSendsAgainShouldBeLiveAgain() {
     try (ServerRig rig = rig(ServerRig.plan(100), 2)) {
       PseudoGradient late = rig.push(0, 2, 1);
       rig.live(1);
@@ -311,9 +312,7 @@ class ParameterServerTest {
     try (ServerRig rig = rig(ServerRig.plan(1000, ALL, 0, TEN, new GraceWindow(2, true)), 2)) {
       rig.now = 5; // ten steps of half a second
       rig.give(rig.push(0, 2, 1));
-      assertThat(rig.effects.lastTo(0).assignment().round())
-          .as("nobody is known to come")
-          .isEqualTo(2);
+      assertThat(rig.effects.lastTo(0).assignment().round()).as("no push is expected").isEqualTo(2);
       rig.give(rig.push(1, 2, 1));
       assertThat(rig.effects.lastTo(1).assignment().round())
           .as("worker 0 is expected at 10, out of the window")
@@ -355,7 +354,7 @@ class ParameterServerTest {
       assertThat(rig.effects.sent).hasSize(5);
       rig.give(rig.push(0, 3, 1));
       rig.give(rig.push(1, 3, 1));
-      assertThat(rig.effects.sent).as("the second group is one of all").hasSize(5);
+      assertThat(rig.effects.sent).as("the second group includes all workers").hasSize(5);
       rig.give(rig.push(2, 2, 1));
       assertThat(rig.effects.sent).hasSize(8);
     }
@@ -427,9 +426,9 @@ class ParameterServerTest {
     }
   }
 
-  /** The first answer is whole and takes a hundred times as long as those that are encoded. */
+  /** The first answer is unencoded and takes a hundred times as long as those that are encoded. */
   @Test
-  void wholeParametersToBeginWithShouldNotMakeRoundsLonger() {
+  void theFirstUnencodedAnswerShouldNotLengthenRounds() {
     ServerPlan plan = ServerRig.bySpeed(9000, new LocalSteps.ByCost(4, 0.3), GraceWindow.NONE);
     for (List<String> codecs : List.of(List.of("top-k/1"), List.<String>of())) {
       try (ServerRig rig = new ServerRig(server(plan)).start(0)) {
@@ -443,7 +442,7 @@ class ParameterServerTest {
   }
 
   @Test
-  void aWindowByTheRoundShouldWaitForAWorkerThatIsNearlyDone() {
+  void aRoundRelativeWindowShouldWaitForAWorkerThatIsNearlyDone() {
     LocalSteps ten = new LocalSteps.Fixed(10);
     ServerPlan plan = ServerRig.plan(1000, ALL, 0, ten, GraceWindow.ofRound(0.25));
     try (ServerRig rig = rig(plan, 2)) {

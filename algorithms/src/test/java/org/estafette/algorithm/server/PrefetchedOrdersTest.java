@@ -77,7 +77,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void theSameRoundAgainShouldBeTheSameInAllParts() {
+  void aReassignedRoundShouldBeIdentical() {
     try (ServerRig rig = rig(1000, 2)) {
       PseudoGradient push = rig.push(0, 2, 0.1);
       push.delta().retain();
@@ -91,7 +91,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void aRefusedRoundShouldTakeTheOnePrefetchedWithItAndLeaveItsNumberUnused() {
+  void aRefusedRoundShouldCancelThePrefetchedOneAndSkipItsNumber() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, Double.NaN));
       assertThat(of(rig, 0).round()).as("1 is lost, 2 was prefetched").isEqualTo(3);
@@ -101,7 +101,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void noMoreThanTheBudgetShouldBeAssignedAndAllOfItTaken() {
+  void exactlyTheBudgetShouldBeAssigned() {
     try (ServerRig rig = rig(75, 2)) {
       int[] sequence = {1, 1};
       for (int i = 0; !rig.server.finished(); i++) {

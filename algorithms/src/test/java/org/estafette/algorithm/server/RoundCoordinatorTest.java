@@ -67,7 +67,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void aPushThatIsInShouldCountThoughItsWorkerDiesBeforeTheRoundsEnd() {
+  void aReceivedPushShouldCountEvenIfItsWorkerDiesBeforeTheRoundEnds() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, 4));
       rig.live(1);
@@ -75,7 +75,7 @@ class RoundCoordinatorTest {
       rig.give(rig.push(1, 2, 2));
       assertThat(rig.parameters()).containsExactly(-3, -3, -3);
       assertThat(rig.effects.lastTo(0).model().header().version())
-          .as("the dead get nothing")
+          .as("a dead worker gets no answer")
           .isZero();
     }
   }
@@ -93,7 +93,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void shouldBeginWithThoseThatHaveComeWhenTheQuorumsTimeoutEnds() {
+  void shouldStartWithThePresentWorkersAfterTheQuorumTimeout() {
     ServerRig rig = new ServerRig(server(1000, 3, RoundCoordinator.Averaging.UNIFORM));
     try (rig) {
       rig.start(2);
@@ -101,14 +101,16 @@ class RoundCoordinatorTest {
       assertThat(rig.effects.timers).containsEntry("quorum", 30.0);
       rig.effects.timers.clear();
       rig.pull(0, 2);
-      assertThat(rig.effects.timers).as("asking again does not put off the quorum").isEmpty();
+      assertThat(rig.effects.timers)
+          .as("a repeated pull does not restart the quorum timer")
+          .isEmpty();
       rig.timer("quorum");
       assertThat(rig.effects.sent).hasSize(2);
     }
   }
 
   @Test
-  void shouldWeighByTokensAndAllAlikeWhenThereAreNone() {
+  void shouldWeighByTokensOrEquallyWhenThereAreNone() {
     try (ServerRig rig =
         new ServerRig(server(1000, 2, RoundCoordinator.Averaging.TOKENS)).start(2)) {
       PseudoGradient a = rig.push(0, 2, 4);
@@ -125,7 +127,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void shouldWeighEachStepAlikeWhenPushesWeighBySpeed() {
+  void shouldWeighEachStepEquallyWhenPushesWeighBySpeed() {
     RoundCoordinator server =
         new RoundCoordinator(
             ServerRig.bySpeed(1000, new LocalSteps.Fixed(10), GraceWindow.NONE),
@@ -164,7 +166,7 @@ class RoundCoordinatorTest {
       assertThat(steps(rig, 0, 1)).as("by speed").containsExactly(9, 3);
       rig.give(rig.push(0, 3, 4));
       rig.give(rig.push(1, 3, 8));
-      assertThat(rig.parameters()[0]).as("each batch counts alike").isCloseTo(-5, within(1e-12));
+      assertThat(rig.parameters()[0]).as("each batch counts equally").isCloseTo(-5, within(1e-12));
     }
   }
 
@@ -201,7 +203,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void aPushThatComesAgainBecauseItsAnswerWasLostShouldGetTheRoundAgain() {
+  void aPushResentAfterALostAnswerShouldGetTheRoundAgain() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, 1));
       rig.give(rig.push(1, 2, 1));
@@ -227,7 +229,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void aRoundInWhichNobodyIsLeftButARefusedOneShouldRestart() {
+  void aRoundWhoseOnlyPushIsRefusedShouldRestart() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, Double.NaN));
       rig.live(0);
@@ -287,7 +289,7 @@ class RoundCoordinatorTest {
       old.discard();
       assertThat(other.effects.decisions(Decision.Refused.class).getFirst().reason())
           .isEqualTo(Refusal.OLD_EPOCH);
-      assertThat(other.effects.sent).as("the second one has been heard of").hasSize(2);
+      assertThat(other.effects.sent).as("the second worker is back").hasSize(2);
       assertThat(other.effects.lastTo(1).model().header().epoch()).isEqualTo(2);
     }
   }
@@ -304,7 +306,7 @@ class RoundCoordinatorTest {
   }
 
   @Test
-  void aLateCopyOfAnOlderPushShouldNotPassForTheOutcomeOfARefusedOne() {
+  void aLateCopyOfAnOlderPushShouldNotHideARefusal() {
     try (ServerRig rig =
         new ServerRig(server(1000, 1, RoundCoordinator.Averaging.UNIFORM)).start(1)) {
       rig.give(rig.push(0, 2, 1));

@@ -19,7 +19,7 @@ class StreamingFragmentsTest {
   }
 
   @Test
-  void shouldRefuseNumbersThatDoNotFit() {
+  void shouldRefuseInvalidArguments() {
     assertThatThrownBy(() -> fragments(0, 4, 0, 0)).hasMessageContaining("syncEvery=4");
     assertThatThrownBy(() -> fragments(2, 5, 0, 0))
         .hasMessageContaining("a positive multiple of the 2 fragments");
@@ -46,7 +46,7 @@ class StreamingFragmentsTest {
   }
 
   @Test
-  void shouldMixWhatComesLateIntoWhatAWorkerHas() {
+  void shouldMergeTheDelayedResultIntoTheLocalFragment() {
     StreamingFragments f = fragments(2, 6, 1, 0.25);
     Float64Vector local = Float64Vector.of(8);
     Float64Vector delta = Float64Vector.zeros(1);

@@ -19,7 +19,7 @@ class ByteTokenizerTest {
   }
 
   @Test
-  void theEndOfADocumentIsNoText() {
+  void theEndTokenDecodesToNothing() {
     assertThat(tokenizer.decode('a', tokenizer.end().orElseThrow(), 'b')).isEqualTo("ab");
   }
 
@@ -38,7 +38,7 @@ class ByteTokenizerTest {
   }
 
   @Test
-  void aStreamEndsWithWhatIsLeftOfACharacter() {
+  void aStreamFlushesAnIncompleteCharacterAtItsEnd() {
     TokenStream stream = new TokenStream(tokenizer);
     assertThat(stream.next(0xC3)).isEmpty();
     assertThat(stream.end()).isEqualTo("\uFFFD");

@@ -263,7 +263,7 @@ class DeviceTrainerTest {
   }
 
   @Test
-  void shouldForgetItsMomentsAtARoundsBeginningOnlyIfToldTo() {
+  void shouldResetItsMomentsEachRoundOnlyIfConfigured() {
     TrainerOptions forgetting = new TrainerOptions(ADAM, LearningRate.constant(1e-2), 0, true);
     try (DeviceTrainer keeping = trainer(adam());
         DeviceTrainer trainer = trainer(forgetting)) {
@@ -315,7 +315,7 @@ class DeviceTrainerTest {
       FlatVector first = Precision.FLOAT32.zeros(parts.dimension());
       parts.startPseudoGradient(first).await();
       parts.goOn();
-      // What the parameters are now, as their difference from zero says.
+      // Reads the current parameters as their difference from zero.
       FlatVector base = Precision.FLOAT32.zeros(parts.dimension());
       base.difference(start(), first);
       AtomicInteger asked = new AtomicInteger();
@@ -347,7 +347,7 @@ class DeviceTrainerTest {
   }
 
   @Test
-  void aBaseThatComesBetweenStepsShouldShiftTheParametersAndKeepTheSteps() {
+  void rebasingBetweenStepsShouldShiftTheParametersAndKeepTheSteps() {
     for (boolean overlapping : new boolean[] {false, true}) {
       try (DeviceTrainer trainer = overlapping ? overlapping() : trainer(adam())) {
         trainer.train(order(4, 0), () -> false);
@@ -410,7 +410,7 @@ class DeviceTrainerTest {
   }
 
   @Test
-  void aQuantizedPseudoGradientShouldBeNearAndTheSameForTheSameRoundOnly() {
+  void aQuantizedPseudoGradientShouldBeCloseAndSeededByItsRound() {
     try (DeviceTrainer plain = trainer(adam());
         DeviceTrainer one = rounding(8, 1);
         DeviceTrainer same = rounding(8, 1);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The forms of momentum: in float64 by their equations, and in float32 on a device alike. */
+/** The forms of momentum: in float64 by their equations, and the same in float32 on a device. */
 class MomentumFormsTest {
   private static final double RATE = 0.1;
 
@@ -43,7 +43,7 @@ class MomentumFormsTest {
 
   @ParameterizedTest
   @MethodSource("forms")
-  void shouldStepAlikeOnADevice(Momentum form) {
+  void shouldTakeTheSameStepsOnADevice(Momentum form) {
     try (Device device = Devices.open("cpu");
         DeviceArena arena = device.allocate("x, g, m", 48)) {
       DeviceVector x = arena.all().slice(0, 1);

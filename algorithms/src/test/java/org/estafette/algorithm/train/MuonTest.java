@@ -183,7 +183,7 @@ class MuonTest {
 
   /** Most of its singular values are 0, where float32 leaves small ones of either sign. */
   @Test
-  void aGradientOfRankOneShouldGiveAFiniteStepAtTheMostIterations() {
+  void aRankOneGradientShouldGiveAFiniteStepWithMaxIterations() {
     Layout layout = Layout.builder().add("weight", 300, 300).hidden().build();
     double[] a = random.doubles(300, -1, 1).toArray();
     double[] b = random.doubles(300, -1, 1).toArray();

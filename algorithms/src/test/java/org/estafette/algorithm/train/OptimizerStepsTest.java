@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Optimizers where batches differ, gradients are clipped or a run diverges. */
 class OptimizerStepsTest {
-  /** Each batch has the gradient x plus something of its own, which two neighbours cancel. */
+  /** Each batch's gradient is x plus an offset; the offsets of adjacent batches cancel. */
   record Noisy(int batches, double own, double most) implements Losses {
     @Override
     public long batch() {
@@ -72,12 +72,12 @@ class OptimizerStepsTest {
     Float64Vector gradient = Float64Vector.of(100);
     step(new EntropySgd(3, 0, 0, 1, 0, 1, (shard, n, i) -> 0), new Noisy(1, 100, 0.5), x, gradient)
         .apply(1, 1, 0.005);
-    // Batches 22 and 23 pull to different sides.
+    // Batches 22 and 23 have opposite offsets.
     assertThat(x.get(0)).isCloseTo(-0.5, within(1e-9));
   }
 
   @Test
-  void aSpringThatHasGrownShouldHoldTheWalk() {
+  void aStiffSpringShouldNotDestabilizeTheWalk() {
     ReferenceTrainer trainer =
         new ReferenceTrainer(
             1,
@@ -105,7 +105,7 @@ class OptimizerStepsTest {
 
   /** If it continues without waiting, the next round starts from there. */
   @Test
-  void newtonShouldGoWhereItsPushSays() {
+  void newtonsParametersShouldMatchItsPush() {
     Float64Vector x = Float64Vector.of(1, -2);
     Float64Vector gradient = Float64Vector.zeros(2);
     LocalNewton newton =
@@ -118,7 +118,7 @@ class OptimizerStepsTest {
 
   /** Otherwise noise would not average out over the workers. */
   @Test
-  void workersShouldDrawNumbersOfTheirOwn() {
+  void workersShouldDrawDifferentRandomNumbers() {
     InnerOptimizerProvider entropy = new EntropySgd.Provider();
     InnerOptimizerProvider savic = new Savic.Provider();
     differs(entropy.create(OptionValues.of(entropy.methodInfo().options(), Map.of("noise", 1.0))));

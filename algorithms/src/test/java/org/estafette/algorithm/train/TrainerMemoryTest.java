@@ -78,7 +78,7 @@ class TrainerMemoryTest {
   }
 
   @Test
-  void shouldBeOneArenaForTheVectorsAndTheModelWhateverIsDone() {
+  void shouldAlwaysUseOneArenaForTheVectorsAndTheModel() {
     for (boolean overlapping : new boolean[] {false, true}) {
       Allocations allocations = new Allocations(Devices.open("cpu"), Long.MAX_VALUE);
       Gpt gpt = new Gpt(allocations.device(), CONFIG, 3);
@@ -123,7 +123,7 @@ class TrainerMemoryTest {
   }
 
   @Test
-  void shouldHoldNothingWhenTheModelRefusesItsPart() {
+  void shouldReleaseEverythingWhenTheModelRefusesItsMemory() {
     Allocations allocations = new Allocations(Devices.open("cpu"), 1000);
     FailingModel model = new FailingModel(8);
     assertThatThrownBy(() -> new DeviceTrainer(allocations.device(), model, DATA, 3, ADAM))

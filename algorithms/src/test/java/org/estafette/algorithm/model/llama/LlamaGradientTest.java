@@ -49,7 +49,7 @@ class LlamaGradientTest {
   }
 
   @Test
-  void shouldMatchFiniteDifferencesWhenTensorsDoNotLieSideBySide() {
+  void shouldMatchFiniteDifferencesWhenTensorsAreNotAdjacent() {
     Attention odd = new Attention(3, 1, 2, true, false, false);
     check(config(5, 7, odd, true, true, LlamaConfig.ALL), limits(3, 6));
   }
@@ -65,7 +65,7 @@ class LlamaGradientTest {
   }
 
   @Test
-  void shouldBeTheSameWhenActivationsAreComputedAgain() {
+  void shouldBeTheSameWithRecomputedActivations() {
     Attention all = new Attention(4, 2, 4, true, false, true);
     LlamaConfig config = config(16, 24, all, false, true, 5, LlamaConfig.ALL, 3);
     Batch batch = GradientCheck.tokens(random, 3, 100, 13);
@@ -86,7 +86,7 @@ class LlamaGradientTest {
       DeviceVector gradient = arena.all().slice(n, n);
       device.upload(x, parameters);
       float[] result = new float[n];
-      // Nothing may be left of the gradient before.
+      // The previous gradient must leave no trace.
       for (int i = 0; i < 2; i++) {
         llama.lossAndGradient(batch, parameters, gradient);
       }

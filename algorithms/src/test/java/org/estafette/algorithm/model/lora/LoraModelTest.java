@@ -66,7 +66,7 @@ class LoraModelTest {
   }
 
   @Test
-  void shouldBeginAsTheModelItselfAndBecomeTheMergedOne() {
+  void shouldMatchTheBaseModelAtFirstAndTheMergedModelLater() {
     Batch batch = GradientCheck.tokens(random, 3, 9, 13);
     for (LanguageModel model : List.of(llama(), gpt())) {
       Float32Vector weights = weights(model);
@@ -94,7 +94,7 @@ class LoraModelTest {
   }
 
   @Test
-  void shouldNameWhatCouldBeAdapted() {
+  void shouldListTheValidTargets() {
     try (Model model = llama()) {
       assertThat(layout(model, "q_proj").parts()).containsExactly("q_proj");
       assertThat(layout(model, "q_proj").adapters().tensors().getFirst().name())

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Workers die; those that are left find the optimum of their own functions. */
+/** Workers die; the survivors find the optimum of their own functions. */
 class GossipFailureTest {
   private static final int WORKERS = 6;
   private static final Set<Integer> DEAD = Set.of(2, 5);
@@ -69,8 +69,7 @@ class GossipFailureTest {
 
   @ParameterizedTest
   @MethodSource("corrected")
-  void shouldReachTheOptimumOfTheSurvivorsWhenCorrectionsTakeTheDifferencesAway(
-      Supplier<PeerMethod> method) {
+  void correctedMethodsShouldReachTheOptimumOfTheSurvivors(Supplier<PeerMethod> method) {
     double[] curvature = {1, 0.5, 0.75, 0.6, 0.9, 0.8};
     try (LockStep all = workers(method, gossip("complete"), curvature)) {
       for (int round = 0; round < 37; round++) {

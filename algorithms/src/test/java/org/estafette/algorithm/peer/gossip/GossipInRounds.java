@@ -48,7 +48,7 @@ record GossipInRounds(PeerMethodProvider provider) {
     return provider.optimizer(request());
   }
 
-  /** A ring, or the graph that the method brings along. */
+  /** A ring, or the method's own graph. */
   GraphView graph(int workers) {
     return provider.graphView(
         request(),

@@ -88,7 +88,7 @@ class GossipPropertiesTest {
     return CounterRandom.gaussian(CounterRandom.key(SEED, worker, 1), k);
   }
 
-  private static boolean none(long round, int from, int to) {
+  private static boolean noLoss(long round, int from, int to) {
     return false;
   }
 
@@ -115,13 +115,13 @@ class GossipPropertiesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void shouldTakeTheMeanAlongTheMeanOfTheSteps(String name) {
+  void shouldMoveTheMeanModelByTheMeanStep(String name) {
     // One local step of SGD on functions whose gradients are linear: the mean of x moves as one
     // model would on the mean of the functions, whatever the exchange mixes.
     if (GossipInRounds.of(name).optimizer().isPresent() || name.equals("async-push-sum")) {
       return; // Momentum follows the exchange; weights follow who sent.
     }
-    MethodsInStep all = workers(name, Precision.FLOAT64, false, GossipPropertiesTest::none);
+    MethodsInStep all = workers(name, Precision.FLOAT64, false, GossipPropertiesTest::noLoss);
     double[] expected = mean();
     for (int round = 0; round < 12; round++) {
       all.round(1);
@@ -139,12 +139,12 @@ class GossipPropertiesTest {
   @ParameterizedTest
   @MethodSource("names")
   void shouldAgreeInFloat32WithFloat64(String name) {
-    MethodsInStep exact = workers(name, Precision.FLOAT64, true, GossipPropertiesTest::none);
+    MethodsInStep exact = workers(name, Precision.FLOAT64, true, GossipPropertiesTest::noLoss);
     for (int round = 0; round < 8; round++) {
       exact.round(2);
     }
     List<FlatVector> expected = List.copyOf(x);
-    MethodsInStep single = workers(name, Precision.FLOAT32, true, GossipPropertiesTest::none);
+    MethodsInStep single = workers(name, Precision.FLOAT32, true, GossipPropertiesTest::noLoss);
     for (int round = 0; round < 8; round++) {
       single.round(2);
     }
@@ -161,7 +161,7 @@ class GossipPropertiesTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void shouldReleaseEveryLeaseAndNeedNoMoreOfThemLater(String name) {
+  void shouldReleaseEveryLeaseAndNotGrowThePool(String name) {
     MethodsInStep all =
         workers(
             name,
@@ -217,7 +217,7 @@ class GossipPropertiesTest {
               () -> new ConsensusControl(dpSgd(), fraction, 60),
               Precision.FLOAT64,
               true,
-              GossipPropertiesTest::none);
+              GossipPropertiesTest::noLoss);
       for (int round = 0; round < 30; round++) {
         all.round(1);
         exchanges[f] += all.exchanges();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class LessBitTest {
   @Test
-  void aPartOfTheParametersAtATimeShouldNeedFewerNumbersInAll() {
+  void partialExchangesShouldSendFewerValuesInTotal() {
     assertThat(new LessBitClaims().measure(Effort.QUICK))
         .singleElement()
         .satisfies(claim -> assertThat(claim.holds()).as(claim.measured()).isTrue());

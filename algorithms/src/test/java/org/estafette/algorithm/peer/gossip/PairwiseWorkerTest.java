@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Test;
 class PairwiseWorkerTest {
   private static final int WORKERS = 6;
 
-  private record Flight(PeerId from, PeerId to, Message message) {}
+  private record InFlight(PeerId from, PeerId to, Message message) {}
 
   private final VectorPool pool = VectorPool.unbounded("pairs", Precision.FLOAT64, 1);
   private final List<PairwiseWorker> workers = new ArrayList<>();
   private final List<PooledEffects> effects = new ArrayList<>();
-  private final List<Flight> wire = new ArrayList<>();
+  private final List<InFlight> wire = new ArrayList<>();
 
   private void start(long rounds) {
     PeerPlan plan = PeerPlan.of(7, 1, rounds).withTimeout(1);
@@ -68,7 +68,7 @@ class PairwiseWorkerTest {
 
   private void tell(int i, Event event) {
     workers.get(i).on(event, effects.get(i));
-    effects.get(i).sent.forEach(s -> wire.add(new Flight(PeerId.worker(i), s.to(), s.message())));
+    effects.get(i).sent.forEach(s -> wire.add(new InFlight(PeerId.worker(i), s.to(), s.message())));
     effects.get(i).sent.clear();
   }
 
@@ -79,7 +79,7 @@ class PairwiseWorkerTest {
     tell(i, new Event.RoundTrained(round, new TrainedRound(1, 1, 0, 0, 1), 1, lease, 0));
   }
 
-  private void deliver(Flight f) {
+  private void deliver(InFlight f) {
     tell(f.to().slot(), new Event.Received(f.message(), 0));
   }
 
@@ -121,7 +121,7 @@ class PairwiseWorkerTest {
   }
 
   @Test
-  void theFirstOfThemShouldBeginWhenNobodyHasParameters() {
+  void theLowestSlotShouldStartWhenNobodyHasParameters() {
     PooledEffects first = new PooledEffects(pool);
     PooledEffects second = new PooledEffects(pool);
     PairwiseWorker a = joiner(0, first);
@@ -153,28 +153,28 @@ class PairwiseWorkerTest {
   @Test
   void shouldLeaveBothWithTheMean() {
     start(5);
-    Flight question = wire.removeFirst();
+    InFlight request = wire.removeFirst();
     double mean =
-        (workers.get(question.from().slot()).parameters().get(0)
-                + workers.get(question.to().slot()).parameters().get(0))
+        (workers.get(request.from().slot()).parameters().get(0)
+                + workers.get(request.to().slot()).parameters().get(0))
             / 2;
-    deliver(question);
+    deliver(request);
     deliver(wire.removeLast());
-    assertThat(workers.get(question.from().slot()).parameters().get(0)).isEqualTo(mean);
-    assertThat(workers.get(question.to().slot()).parameters().get(0)).isEqualTo(mean);
+    assertThat(workers.get(request.from().slot()).parameters().get(0)).isEqualTo(mean);
+    assertThat(workers.get(request.to().slot()).parameters().get(0)).isEqualTo(mean);
     close();
   }
 
   @Test
-  void shouldApplyAStaleGradientToWhatTheModelHasBecome() {
+  void shouldApplyAStaleGradientToTheCurrentModel() {
     start(5);
-    Flight question = wire.removeFirst();
-    int probe = question.from().slot();
-    deliver(question);
-    Flight answer = wire.removeLast();
-    trained(probe, 4); // Between question and answer.
+    InFlight request = wire.removeFirst();
+    int probe = request.from().slot();
+    deliver(request);
+    InFlight answer = wire.removeLast();
+    trained(probe, 4); // Between request and reply.
     deliver(answer);
-    double mean = (10.0 * probe + 10.0 * question.to().slot()) / 2;
+    double mean = (10.0 * probe + 10.0 * request.to().slot()) / 2;
     assertThat(workers.get(probe).parameters().get(0)).isEqualTo(mean - 4);
     close();
   }
@@ -200,7 +200,7 @@ class PairwiseWorkerTest {
         }
         case 3 -> {
           if (!wire.isEmpty()) {
-            Flight f = wire.get(random.nextInt(wire.size()));
+            InFlight f = wire.get(random.nextInt(wire.size()));
             ((NeighbourShare) f.message()).values().retain();
             deliver(f);
           }
@@ -212,7 +212,7 @@ class PairwiseWorkerTest {
         }
       }
     }
-    // All questions that are open are asked again and answered.
+    // All open requests are repeated and answered.
     for (int i = 0; i < WORKERS; i++) {
       tell(i, new Event.TimerFired("answer", 0));
     }
@@ -223,7 +223,7 @@ class PairwiseWorkerTest {
     close();
   }
 
-  private static void discard(Flight f) {
+  private static void discard(InFlight f) {
     if (f.message() instanceof Update u) {
       u.discard();
     }

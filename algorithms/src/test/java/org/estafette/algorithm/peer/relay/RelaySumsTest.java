@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The sums that a worker passes on, at few neighbours and at many. */
+/** The sums that a worker relays, with few neighbours and with many. */
 class RelaySumsTest {
   private static final int LENGTH = 37;
 
@@ -30,7 +30,7 @@ class RelaySumsTest {
 
   @ParameterizedTest
   @CsvSource({"FLOAT64, 3", "FLOAT64, 25", "FLOAT32, 6", "FLOAT32, 7", "FLOAT32, 64"})
-  void shouldSumAllButTheReceiverInWhateverOrderTheyAreAsked(Precision precision, int degree) {
+  void shouldSumAllButTheReceiverInAnyOrder(Precision precision, int degree) {
     SplittableRandom random = new SplittableRandom(degree);
     List<PeerId> neighbours = neighbours(degree);
     RelaySums relays = new RelaySums();
