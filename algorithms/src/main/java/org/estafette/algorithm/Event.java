@@ -4,8 +4,8 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.Lease;
 
 /**
- * An input to a participant. {@code at} is in seconds since the run began: virtual time in the simulator,
- * monotonic time on a node.
+ * An input to a participant. {@code at} is in seconds since the run began: virtual time in the
+ * simulator, monotonic time on a node.
  */
 public sealed interface Event {
   /** Seconds since the run began. */

@@ -62,7 +62,8 @@ final class ErrorFeedback implements PushCodec {
 
   /** Upper limit of the bytes of a push of {@code length} elements. */
   static long mostBytes(PushCodec codec, long length, int flushEvery) {
-    long flushBytes = flushEvery == 0 ? 0 : CodecOps.bytes(8, length); return Math.max(codec.mostBytes(), flushBytes);
+    long flushBytes = flushEvery == 0 ? 0 : CodecOps.bytes(8, length);
+    return Math.max(codec.mostBytes(), flushBytes);
   }
 
   /** Switches to another codec and keeps the error. */

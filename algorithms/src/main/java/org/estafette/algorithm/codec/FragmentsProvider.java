@@ -38,8 +38,7 @@ public final class FragmentsProvider implements CodecProvider {
 
   @Override
   public MethodInfo methodInfo() {
-    return MethodInfo.of(
-            "fragments", "One model fragment per push, quantized.", COUNT, BITS)
+    return MethodInfo.of("fragments", "One model fragment per push, quantized.", COUNT, BITS)
         .only(StrategyKind.ASYNC, StrategyKind.SYNC);
   }
 
@@ -140,7 +139,8 @@ public final class FragmentsProvider implements CodecProvider {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "fragment=%d of %d with %d bits (expected a fragment index in range, and 1, 2, 4 or 8 bits)",
+              "fragment=%d of %d with %d bits (expected a fragment index in range, and 1, 2, 4 or 8"
+                  + " bits)",
               turn,
               count,
               bits));

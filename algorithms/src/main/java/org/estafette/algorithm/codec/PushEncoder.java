@@ -63,8 +63,7 @@ public final class PushEncoder implements PushPreparation {
   /**
    * An encoder for one worker; empty if the codec never encodes.
    *
-   * @throws IllegalArgumentException if an option is invalid, or the codec would make pushes
-   *     larger
+   * @throws IllegalArgumentException if an option is invalid, or the codec would make pushes larger
    */
   public static Optional<PushEncoder> of(CodecProvider provider, CodecProvider.Request request) {
     return of(provider, request, PersistentMemory.NONE);

@@ -5,7 +5,8 @@ public enum PushReturn {
   /** The server refused it. */
   REFUSED,
   /**
-   * The server or the worker went away before an answer came, and the push is not in the parameters from which its successor started.
+   * The server or the worker went away before an answer came, and the push is not in the parameters
+   * from which its successor started.
    */
   LOST,
   /** The server has answered a later push of the same worker and accepts no earlier ones. */

@@ -4,7 +4,8 @@ import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A push whose outcome has not been reported to its codec yet. Holds the encoded bytes or, after a restart, the decoded vector.
+ * A push whose outcome has not been reported to its codec yet. Holds the encoded bytes or, after a
+ * restart, the decoded vector.
  *
  * @param incarnation of the worker that sent it
  * @param epoch of the server that it was sent to

@@ -3,9 +3,9 @@ package org.estafette.algorithm.data;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Random label-preserving transformations of training images: a horizontal flip with
- * probability ½, and a shift by up to {@code shift} pixels in each direction with black padding
- * (torchvision's RandomCrop with that padding, and RandomHorizontalFlip).
+ * Random label-preserving transformations of training images: a horizontal flip with probability ½,
+ * and a shift by up to {@code shift} pixels in each direction with black padding (torchvision's
+ * RandomCrop with that padding, and RandomHorizontalFlip).
  *
  * @param flip whether images are flipped
  * @param shift maximum shift in pixels; 0 for none

@@ -43,11 +43,12 @@ public final class Cifar10 {
       if (part.bytes().length == 0 || part.bytes().length % RECORD != 0) {
         throw new IllegalArgumentException(
             String.format(
-                    Locale.ROOT,
-                    "%s: %d bytes (expected records of %d bytes: the file is truncated or not in CIFAR-10's binary format)",
-                    part.name(),
-                    part.bytes().length,
-                    RECORD));
+                Locale.ROOT,
+                "%s: %d bytes (expected records of %d bytes: the file is truncated or not in"
+                    + " CIFAR-10's binary format)",
+                part.name(),
+                part.bytes().length,
+                RECORD));
       }
       rows += part.bytes().length / RECORD;
     }

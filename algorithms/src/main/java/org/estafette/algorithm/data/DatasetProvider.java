@@ -32,8 +32,7 @@ public interface DatasetProvider extends MethodProvider {
     } catch (ClassCastException e) {
       throw refusal(className, "it does not implement " + DatasetProvider.class.getName(), e);
     } catch (NoSuchMethodException | IllegalAccessException | InstantiationException e) {
-      throw refusal(
-          className, "it is not a public class with a public no-argument constructor", e);
+      throw refusal(className, "it is not a public class with a public no-argument constructor", e);
     } catch (InvocationTargetException e) {
       throw refusal(className, "its constructor failed: " + e.getCause(), e);
     } catch (LinkageError e) {

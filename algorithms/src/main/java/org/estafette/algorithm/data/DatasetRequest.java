@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings with which a {@link DatasetProvider} opens a dataset.
  *
- * @param options the configuration's {@code data.options}, as text, with {@code
- *     data.path} as "path"
+ * @param options the configuration's {@code data.options}, as text, with {@code data.path} as
+ *     "path"
  * @param shards number of training shards
  * @param sequenceLength tokens of a sequence, for datasets of text
  * @param seed seeds all random choices

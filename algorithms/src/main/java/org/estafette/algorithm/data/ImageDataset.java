@@ -46,8 +46,8 @@ public final class ImageDataset implements Images {
    * @param classes number of classes
    * @param partitionSeed decides which shard gets which image
    * @param seed decides the order of the batches and the augmentation
-   * @throws IllegalArgumentException if a shard would be empty, the tables differ in image size or a
-   *     label is out of range
+   * @throws IllegalArgumentException if a shard would be empty, the tables differ in image size or
+   *     a label is out of range
    */
   public static ImageDataset of(
       ImageTable training,

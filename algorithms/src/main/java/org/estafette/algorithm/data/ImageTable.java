@@ -3,7 +3,8 @@ package org.estafette.algorithm.data;
 import java.util.Locale;
 
 /**
- * Images as bytes, 0 … 255, each with a class: a quarter of the memory that floats would take. The arrays are neither copied nor modified.
+ * Images as bytes, 0 … 255, each with a class: a quarter of the memory that floats would take. The
+ * arrays are neither copied nor modified.
  *
  * @param form size of each image
  * @param pixels the images in sequence, each laid out as {@link ImageForm} describes

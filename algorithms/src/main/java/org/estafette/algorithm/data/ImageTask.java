@@ -13,8 +13,8 @@ import org.estafette.algorithm.random.CounterRandom;
  * {@link #TILE}² random pixels whose mean is zero in every channel; an image repeats its class's
  * tile, at a random offset, with random contrast and added noise.
  *
- * <p>Because the offset is random, the mean image of every class is the same grey: a linear model cannot
- * separate the classes, while a convolution finds the texture wherever it is.
+ * <p>Because the offset is random, the mean image of every class is the same grey: a linear model
+ * cannot separate the classes, while a convolution finds the texture wherever it is.
  *
  * @param side rows and columns of an image
  * @param channels values per pixel
@@ -56,7 +56,8 @@ public record ImageTask(
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "rows=%d, validationRows=%d, noise=%s (expected at least %d rows, one per class, and noise >= 0)",
+              "rows=%d, validationRows=%d, noise=%s (expected at least %d rows, one per class, and"
+                  + " noise >= 0)",
               rows,
               validationRows,
               noise,

@@ -1,9 +1,9 @@
 package org.estafette.algorithm.data;
 
 /**
- * A dataset of images, as image models require. Batches are {@link Batch.Rows}
- * with the pixel values as features, laid out as {@link #form} says, so that models for plain rows can be trained on
- * images too.
+ * A dataset of images, as image models require. Batches are {@link Batch.Rows} with the pixel
+ * values as features, laid out as {@link #form} says, so that models for plain rows can be trained
+ * on images too.
  */
 public interface Images extends Dataset {
   /** Size of every image. */

@@ -7,12 +7,13 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Two classes that are linearly separable up to noise: features a are normal, the label is 1
- * with probability 1 / (1 + exp(−⟨w, a⟩)).
+ * Two classes that are linearly separable up to noise: features a are normal, the label is 1 with
+ * probability 1 / (1 + exp(−⟨w, a⟩)).
  *
- * <p>Rows belong to groups, which are the sources of the partition: group g has its own true weights w_g =
- * w + heterogeneity·u_g and its own feature mean heterogeneity·v_g, with w about {@code sharpness}
- * long and u_g, v_g about 1 long, all normal. With heterogeneity 0 all groups are identical.
+ * <p>Rows belong to groups, which are the sources of the partition: group g has its own true
+ * weights w_g = w + heterogeneity·u_g and its own feature mean heterogeneity·v_g, with w about
+ * {@code sharpness} long and u_g, v_g about 1 long, all normal. With heterogeneity 0 all groups are
+ * identical.
  *
  * @param width features of a row, D
  * @param groups groups of rows

@@ -68,7 +68,10 @@ public record MixtureTask(
     return new MixtureTask(512, 4, 8, 1, 0.5, 128_000, 10_000, Validation.TRAINING_ROWS, dataSeed);
   }
 
-  /** A smaller version of that task: 4,096 rows, one cluster per class, loss measured on all of them. */
+  /**
+   * A smaller version of that task: 4,096 rows, one cluster per class, loss measured on all of
+   * them.
+   */
   public static MixtureTask asyncLocalSgdSmall(long dataSeed) {
     return new MixtureTask(512, 4, 1, 1, 0.5, 4_096, 4_096, Validation.TRAINING_ROWS, dataSeed);
   }

@@ -1,7 +1,8 @@
 package org.estafette.algorithm.data;
 
 /**
- * Rows of features, each with a class and a source for non-iid partitions. The arrays are neither copied nor modified.
+ * Rows of features, each with a class and a source for non-iid partitions. The arrays are neither
+ * copied nor modified.
  *
  * @param width features of a row, D
  * @param features rows×D numbers, row-major

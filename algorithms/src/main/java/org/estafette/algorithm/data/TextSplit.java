@@ -4,13 +4,15 @@ import java.util.List;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Which text is kept for validation. No split depends on the seed, so runs with different seeds are evaluated on the same text, and no training window reaches into validation text.
+ * Which text is kept for validation. No split depends on the seed, so runs with different seeds are
+ * evaluated on the same text, and no training window reaches into validation text.
  */
 public enum TextSplit {
   /** {@link #BY_DOCUMENT} for {@value #MANY_DOCUMENTS} documents or more, else {@link #TAIL}. */
   AUTO,
   /**
-   * Whole documents, chosen by their {@linkplain Document#key keys}: adding or removing other documents does not move a document across the split.
+   * Whole documents, chosen by their {@linkplain Document#key keys}: adding or removing other
+   * documents does not move a document across the split.
    */
   BY_DOCUMENT,
   /**

@@ -6,7 +6,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Tokens outside the heap, for example in a mapped file: unsigned little-endian numbers, in one or more segments that are read as one sequence.
+ * Tokens outside the heap, for example in a mapped file: unsigned little-endian numbers, in one or
+ * more segments that are read as one sequence.
  */
 public final class TokenArray {
   private static final ValueLayout.OfShort SHORT =

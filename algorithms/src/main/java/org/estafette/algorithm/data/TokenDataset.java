@@ -89,7 +89,8 @@ public final class TokenDataset extends WindowDataset {
   }
 
   /**
-   * The first block of each piece: consecutive blocks of one source, about {@code wanted} tokens in total.
+   * The first block of each piece: consecutive blocks of one source, about {@code wanted} tokens in
+   * total.
    */
   private static int[] pieces(TokenCorpus corpus, long wanted) {
     int[] first = new int[corpus.blocks().length];
@@ -205,7 +206,8 @@ public final class TokenDataset extends WindowDataset {
               + largest
               + " (expected below "
               + tokenizer.vocabulary()
-              + ", the vocabulary size): set data.tokenizer to the tokenizer that produced the data");
+              + ", the vocabulary size): set data.tokenizer to the tokenizer that produced the"
+              + " data");
     }
   }
 

@@ -85,7 +85,8 @@ public final class UnicodeText {
   }
 
   /**
-   * Whether most non-ASCII sequences are valid UTF-8. A damaged text, or one that ends within a character, still counts as UTF-8.
+   * Whether most non-ASCII sequences are valid UTF-8. A damaged text, or one that ends within a
+   * character, still counts as UTF-8.
    */
   private static boolean isUtf8(byte[] content) {
     if (isAscii(content)) {

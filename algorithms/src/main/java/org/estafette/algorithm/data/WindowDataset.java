@@ -4,8 +4,9 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
 
 /**
- * Text whose batches are windows of T + 1 tokens. Training windows start at offsets drawn from (seed, shard, step, row); validation iterates over non-overlapping windows, in an order
- * that is shuffled once, so that the first few batches are a sample of the whole.
+ * Text whose batches are windows of T + 1 tokens. Training windows start at offsets drawn from
+ * (seed, shard, step, row); validation iterates over non-overlapping windows, in an order that is
+ * shuffled once, so that the first few batches are a sample of the whole.
  */
 abstract class WindowDataset implements Dataset {
   /** For partitioning, text is cut into about this many pieces per shard. */

@@ -109,10 +109,13 @@ public final class NormHistory {
         ? null
         : String.format(
             Locale.ROOT,
-            "norm=%.4g after %d steps (expected at most %.4g; the median of the last %d pushes is %.4g)",
+            "norm=%.4g after %d steps (expected at most %.4g; the median of the last %d pushes is"
+                + " %.4g)",
             norm,
             steps,
-            bound, window.size(), typical);
+            bound,
+            window.size(),
+            typical);
   }
 
   /** The norms, oldest first. */

@@ -157,7 +157,8 @@ public final class Outliers {
       seen.add(
           String.format(
               Locale.ROOT,
-              "cosine %.2f with the sum of the %d others, whose mean pairwise cosine is %.2f (expected above %.2f)",
+              "cosine %.2f with the sum of the %d others, whose mean pairwise cosine is %.2f"
+                  + " (expected above %.2f)",
               directions.cosine(),
               directions.others(),
               directions.agreement(),

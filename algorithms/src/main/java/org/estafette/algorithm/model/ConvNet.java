@@ -61,8 +61,6 @@ public final class ConvNet implements Model {
     this.accuracy = new AccuracyCounter(plan.images(), config.classes());
   }
 
-  
-
   @Override
   public Layout layout() {
     return layout;

@@ -35,11 +35,12 @@ public record ConvNetConfig(ImageForm form, List<Integer> channels, int groups, 
         || channels.stream().anyMatch(c -> c < 1 || c % all != 0)) {
       throw new IllegalArgumentException(
           String.format(
-                  Locale.ROOT,
-                  "channels=%s, groups=%d, classes=%d (expected channels that are multiples of groups, groups >= 1, classes >= 2)",
-                  channels,
-                  groups,
-                  classes));
+              Locale.ROOT,
+              "channels=%s, groups=%d, classes=%d (expected channels that are multiples of groups,"
+                  + " groups >= 1, classes >= 2)",
+              channels,
+              groups,
+              classes));
     }
     int poolings = channels.size() - 1;
     if (Math.min(form.height(), form.width()) >> poolings < 1) {

@@ -56,8 +56,6 @@ public final class Gpt extends Decoder<GptTensors> {
     return limits;
   }
 
-  
-
   /**
    * GPT-2's initialization: normal with standard deviation 0.02, or 0.02/√(2L) for projections into
    * the residual stream; biases 0, layer norms 1.

@@ -53,8 +53,6 @@ public record GptConfig(
     this(vocabulary, context, layers, heads, width, 4 * width, tied);
   }
 
-  
-
   /** Elements of a head's query. */
   public int headWidth() {
     return width / heads;

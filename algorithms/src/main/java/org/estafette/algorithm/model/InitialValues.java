@@ -23,7 +23,8 @@ public final class InitialValues {
   public static void normal(
       Float32Vector parameters, Layout layout, String name, double deviation, long seed) {
     TensorSpec spec = layout.get(name);
-    // Keyed by the tensor's index in the layout, so that its values do not depend on other tensors' sizes.
+    // Keyed by the tensor's index in the layout, so that its values do not depend on other tensors'
+    // sizes.
     InitialValues random = new InitialValues(seed, layout.tensors().indexOf(spec));
     Float32Vector view = parameters.view(spec);
     for (long i = 0; i < view.length(); i++) {

@@ -56,8 +56,6 @@ public final class Mlp implements Model {
     this.accuracy = new AccuracyCounter(batch, widths[widths.length - 1]);
   }
 
-  
-
   @Override
   public Layout layout() {
     return layout;

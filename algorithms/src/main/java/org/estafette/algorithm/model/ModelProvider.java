@@ -37,7 +37,9 @@ public interface ModelProvider extends MethodProvider {
   }
 
   /**
-   * Like {@link #transformersConfig(int, OptionValues)}, for a model whose shape depends on the data, for example on the vocabulary size of the dataset's {@linkplain Dataset#tokenizer() tokenizer}.
+   * Like {@link #transformersConfig(int, OptionValues)}, for a model whose shape depends on the
+   * data, for example on the vocabulary size of the dataset's {@linkplain Dataset#tokenizer()
+   * tokenizer}.
    */
   default Map<String, Object> transformersConfig(Request request) {
     return transformersConfig(request.context(), request.values());
@@ -62,7 +64,6 @@ public interface ModelProvider extends MethodProvider {
       OptionValues values,
       Map<String, String> options,
       TextLimits limits) {
-    
 
     /** The value of an option that the model declares. */
     public <T> T get(Option<T> option) {
@@ -79,8 +80,8 @@ public interface ModelProvider extends MethodProvider {
         return rows.width();
       }
       throw new IllegalArgumentException(
-          "it needs rows of features, but estafette.data.kind provides text; choose model.kind = gpt"
-              + " or data.kind = mixture");
+          "it needs rows of features, but estafette.data.kind provides text; choose model.kind ="
+              + " gpt or data.kind = mixture");
     }
   }
 }

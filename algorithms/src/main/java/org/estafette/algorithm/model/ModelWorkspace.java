@@ -59,9 +59,7 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
   public void workIn(DeviceVector memory) {
     if (buffers != null || closed) {
       String state =
-          closed
-              ? "is closed"
-              : own == null ? "already has memory" : "has allocated its own";
+          closed ? "is closed" : own == null ? "already has memory" : "has allocated its own";
       throw new IllegalStateException(
           String.format(
               Locale.ROOT,

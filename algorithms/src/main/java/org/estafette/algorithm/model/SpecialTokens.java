@@ -8,7 +8,8 @@ public final class SpecialTokens {
   private SpecialTokens() {}
 
   /**
-   * Writes their ids if the model has a tokenizer that transformers can read; the byte tokenizer is not one.
+   * Writes their ids if the model has a tokenizer that transformers can read; the byte tokenizer is
+   * not one.
    */
   public static void put(Map<String, Object> config, Tokenizer tokenizer) {
     if (tokenizer.files().isEmpty()) {

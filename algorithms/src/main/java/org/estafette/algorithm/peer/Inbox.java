@@ -312,8 +312,7 @@ final class Inbox {
           deliver(e, w, effects);
           any |= now;
         } else {
-          drop(
-              e, i, Refusal.ROUND_OVER, "round=" + w.header().version() + " was skipped", effects);
+          drop(e, i, Refusal.ROUND_OVER, "round=" + w.header().version() + " was skipped", effects);
         }
       }
       fresh += any ? 1 : 0;

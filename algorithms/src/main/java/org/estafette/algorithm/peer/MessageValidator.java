@@ -92,13 +92,18 @@ final class MessageValidator {
         ? null
         : new Outcome.Refused(
             Refusal.NOT_FINITE,
-            "the message of round " + h.round() + " of " + h.sender() + " contains NaN or infinity");
+            "the message of round "
+                + h.round()
+                + " of "
+                + h.sender()
+                + " contains NaN or infinity");
   }
 
   /** Checks epoch, edge, incarnation and round; null if the message may be queued. */
   Outcome.@Nullable Refused checkPosition(Header h, ExchangeTag p) {
     if (h.epoch() < inbox.epoch()) {
-      return new Outcome.Refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + inbox.epoch() + ")");
+      return new Outcome.Refused(
+          Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + inbox.epoch() + ")");
     }
     IncomingEdge e = inbox.known(h.sender());
     if (h.epoch() == inbox.epoch() && !hasEdge(e, h, p)) {
@@ -163,7 +168,12 @@ final class MessageValidator {
   private static Outcome.Refused duplicate(Header h) {
     return new Outcome.Refused(
         Refusal.DUPLICATE,
-        "round=" + h.version() + " of epoch " + h.epoch() + " was already received from " + h.sender());
+        "round="
+            + h.version()
+            + " of epoch "
+            + h.epoch()
+            + " was already received from "
+            + h.sender());
   }
 
   private Outcome.Refused late(Header h) {
@@ -175,6 +185,4 @@ final class MessageValidator {
             + IncomingEdge.roundOf(inbox.need())
             + ")");
   }
-
-  
 }

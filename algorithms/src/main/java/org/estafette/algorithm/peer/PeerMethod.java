@@ -58,8 +58,9 @@ public interface PeerMethod extends AutoCloseable {
   default void begin(FlatVector x) {}
 
   /**
-   * Whether the worker and that neighbour exchange messages in the next exchange. Called before each exchange; both ends must return the same. True for all neighbours in the first exchange of a
-   * round; a method that averages several times per round may stop with some neighbours earlier
+   * Whether the worker and that neighbour exchange messages in the next exchange. Called before
+   * each exchange; both ends must return the same. True for all neighbours in the first exchange of
+   * a round; a method that averages several times per round may stop with some neighbours earlier
    * than with others.
    */
   default boolean exchangesWith(PeerId neighbour) {

@@ -119,8 +119,7 @@ public final class PeerWorker implements Peer {
       case Event.TimerFired e -> timer(e.timer(), effects);
       case Event.RoundDropped e -> {}
       case Event.Rejected e ->
-          effects.decided(
-              new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
+          effects.decided(new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
     }
   }
 
@@ -266,8 +265,7 @@ public final class PeerWorker implements Peer {
     if (refusal == null && !tag.isAnswer()) {
       refusal =
           context.phase == Phase.DONE
-              ? new Outcome.Refused(
-                  Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done")
+              ? new Outcome.Refused(Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done")
               : validator.checkPosition(h, tag);
     }
     if (refusal == null) {

@@ -4,9 +4,9 @@ import org.estafette.memory.FlatVector;
 
 /**
  * Combines several pseudo-gradients into one. Their order does not matter, except for rounding. A
- * user's own rule implements this, is public, has a public no-argument constructor, and is
- * named as {@code estafette.outer.aggregation.rule}; it is used by one thread at a time, and should
- * allocate nothing after its first use.
+ * user's own rule implements this, is public, has a public no-argument constructor, and is named as
+ * {@code estafette.outer.aggregation.rule}; it is used by one thread at a time, and should allocate
+ * nothing after its first use.
  */
 public interface Aggregation {
   /**

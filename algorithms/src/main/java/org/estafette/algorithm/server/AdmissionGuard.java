@@ -62,7 +62,8 @@ final class AdmissionGuard {
       return origin;
     }
     if (h.epoch() != epoch) {
-      return new Outcome.Refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + epoch + ")");
+      return new Outcome.Refused(
+          Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + epoch + ")");
     }
     if (member == null || member.incarnation != h.incarnation()) {
       return new Outcome.Refused(
@@ -127,7 +128,8 @@ final class AdmissionGuard {
     }
     if (badValues == null && member.quarantinedRound) {
       return new Outcome.Refused(
-          Refusal.QUARANTINED, "the round was assigned during quarantine (the next one counts again)");
+          Refusal.QUARANTINED,
+          "the round was assigned during quarantine (the next one counts again)");
     }
     return badValues;
   }
@@ -252,8 +254,7 @@ final class AdmissionGuard {
 
   /** The outcome for a worker that reported NaN or infinity itself. */
   static Outcome.Refused diverged(Header h) {
-    return new Outcome.Refused(Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
+    return new Outcome.Refused(
+        Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
   }
-
-  
 }

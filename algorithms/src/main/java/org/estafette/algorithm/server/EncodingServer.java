@@ -166,7 +166,9 @@ public final class EncodingServer extends ForwardingServer {
     }
   }
 
-  /** Includes each worker's last parameters, so that a resumed server encodes the same differences. */
+  /**
+   * Includes each worker's last parameters, so that a resumed server encodes the same differences.
+   */
   @Override
   public ServerState exactState() {
     ServerState state = super.exactState();

@@ -262,7 +262,10 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
    */
   private void diverged(Event.RoundTrained e, Effects effects) {
     String detail = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
-    if (provisional != null) { provisional = null; effects.giveUp("the previous round produced NaN or infinity"); }
+    if (provisional != null) {
+      provisional = null;
+      effects.giveUp("the previous round produced NaN or infinity");
+    }
     e.delta().close();
     dropUnanswered();
     divergedRound = e.round();
@@ -304,8 +307,6 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     current = null;
     pull(effects);
   }
-
-  
 
   private void dropUnanswered() {
     if (unanswered != null) {

@@ -5,7 +5,9 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** Treats each UTF-8 byte as a token. The zero byte, which does not occur in text, ends a document. */
+/**
+ * Treats each UTF-8 byte as a token. The zero byte, which does not occur in text, ends a document.
+ */
 public final class ByteTokenizer implements Tokenizer {
   /** Number of tokens. */
   public static final int VOCABULARY = 256;

@@ -3,7 +3,8 @@ package org.estafette.algorithm.tokenizer;
 import java.util.Arrays;
 
 /**
- * Decodes tokens incrementally, as a model generates them. A character that spans several tokens is emitted with the last of them.
+ * Decodes tokens incrementally, as a model generates them. A character that spans several tokens is
+ * emitted with the last of them.
  */
 public final class TokenStream {
   /** Preceding tokens that can affect how a token is decoded, such as its leading space. */

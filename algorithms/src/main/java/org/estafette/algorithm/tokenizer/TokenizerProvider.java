@@ -13,7 +13,8 @@ public interface TokenizerProvider extends MethodProvider {
    * The tokenizer.
    *
    * @param files contents by name, as {@link Tokenizer#files} gives them
-   * @throws IllegalArgumentException if they contain no valid tokenizer; the message should say why, and what to do
+   * @throws IllegalArgumentException if they contain no valid tokenizer; the message should say
+   *     why, and what to do
    */
   Tokenizer open(Map<String, byte[]> files);
 }

@@ -10,7 +10,8 @@ import org.estafette.memory.Elementwise;
 import org.estafette.memory.FlatVector;
 
 /**
- * Entropy-SGD (Chaudhari et al., arXiv 1611.01838) seeks flat minima: each step moves towards the mean of a noisy walk that a quadratic penalty (the spring) pulls back to its start.
+ * Entropy-SGD (Chaudhari et al., arXiv 1611.01838) seeks flat minima: each step moves towards the
+ * mean of a noisy walk that a quadratic penalty (the spring) pulls back to its start.
  *
  * <pre>
  * x' = μ = x;  L times:  x' ← x' − rate(∇f(x') − γ(x − x')) + √rate·noise·ξ;  μ ← (1 − α)μ + αx'

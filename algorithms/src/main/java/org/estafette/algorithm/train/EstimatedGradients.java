@@ -24,7 +24,9 @@ public record EstimatedGradients(InnerOptimizer optimizer, PortableOptimizer sou
   public EstimatedGradients {
     if (optimizer.choosesGradients()) {
       throw new IllegalArgumentException(
-          optimizer + " with estimated gradients (expected an optimizer that uses one gradient per step)");
+          optimizer
+              + " with estimated gradients (expected an optimizer that uses one gradient per"
+              + " step)");
     }
   }
 

@@ -6,8 +6,8 @@ import org.estafette.algorithm.method.OptionValues;
 
 /**
  * Where gradients come from; {@code estafette.inner.gradient.source} gives its name or its class.
- * Inner optimizers can use any source unless they {@linkplain InnerOptimizer#choosesGradients choose
- * gradients of their own}.
+ * Inner optimizers can use any source unless they {@linkplain InnerOptimizer#choosesGradients
+ * choose gradients of their own}.
  */
 public interface GradientSource extends MethodProvider {
   /**

@@ -12,7 +12,10 @@ final class InnerOptimizers {
           "Whether all workers act alike, for one more exchange per round; only \"sync\". savic:"
               + " the same scaling; newton: steps for the mean gradient, as in GIANT.");
 
-  /** Root mean square of the perturbation in finite differences of gradients: small enough for the curvature, large enough for float32. */
+  /**
+   * Root mean square of the perturbation in finite differences of gradients: small enough for the
+   * curvature, large enough for float32.
+   */
   static final double DIFFERENCE = 1e-3;
 
   private InnerOptimizers() {}

@@ -266,7 +266,8 @@ public record LocalNewton(
         throw new IllegalArgumentException(
             String.format(
                 Locale.ROOT,
-                "line search over %d step lengths with %d parameters (expected at least one parameter per step length)",
+                "line search over %d step lengths with %d parameters (expected at least one"
+                    + " parameter per step length)",
                 grid.length,
                 length));
       }

@@ -68,7 +68,8 @@ public interface LocalTrainer extends AutoCloseable {
   void rebase();
 
   /**
-   * Evaluates the given parameters on validation data without affecting the round. Null if this trainer has no validation data.
+   * Evaluates the given parameters on validation data without affecting the round. Null if this
+   * trainer has no validation data.
    */
   default @Nullable Score evaluate(FlatVector parameters) {
     return null;

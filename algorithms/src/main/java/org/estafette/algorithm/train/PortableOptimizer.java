@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An inner optimizer that is written once, for float32 on every device and for float64. It computes
- * on the host: in place on the CPU, and on copies with a GPU, which is slower than optimizers that have their own kernels.
+ * on the host: in place on the CPU, and on copies with a GPU, which is slower than optimizers that
+ * have their own kernels.
  */
 public interface PortableOptimizer extends InnerOptimizer {
   /** Vectors, as long as the parameters, that steps need besides the moments. Not saved. */

@@ -62,8 +62,6 @@ public record Savic(
     double of(int shard, long batch, long index);
   }
 
-  
-
   private static final long KEY = CounterRandom.key("savic");
   private static final Signs RANDOM =
       (shard, batch, index) ->
@@ -112,7 +110,9 @@ public record Savic(
           for (int i = 0; i < count; i++) {
             diagonal[i] =
                 squares
-                    ? Math.sqrt(decay * diagonal[i] * diagonal[i] + (1 - decay) * statistic[i] * statistic[i])
+                    ? Math.sqrt(
+                        decay * diagonal[i] * diagonal[i]
+                            + (1 - decay) * statistic[i] * statistic[i])
                     : decay * diagonal[i] + (1 - decay) * statistic[i];
           }
         },
@@ -192,7 +192,9 @@ public record Savic(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {
               values[0][i] =
-                  signs.of(shard, batch, from + i) * (values[1][i] - values[0][i]) / InnerOptimizers.DIFFERENCE;
+                  signs.of(shard, batch, from + i)
+                      * (values[1][i] - values[0][i])
+                      / InnerOptimizers.DIFFERENCE;
             }
           },
           1,

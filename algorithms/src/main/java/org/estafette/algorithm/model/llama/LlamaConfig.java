@@ -168,7 +168,8 @@ public record LlamaConfig(
 
   /**
    * The content of {@code config.json} for {@code LlamaForCausalLM} of Python's transformers, for a
-   * new model: without sliding windows, query norms or RoPE scaling, which other model classes have.
+   * new model: without sliding windows, query norms or RoPE scaling, which other model classes
+   * have.
    *
    * @param positions maximum tokens per text
    */

@@ -60,7 +60,8 @@ public record Rotary(double base, Stretch stretch) {
 
   /**
    * For each position the cosines of a head's first half, then the sines. Frequencies and angles
-   * are rounded to float32 as by Python's transformers, because pretrained models were trained with these values.
+   * are rounded to float32 as by Python's transformers, because pretrained models were trained with
+   * these values.
    */
   float[] angles(int positions, int headWidth) {
     int half = headWidth / 2;

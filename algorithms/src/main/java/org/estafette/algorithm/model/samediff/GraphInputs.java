@@ -46,8 +46,8 @@ final class GraphInputs {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "placeholder %s: %s of shape %s (expected the number of classes as the last dimension, or"
-                  + " an integer type)",
+              "placeholder %s: %s of shape %s (expected the number of classes as the last"
+                  + " dimension, or an integer type)",
               targets,
               targetType,
               Arrays.toString(targetShape)));

@@ -23,8 +23,8 @@ import org.estafette.memory.Precision;
 /**
  * Consensus control (Kong et al., 2021): after the local steps the exchange is repeated until the
  * workers are close enough. The mean model is not observable, so each worker uses the distance to
- * the neighbours whose messages arrived; the target is {@code fraction} times the running mean of its
- * pseudo-gradients' norm (η times that of its gradients).
+ * the neighbours whose messages arrived; the target is {@code fraction} times the running mean of
+ * its pseudo-gradients' norm (η times that of its gradients).
  *
  * <p>A message's mass encodes whether its sender wants another exchange: 2 yes, 1 no. Both ends of
  * an edge know both answers, and so both know whether the edge is open in the next exchange: as

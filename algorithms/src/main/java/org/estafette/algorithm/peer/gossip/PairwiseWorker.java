@@ -172,8 +172,7 @@ public final class PairwiseWorker implements Peer {
       case Event.TimerFired e -> timer(e.timer(), effects);
       case Event.RoundDropped e -> {}
       case Event.Rejected e ->
-          effects.decided(
-              new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
+          effects.decided(new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
     }
   }
 

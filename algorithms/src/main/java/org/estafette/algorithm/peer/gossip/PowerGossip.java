@@ -24,8 +24,9 @@ import org.estafette.memory.TensorSpec;
  * ends, matrix by matrix, by power iterations of rank r that are warm-started from one another. In
  * an iteration of odd count both ends orthonormalise q and send X·q, and p = X_hi·q − X_lo·q; in
  * one of even count p and Xᵀ·p. Then X_hi ← X_hi − W_ij·p·qᵀ and X_lo ← X_lo + W_ij·p·qᵀ, all edges
- * from the same X. Other tensors are averaged directly in the first exchange of a round. The first round does not change the matrices, because all workers start from the same parameters. Its exchanges take place anyway, because a
- * joining worker's first round is not the others' first.
+ * from the same X. Other tensors are averaged directly in the first exchange of a round. The first
+ * round does not change the matrices, because all workers start from the same parameters. Its
+ * exchanges take place anyway, because a joining worker's first round is not the others' first.
  *
  * <p>A message holds r·m or r·c numbers per matrix, then the other parameters, at the front of the
  * vector; its mass is 1 + the iterations that its sender has done on this edge. If the two counts
