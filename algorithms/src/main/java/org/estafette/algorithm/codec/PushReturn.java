@@ -6,7 +6,7 @@ public enum PushReturn {
   REFUSED,
   /**
    * The server or the worker went away before an answer came, and the push is not in the parameters
-   * that the next one began with.
+   * from which its successor started.
    */
   LOST,
   /** The server has answered a later push of the same worker and accepts no earlier ones. */

@@ -3,18 +3,18 @@ package org.estafette.algorithm.data;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
- * Random changes of training images that leave their class as it is: a horizontal flip with
- * probability ½, and a shift by up to {@code shift} pixels in each direction with black padding
- * (torchvision's RandomCrop with that padding, and RandomHorizontalFlip).
+ * Random label-preserving transformations of training images: a horizontal flip with probability ½,
+ * and a shift by up to {@code shift} pixels in each direction with black padding (torchvision's
+ * RandomCrop with that padding, and RandomHorizontalFlip).
  *
  * @param flip whether images are flipped
  * @param shift maximum shift in pixels; 0 for none
  */
 public record Augmentation(boolean flip, int shift) {
-  /** Images as they are. */
+  /** No augmentation. */
   public static final Augmentation NONE = new Augmentation(false, 0);
 
-  /** What CIFAR-10 is commonly trained with. */
+  /** The standard augmentation for CIFAR-10. */
   public static final Augmentation FLIP_AND_CROP = new Augmentation(true, 4);
 
   /**

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The binary form of CIFAR-10 (Krizhevsky 2009): records of a label byte and 32×32 pixels of red,
+ * The binary format of CIFAR-10 (Krizhevsky 2009): records of a label byte and 32×32 pixels of red,
  * then green, then blue.
  */
 public final class Cifar10 {
@@ -43,13 +43,12 @@ public final class Cifar10 {
       if (part.bytes().length == 0 || part.bytes().length % RECORD != 0) {
         throw new IllegalArgumentException(
             String.format(
-                    Locale.ROOT,
-                    "%s: %d bytes (expected records of %d bytes: this is not a CIFAR-10 file of the"
-                        + " binary",
-                    part.name(),
-                    part.bytes().length,
-                    RECORD)
-                + " version, or it is truncated)");
+                Locale.ROOT,
+                "%s: %d bytes (expected records of %d bytes: the file is truncated or not in"
+                    + " CIFAR-10's binary format)",
+                part.name(),
+                part.bytes().length,
+                RECORD));
       }
       rows += part.bytes().length / RECORD;
     }

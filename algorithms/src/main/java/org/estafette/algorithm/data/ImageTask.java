@@ -11,10 +11,10 @@ import org.estafette.algorithm.random.CounterRandom;
 /**
  * Synthetic images, which need no download: each class is a texture. Each class has a tile of
  * {@link #TILE}² random pixels whose mean is zero in every channel; an image repeats its class's
- * tile, beginning at a random place, with a random contrast, under noise.
+ * tile, at a random offset, with random contrast and added noise.
  *
- * <p>As the place is random, the mean image of every class is the same grey: a linear model cannot
- * separate the classes, while a convolution finds the texture wherever it is.
+ * <p>Because the offset is random, the mean image of every class is the same grey: a linear model
+ * cannot separate the classes, while a convolution finds the texture wherever it is.
  *
  * @param side rows and columns of an image
  * @param channels values per pixel
@@ -56,7 +56,8 @@ public record ImageTask(
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "rows=%d, validationRows=%d, noise=%s (expected at least %d, the classes, and >= 0)",
+              "rows=%d, validationRows=%d, noise=%s (expected at least %d rows, one per class, and"
+                  + " noise >= 0)",
               rows,
               validationRows,
               noise,
@@ -85,7 +86,7 @@ public record ImageTask(
         seed);
   }
 
-  /** Class after class, row, column, channel. */
+  /** The tiles in (class, row, column, channel) order. */
   private float[] tiles() {
     int area = TILE * TILE;
     float[] tiles = new float[classes * area * channels];

@@ -89,8 +89,8 @@ public final class TokenDataset extends WindowDataset {
   }
 
   /**
-   * The first block of each piece: consecutive blocks of one source, together about as long as
-   * wanted.
+   * The first block of each piece: consecutive blocks of one source, about {@code wanted} tokens in
+   * total.
    */
   private static int[] pieces(TokenCorpus corpus, long wanted) {
     int[] first = new int[corpus.blocks().length];
@@ -154,7 +154,7 @@ public final class TokenDataset extends WindowDataset {
     return corpus.validation().length();
   }
 
-  /** A window may reach over the end of a piece into the next one. */
+  /** A window may span consecutive pieces. */
   @Override
   void copyTraining(int shard, long start, Batch.Tokens into, int row) {
     int to = row * into.length();
@@ -175,7 +175,7 @@ public final class TokenDataset extends WindowDataset {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%,d training tokens in %d shards, %,d validation tokens, %.2f bytes a token (%s)",
+        "%,d training tokens in %d shards, %,d validation tokens, %.2f bytes per token (%s)",
         Arrays.stream(shards).mapToLong(Shard::length).sum(),
         shards.length,
         corpus.validation().length(),
@@ -202,12 +202,12 @@ public final class TokenDataset extends WindowDataset {
     }
     if (largest >= tokenizer.vocabulary()) {
       throw new IllegalArgumentException(
-          "the data has the token "
+          "the data contains token "
               + largest
               + " (expected below "
               + tokenizer.vocabulary()
-              + ", the size of the vocabulary): data.tokenizer has to name the tokenizer that made"
-              + " it");
+              + ", the vocabulary size): set data.tokenizer to the tokenizer that produced the"
+              + " data");
     }
   }
 

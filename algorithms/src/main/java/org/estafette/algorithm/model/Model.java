@@ -26,7 +26,7 @@ public interface Model extends AutoCloseable {
    */
   double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient);
 
-  /** Whether there is a {@link #forwardGradient}. */
+  /** Whether the model supports {@link #forwardGradient}. */
   default boolean learnsForward() {
     return false;
   }
@@ -36,11 +36,11 @@ public interface Model extends AutoCloseable {
    * fixed random projection of the labels, so that there is no backward pass.
    *
    * @param gradient overwritten
-   * @throws UnsupportedOperationException if the model does not {@link #learnsForward}
+   * @throws UnsupportedOperationException unless {@link #learnsForward} is true
    */
   default double forwardGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
     throw new UnsupportedOperationException(
-        getClass().getName() + " learns by backpropagation only");
+        getClass().getName() + " supports only backpropagation");
   }
 
   /** Mean loss over the batch, in nats, without a gradient. */

@@ -59,14 +59,12 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
   public void workIn(DeviceVector memory) {
     if (buffers != null || closed) {
       String state =
-          closed
-              ? "is closed"
-              : own == null ? "was given some before" : "works in memory of its own";
+          closed ? "is closed" : own == null ? "already has memory" : "has allocated its own";
       throw new IllegalStateException(
           String.format(
               Locale.ROOT,
               "%s: memory was given to a model that %s (expected once, before its first loss;"
-                  + " make a model for each trainer)",
+                  + " create one model per trainer)",
               purpose,
               state));
     }
@@ -102,10 +100,10 @@ public final class ModelWorkspace<A> implements ModelMemory, AutoCloseable {
     }
     DeviceArena arena = device.allocate(purpose, elements);
     try {
-      A made = slicer.apply(arena.all());
+      A created = slicer.apply(arena.all());
       own = arena;
-      buffers = made;
-      return made;
+      buffers = created;
+      return created;
     } catch (RuntimeException | Error e) {
       arena.close();
       throw e;

@@ -91,7 +91,7 @@ public final class PeerWorker implements Peer {
   }
 
   /**
-   * A worker that joins a running training and first asks another one for parameters.
+   * A worker that joins an active run and first asks another one for parameters.
    *
    * @param x vector of the model's length and precision; its content is used only if nobody answers
    */
@@ -119,8 +119,7 @@ public final class PeerWorker implements Peer {
       case Event.TimerFired e -> timer(e.timer(), effects);
       case Event.RoundDropped e -> {}
       case Event.Rejected e ->
-          effects.decided(
-              new Decision.Refused(e.header(), e.reason(), "the mailbox did not take it"));
+          effects.decided(new Decision.Refused(e.header(), e.reason(), "refused by the mailbox"));
     }
   }
 
@@ -253,7 +252,7 @@ public final class PeerWorker implements Peer {
         refused(
             other.header(),
             Refusal.WRONG_SHAPE,
-            other.getClass().getSimpleName() + " (expected a message of a neighbour)",
+            other.getClass().getSimpleName() + " (expected a message from a neighbour)",
             effects);
         other.discard();
       }
@@ -266,8 +265,7 @@ public final class PeerWorker implements Peer {
     if (refusal == null && !tag.isAnswer()) {
       refusal =
           context.phase == Phase.DONE
-              ? MessageValidator.refused(
-                  Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done")
+              ? new Outcome.Refused(Refusal.RUN_OVER, "all " + plan.rounds() + " rounds are done")
               : validator.checkPosition(h, tag);
     }
     if (refusal == null) {

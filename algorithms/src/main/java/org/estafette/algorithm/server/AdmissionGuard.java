@@ -43,10 +43,10 @@ final class AdmissionGuard {
   /** Refuses messages of another run or of an outdated incarnation. */
   Outcome.@Nullable Refused checkOrigin(Header h, KnownWorkers.@Nullable Member member) {
     if (h.run() != run) {
-      return refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
+      return new Outcome.Refused(Refusal.WRONG_RUN, "run=" + h.run() + " (expected " + run + ")");
     }
     if (member != null && h.incarnation() < member.incarnation) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.OLD_INCARNATION,
           "incarnation=" + h.incarnation() + " (expected >= " + member.incarnation + ")");
     }
@@ -62,31 +62,32 @@ final class AdmissionGuard {
       return origin;
     }
     if (h.epoch() != epoch) {
-      return refused(Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + epoch + ")");
+      return new Outcome.Refused(
+          Refusal.OLD_EPOCH, "epoch=" + h.epoch() + " (expected " + epoch + ")");
     }
     if (member == null || member.incarnation != h.incarnation()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.UNKNOWN_WORKER,
           h.sender() + " incarnation=" + h.incarnation() + " has not pulled");
     }
     if (h.sequence() <= member.lastSequence) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.DUPLICATE,
           "sequence=" + h.sequence() + " (expected > " + member.lastSequence + ")");
     }
     if (!member.live()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.UNKNOWN_WORKER,
           h.sender() + " has left: the steps of round " + h.round() + " went back to the budget");
     }
     if (h.version() > version || h.version() < 0) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.UNKNOWN_VERSION,
           "base version=" + h.version() + " (expected 0 … " + version + ")");
     }
     FlatVector delta = push.delta().vector();
     if (delta.length() != parameters.length() || delta.precision() != parameters.precision()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           delta.precision()
               + "["
@@ -98,7 +99,7 @@ final class AdmissionGuard {
               + "])");
     }
     if (!(push.report().steps() >= 1) || !(push.report().seconds() >= 0)) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           "report steps="
               + push.report().steps()
@@ -107,7 +108,7 @@ final class AdmissionGuard {
               + " (expected steps >= 1, seconds >= 0)");
     }
     if (member.busySteps > 0 && push.report().steps() > member.busySteps) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           "report steps="
               + push.report().steps()
@@ -116,18 +117,19 @@ final class AdmissionGuard {
               + " that were assigned)");
     }
     Outcome.Refused badValues = checkValues(push);
-    if (badValues == null && member.standing.quarantined()) {
-      return refused(
+    if (badValues == null && member.guardStatus.quarantined()) {
+      return new Outcome.Refused(
           Refusal.QUARANTINED,
           "good pushes="
-              + (member.standing.good() + 1)
+              + (member.guardStatus.good() + 1)
               + " (released after "
               + plan.probation()
               + " in a row)");
     }
     if (badValues == null && member.quarantinedRound) {
-      return refused(
-          Refusal.QUARANTINED, "its round was given out in quarantine (the next one counts again)");
+      return new Outcome.Refused(
+          Refusal.QUARANTINED,
+          "the round was assigned during quarantine (the next one counts again)");
     }
     return badValues;
   }
@@ -138,13 +140,13 @@ final class AdmissionGuard {
     double squared = delta.squaredNorm();
     // The squares may overflow float64 even if the elements are finite.
     if (!Double.isFinite(squared) && !delta.isFinite()) {
-      return refused(
+      return new Outcome.Refused(
           Refusal.NOT_FINITE,
-          "the pseudo-gradient of round " + push.header().round() + " holds NaN or infinity");
+          "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
     }
     norm = Math.sqrt(squared);
     String tooLarge = history.tooLarge(norm, push.report().steps(), parameters);
-    return tooLarge == null ? null : refused(Refusal.NORM_TOO_LARGE, tooLarge);
+    return tooLarge == null ? null : new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
   }
 
   /**
@@ -157,7 +159,7 @@ final class AdmissionGuard {
     double typical = history.typical(steps);
     double factor = plan.clip().factor(norm, typical);
     history.accepted(norm, steps);
-    member.standing.accepted();
+    member.guardStatus.accepted();
     if (outliers != null) {
       Outliers.Finding found =
           outliers.accepted(member.id.slot(), push.delta().vector(), norm / typical);
@@ -185,10 +187,10 @@ final class AdmissionGuard {
     if (member == null) {
       return Release.UNKNOWN_WORKER;
     }
-    if (!member.standing.quarantined()) {
+    if (!member.guardStatus.quarantined()) {
       return Release.NOT_IN_QUARANTINE;
     }
-    member.standing.release();
+    member.guardStatus.release();
     effects.decided(new Decision.Released(worker, 0, by));
     return Release.DONE;
   }
@@ -199,22 +201,22 @@ final class AdmissionGuard {
     if (member == null) {
       return;
     }
-    Standing standing = member.standing;
+    Standing status = member.guardStatus;
     if (why.reason() == Refusal.QUARANTINED) {
       // A worker released by an operator may still push a round assigned in quarantine.
-      if (standing.quarantined() && standing.good(plan)) {
+      if (status.quarantined() && status.good(plan)) {
         effects.decided(new Decision.Released(member.id, plan.probation(), ""));
       }
     } else if (why.reason().badContent()) {
-      if (why.reason() == Refusal.NORM_TOO_LARGE && !standing.quarantined()) {
+      if (why.reason() == Refusal.NORM_TOO_LARGE && !status.quarantined()) {
         history.refused();
       }
-      if (standing.bad(plan) && mayQuarantineOneMore()) {
-        standing.quarantine();
+      if (status.bad(plan) && mayQuarantineOneMore()) {
+        status.quarantine();
         left(member);
         effects.decided(
             new Decision.Quarantined(
-                member.id, standing.bad(plan.within()), why.reason(), why.detail()));
+                member.id, status.bad(plan.within()), why.reason(), why.detail()));
       }
     }
   }
@@ -225,15 +227,15 @@ final class AdmissionGuard {
     int quarantined = 1;
     for (KnownWorkers.Member m : knownWorkers.all()) {
       live += m.live() ? 1 : 0;
-      quarantined += m.live() && m.standing.quarantined() ? 1 : 0;
+      quarantined += m.live() && m.guardStatus.quarantined() ? 1 : 0;
     }
     return 2 * quarantined < live;
   }
 
   GuardState state() {
-    Map<Integer, Standing> standings = new TreeMap<>();
-    knownWorkers.all().forEach(m -> standings.put(m.id.slot(), m.standing));
-    return GuardState.of(history, standings, outliers);
+    Map<Integer, Standing> statuses = new TreeMap<>();
+    knownWorkers.all().forEach(m -> statuses.put(m.id.slot(), m.guardStatus));
+    return GuardState.of(history, statuses, outliers);
   }
 
   /** Restores a saved state; the workers must be restored first. */
@@ -245,17 +247,14 @@ final class AdmissionGuard {
     for (GuardState.Suspect s : state.suspects()) {
       KnownWorkers.Member member = knownWorkers.find(PeerId.worker(s.slot()));
       if (member != null) {
-        member.standing.restore(s);
+        member.guardStatus.restore(s);
       }
     }
   }
 
   /** The outcome for a worker that reported NaN or infinity itself. */
   static Outcome.Refused diverged(Header h) {
-    return refused(Refusal.DIVERGED, "round " + h.round() + " gave NaN or infinity");
-  }
-
-  static Outcome.Refused refused(Refusal reason, String detail) {
-    return new Outcome.Refused(reason, detail);
+    return new Outcome.Refused(
+        Refusal.DIVERGED, "round " + h.round() + " produced NaN or infinity");
   }
 }

@@ -218,7 +218,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   private static String reason(Outcome outcome) {
     return outcome instanceof Outcome.Refused r
         ? "the push before was refused: " + r.reason().key()
-        : "the server has given out another round";
+        : "the server assigned a different round";
   }
 
   private void trained(Event.RoundTrained e, Effects effects) {
@@ -261,13 +261,16 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
    * nothing of this round remains.
    */
   private void diverged(Event.RoundTrained e, Effects effects) {
-    String seen = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
-    abandon("the round before gave NaN or infinity", effects);
+    String detail = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
+    if (provisional != null) {
+      provisional = null;
+      effects.giveUp("the previous round produced NaN or infinity");
+    }
     e.delta().close();
     dropUnanswered();
     divergedRound = e.round();
     Pull report = new Pull(header(++sequence, e.round()), secondsPerStep, true);
-    effects.decided(new Decision.Refused(report.header(), Refusal.DIVERGED, seen));
+    effects.decided(new Decision.Refused(report.header(), Refusal.DIVERGED, detail));
     ask(report, effects);
   }
 
@@ -303,13 +306,6 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     }
     current = null;
     pull(effects);
-  }
-
-  private void abandon(String why, Effects effects) {
-    if (provisional != null) {
-      provisional = null;
-      effects.giveUp(why);
-    }
   }
 
   private void dropUnanswered() {

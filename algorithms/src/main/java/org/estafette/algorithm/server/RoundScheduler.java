@@ -63,7 +63,7 @@ final class RoundScheduler {
     if (prefetched != null) {
       // Its steps are already deducted from the budget and the shard.
       member.ahead = null;
-      return assign(member, at, ++member.round, prefetched, "as told with the round before");
+      return assign(member, at, ++member.round, prefetched, "prefetched with the previous round");
     }
     long left = unassigned();
     if (left <= 0) {
@@ -97,7 +97,7 @@ final class RoundScheduler {
                     synchronous ? knownWorkers.slowestSpeed() : Double.NaN,
                     assigned,
                     shouldOverlap(member, plan.localSteps().fastest())
-                        ? member.hidden.cost()
+                        ? member.overlap.cost()
                         : member.overhead,
                     () -> knownWorkers.shareOf(member),
                     step -> plan.rate().at(first.scheduleStep() + step * first.scheduleStride()),
@@ -141,7 +141,7 @@ final class RoundScheduler {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
     int steps = scheduledSteps(member, first);
     long left = unassigned();
-    if (member.standing.quarantined() || left < (long) steps * knownWorkers.live()) {
+    if (member.guardStatus.quarantined() || left < (long) steps * knownWorkers.live()) {
       return null;
     }
     return reserve(first, steps);
@@ -240,7 +240,7 @@ final class RoundScheduler {
    * not count.
    */
   void flagQuarantinedRound(KnownWorkers.Member member) {
-    member.quarantinedRound = member.standing.quarantined();
+    member.quarantinedRound = member.guardStatus.quarantined();
     if (member.quarantinedRound) {
       reclaim(member);
     }
@@ -275,7 +275,7 @@ final class RoundScheduler {
               + progress.length
               + " (expected "
               + shardProgress.length
-              + ", as the data has)");
+              + ", the dataset's shard count)");
     }
     this.done = localSteps;
     this.outstanding = workers.stream().mapToLong(WorkerRecord::busySteps).sum();
@@ -284,7 +284,7 @@ final class RoundScheduler {
 
   private String reason(KnownWorkers.Member member, boolean cut) {
     if (cut) {
-      return "what is left of the budget";
+      return "the rest of the budget";
     }
     return plan.localSteps().reason(!Double.isNaN(member.secondsPerStep()));
   }

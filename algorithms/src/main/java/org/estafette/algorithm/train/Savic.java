@@ -62,9 +62,6 @@ public record Savic(
     double of(int shard, long batch, long index);
   }
 
-  /** Finite-difference step: small enough for the curvature, large enough for float32. */
-  private static final double DIFFERENCE = 1e-3;
-
   private static final long KEY = CounterRandom.key("savic");
   private static final Signs RANDOM =
       (shard, batch, index) ->
@@ -109,12 +106,14 @@ public record Savic(
     each.apply(
         (values, from, count) -> {
           double[] diagonal = values[0];
-          double[] seen = values[1];
+          double[] statistic = values[1];
           for (int i = 0; i < count; i++) {
             diagonal[i] =
                 squares
-                    ? Math.sqrt(decay * diagonal[i] * diagonal[i] + (1 - decay) * seen[i] * seen[i])
-                    : decay * diagonal[i] + (1 - decay) * seen[i];
+                    ? Math.sqrt(
+                        decay * diagonal[i] * diagonal[i]
+                            + (1 - decay) * statistic[i] * statistic[i])
+                    : decay * diagonal[i] + (1 - decay) * statistic[i];
           }
         },
         1,
@@ -183,7 +182,7 @@ public record Savic(
       each.apply(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {
-              values[0][i] += DIFFERENCE * signs.of(shard, batch, from + i);
+              values[0][i] += InnerOptimizers.DIFFERENCE * signs.of(shard, batch, from + i);
             }
           },
           1,
@@ -193,7 +192,9 @@ public record Savic(
           (values, from, count) -> {
             for (int i = 0; i < count; i++) {
               values[0][i] =
-                  signs.of(shard, batch, from + i) * (values[1][i] - values[0][i]) / DIFFERENCE;
+                  signs.of(shard, batch, from + i)
+                      * (values[1][i] - values[0][i])
+                      / InnerOptimizers.DIFFERENCE;
             }
           },
           1,
@@ -231,7 +232,7 @@ public record Savic(
         return new TrainedRound(order.steps(), 0, loss, loss, 0);
       }
       if (rounds[0] == 0) {
-        // Without the round's start, as after a reset, the answer would be meaningless.
+        // A reset has discarded the round's starting point, so no valid answer exists.
         return new TrainedRound(order.steps(), 0, Double.NaN, Double.NaN, 0);
       }
       d.copyFrom(x);

@@ -23,8 +23,8 @@ import org.estafette.memory.Precision;
 /**
  * Consensus control (Kong et al., 2021): after the local steps the exchange is repeated until the
  * workers are close enough. The mean model is not observable, so each worker uses the distance to
- * the neighbours it heard from; the target is {@code fraction} times the running mean of its
- * pseudo-gradients' norm (η times that of its gradients).
+ * the neighbours whose messages arrived; the target is {@code fraction} times the running mean of
+ * its pseudo-gradients' norm (η times that of its gradients).
  *
  * <p>A message's mass encodes whether its sender wants another exchange: 2 yes, 1 no. Both ends of
  * an edge know both answers, and so both know whether the edge is open in the next exchange: as
@@ -161,7 +161,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
             Range.above(0),
             "Distance at which they stop, as a share of how far a round moves a worker.");
     private static final Option<Integer> EXCHANGES =
-        Option.whole("exchanges", 50, Range.atLeast(1), "Most exchanges per round.");
+        Option.whole("exchanges", 50, Range.atLeast(1), "Maximum exchanges per round.");
 
     @Override
     public MethodInfo methodInfo() {
