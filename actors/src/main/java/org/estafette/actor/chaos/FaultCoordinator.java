@@ -67,7 +67,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   record Version(long version) implements Message {}
 
   /** A node has reported how often a fault took effect there. */
-  record Reported(long id, long met) implements Message {}
+  record Reported(long id, long hits) implements Message {}
 
   /** Adds faults to the plan. */
   record Plan(FaultPlan plan) implements Message {}
@@ -75,7 +75,8 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   /** The run is ending. */
   record End() implements Message {}
 
-  private record Due(long number, double at, Fault fault) implements Message {}
+  /** The number makes each one a distinct timer key, even for equal faults at the same time. */
+private record Due(long number, double at, Fault fault) implements Message {}
 
   private record Over(long id) implements Message {}
 
@@ -289,9 +290,9 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private void onReported(Reported m) {
     if (active.containsKey(m.id())) {
-      tracker.addEffects(m.id(), m.met());
+      tracker.addEffects(m.id(), m.hits());
     } else {
-      tracker.late(now(), m.id(), m.met());
+      tracker.late(now(), m.id(), m.hits());
     }
   }
 

@@ -72,7 +72,11 @@ final class ReproduceCommand implements Callable<Integer> {
       }
       return ExitStatus.OK.code();
     }
-    Experiment experiment = chosen();
+    if (name == null) {
+      throw new ConfigException(
+          "reproduce: no experiment given (expected one of " + Experiments.names() + ")");
+    }
+    Experiment experiment = Experiments.named(name, data, new ReadProgressPrinter(to, true));
     Path folder = out != null ? out : Path.of("runs", "reproduce", experiment.name());
     to.println("  " + experiment.about());
     long start = System.nanoTime();
@@ -97,34 +101,5 @@ final class ReproduceCommand implements Callable<Integer> {
     to.println("  written   " + folder);
     // As for doctor: the command itself worked, but a check failed.
     return findings.hold() ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
-  }
-
-  private Experiment chosen() throws UnreadableDataException {
-    List<String> names = Experiments.all().stream().map(Experiment::name).toList();
-    if (name == null) {
-      throw new ConfigException(
-          "reproduce: no experiment named (expected one of " + String.join(", ", names) + ")");
-    }
-    if (data != null) {
-      if (name.equals("relay-cifar")) {
-        return Experiments.cifar(data, new ReadProgressPrinter(System.out, true));
-      }
-      return Experiments.onText(data.toString()).stream()
-          .filter(e -> e.name().equals(name))
-          .findFirst()
-          .orElseThrow(() ->
-              new ConfigException(
-                  "reproduce "
-                      + name
-                      + " takes no --data (relay-cifar, speedup and compression do)"));
-    }
-    return Experiments.named(name)
-        .orElseThrow(() ->
-            new ConfigException(
-                String.format(
-                    Locale.ROOT,
-                    "reproduce %s: no such experiment (expected one of %s)",
-                    name,
-                    String.join(", ", names))));
   }
 }

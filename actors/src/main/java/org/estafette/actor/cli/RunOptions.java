@@ -146,10 +146,10 @@ final class RunOptions {
   }
 
   /** Rejects an option whose value is below the minimum. */
-  static void atLeast(double least, String option, double value) {
-    if (!(value >= least)) {
+  static void atLeast(double min, String option, double value) {
+    if (!(value >= min)) {
       String given = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
-      throw new ConfigException(option + " " + given + " (expected >= " + (long) least + ")");
+      throw new ConfigException(option + " " + given + " (expected >= " + (long) min + ")");
     }
   }
 

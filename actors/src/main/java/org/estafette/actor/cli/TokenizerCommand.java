@@ -85,14 +85,13 @@ final class TokenizerCommand {
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
         Files.write(out.resolve(file.getKey()), file.getValue());
       }
-      int made = Tokenizers.of(files).vocabulary();
+      int vocabulary = Tokenizers.of(files).vocabulary();
       System.out.printf(
           Locale.ROOT,
           "%s: %,d tokens, made of %,d bytes of text%s%n",
           out,
-          made,
-          words.bytes(),
-          made < size ? "; no other pair occurs twice in it" : "");
+          vocabulary, words.bytes(),
+          vocabulary < size ? "; no other pair occurs twice in it" : "");
       return ExitStatus.OK.code();
     }
   }

@@ -79,7 +79,7 @@ final class TrainingSupervisor {
                 folder,
                 options(folder, id, node.address(), driver.directory(), plain, json),
                 out::println,
-                node::dead);
+                node::down);
         WorkerSupervisor workers =
             new WorkerSupervisor(
                 node.address(), config, folder.logs(), program, out::println, node::died)) {

@@ -23,6 +23,7 @@ import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LookupException;
+import akka.actor.typed.PostStop;
 
 /**
  * Lets a coordinator with seed nodes join their cluster. It forms a new one only if its own address
@@ -90,7 +91,7 @@ final class ClusterBootstrap {
         .onMessage(OtherCoordinator.class, m -> refuse(m.why()))
         .onMessage(TimedOut.class, m -> refuse(timeoutMessage()))
         .onSignal(
-            akka.actor.typed.PostStop.class,
+            PostStop.class,
             s -> {
               source.close();
               return Behaviors.same();

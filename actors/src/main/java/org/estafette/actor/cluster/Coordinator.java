@@ -61,7 +61,7 @@ public final class Coordinator implements AutoCloseable {
    * @param resume state to resume from; null for a new run
    * @param localWorkers workers in this JVM
    * @param moreWorkers workers expected from other JVMs
-   * @param home name and folder of the run
+   * @param runContext name and folder of the run
    */
   public record Plan(
       long run,
@@ -71,7 +71,7 @@ public final class Coordinator implements AutoCloseable {
       @Nullable ServerState resume,
       int localWorkers,
       int moreWorkers,
-      RunContext home) {
+      RunContext runContext) {
     /** A run that writes no configuration. */
     public Plan(
         long run,
@@ -99,7 +99,7 @@ public final class Coordinator implements AutoCloseable {
     RunConfig config = plan.factory().config();
     this.hasSeeds = !config.cluster().join().isEmpty();
     this.startSeconds = plan.monitor().now().seconds();
-    this.hosted = host.open(plan.monitor(), plan.home(), plan.localWorkers() + plan.moreWorkers());
+    this.hosted = host.open(plan.monitor(), plan.runContext(), plan.localWorkers() + plan.moreWorkers());
     this.system =
         NodeActorSystem.start(
             guardian(plan),
@@ -151,7 +151,7 @@ public final class Coordinator implements AutoCloseable {
     RunHost host =
         new RunHost(plan.run(), plan.factory(), plan.checkpoints(), name, null, expected);
     try {
-      host.port.history().begin(config, plan.run(), "run", plan.home().historyFolder());
+      host.port.history().begin(config, plan.run(), "run", plan.runContext().historyFolder());
       return new Coordinator(plan, host);
     } catch (RuntimeException e) {
       host.port.close();

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.wire.ServiceKeys;
+import akka.actor.Address;
 
 /**
  * Tells standby nodes that the run has ended, so that none takes it over. If the message is lost,
@@ -97,7 +98,7 @@ final class FailoverNotice {
   }
 
   /** Whether a node other than the lost one can take over or restart the server. */
-  static boolean possibleWithout(ActorSystem<?> system, akka.actor.Address gone) {
+  static boolean possibleWithout(ActorSystem<?> system, Address gone) {
     return candidates(system).anyMatch(m -> !m.address().equals(gone));
   }
 

@@ -28,6 +28,7 @@ import org.estafette.channel.SendOutcome;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CancellationException;
 
 /**
  * Checks, without joining, whether a node could join a coordinator: that it answers, that the
@@ -67,16 +68,11 @@ public final class JoinCheck {
     }
     List<ProbeResult> all = new ArrayList<>();
     all.add(
-        new ProbeResult(
-            Kind.WELL,
-            run.title() + " answers as " + run.address() + " and reaches " + host,
-            "",
-            ""));
+        ProbeResult.ok(run.title() + " answers as " + run.address() + " and reaches " + host));
     String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
     all.add(
         refusal.isEmpty()
-            ? new ProbeResult(
-                Kind.WELL, "its release " + run.release() + " is compatible with this one", "", "")
+            ? ProbeResult.ok("its release " + run.release() + " is compatible with this one")
             : new ProbeResult(Kind.OTHER_RELEASE, refusal, "", ""));
     if (refusal.isEmpty()) {
       all.add(tensors(run, own));
@@ -91,7 +87,7 @@ public final class JoinCheck {
         .whenComplete((done, failure) -> first.cancel(false));
     try {
       return first.get(ASK_TIMEOUT.toSeconds() * 2, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException | java.util.concurrent.CancellationException e) {
+    } catch (ExecutionException | TimeoutException | CancellationException e) {
       return null;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -105,11 +101,11 @@ public final class JoinCheck {
   private static ProbeResult tensors(RunDescription run, RunConfig own) {
     Endpoint to = run.server();
     if (to.udp() == null || to.onThisMachine()) {
-      return new ProbeResult(Kind.WELL, "tensors go through shared memory", "", "");
+      return ProbeResult.ok("tensors go through shared memory");
     }
     ChannelConfig config =
         ChannelSettings.own(own, run.run(), "doctor-" + ProcessHandle.current().pid());
-    CompletableFuture<String> outcome = new CompletableFuture<>();
+    CompletableFuture<SendOutcome> outcome = new CompletableFuture<>();
     try (TensorChannel channel = TensorChannel.open(config, new IgnoringListener())) {
       channel.send(
           to,
@@ -117,10 +113,9 @@ public final class JoinCheck {
           new byte[0],
           null,
           0,
-          (o, detail) -> outcome.complete(o == SendOutcome.SENT ? "" : o.sentence() + detail));
-      String failure = outcome.get(30, TimeUnit.SECONDS);
-      if (failure.isEmpty()) {
-        return new ProbeResult(Kind.WELL, "tensors reach " + to.udp() + " by UDP", "", "");
+          (o, detail) -> outcome.complete(o));
+      if (outcome.get(30, TimeUnit.SECONDS) == SendOutcome.SENT) {
+        return ProbeResult.ok("tensors reach " + to.udp() + " by UDP");
       }
     } catch (ExecutionException | TimeoutException e) {
       // Reported below.

@@ -36,6 +36,7 @@ import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * Joins an existing cluster, asks for the description of the run, opens what it needs, and starts
@@ -237,7 +238,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
             (parts, failure) ->
                 parts != null
                     ? new NodeMessage.Opened(parts)
-                    : new NodeMessage.CannotOpen(java.util.Objects.requireNonNull(failure)));
+                    : new NodeMessage.CannotOpen(Objects.requireNonNull(failure)));
     return this;
   }
 

@@ -65,8 +65,8 @@ public final class LauncherNode implements AutoCloseable {
     NodeActorSystem.down(system, NodeActorSystem.roleOf(key));
   }
 
-  /** Reports that the process of the node with that role has died. */
-  public void dead(String role) {
+  /** Downs the node with that role, whose process is known to be dead. */
+  public void down(String role) {
     NodeActorSystem.down(system, role);
   }
 

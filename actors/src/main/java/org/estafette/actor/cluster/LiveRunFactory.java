@@ -27,27 +27,27 @@ public final class LiveRunFactory {
       long run,
       RunFactory factory,
       RunMonitor monitor,
-      RunContext home,
+      RunContext runContext,
       int workers,
       RunClock clock,
       CompletableFuture<RunResult> result) {
     LiveRun live =
         new LiveRun(
-            identity(run, factory, home, workers),
+            identity(run, factory, runContext, workers),
             monitor::now,
             clock,
             ConfigReader.render(factory.config()),
             () ->
-                home.folder() == null
+                runContext.folder() == null
                     ? PreviousRun.NONE
-                    : PreviousRun.of(new RunFolder(home.folder())));
-    live.replay(home.past());
+                    : PreviousRun.of(new RunFolder(runContext.folder())));
+    live.replay(runContext.past());
     if (!factory.config().guard().outliers()) {
       live.clearOutlierMarks(); // Outliers are no longer detected, so nothing would clear the
       // marks.
     }
-    if (home.resumed() != null) {
-      live.checkpoint(home.resumed());
+    if (runContext.resumed() != null) {
+      live.checkpoint(runContext.resumed());
     }
     monitor.follow(live);
     result.whenComplete((ending, failure) -> {
@@ -58,18 +58,18 @@ public final class LiveRunFactory {
     return live;
   }
 
-  private static RunIdentity identity(long run, RunFactory factory, RunContext home, int workers) {
+  private static RunIdentity identity(long run, RunFactory factory, RunContext runContext, int workers) {
     RunConfig config = factory.config();
     boolean star = !config.withoutServer();
     return new RunIdentity(
         run,
-        home.name(),
-        home.release(),
+        runContext.name(),
+        runContext.release(),
         config.strategy(),
         star ? "server" : config.topology().kind(),
         config.ownGraph().isPresent(),
         workers,
         factory.gain(),
-        home.folder() == null ? null : home.folder().toAbsolutePath().normalize().toString());
+        runContext.folder() == null ? null : runContext.folder().toAbsolutePath().normalize().toString());
   }
 }

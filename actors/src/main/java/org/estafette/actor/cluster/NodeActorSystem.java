@@ -28,6 +28,9 @@ import org.estafette.actor.security.KeyFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
+import java.net.BindException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
 
 /** Starts, queries and terminates a node's actor system. */
 public final class NodeActorSystem {
@@ -159,7 +162,7 @@ public final class NodeActorSystem {
       if (String.valueOf(t.getMessage()).contains("Cannot assign requested address")) {
         return notLocal(host);
       }
-      if (t instanceof java.net.BindException
+      if (t instanceof BindException
           || String.valueOf(t.getMessage()).contains("Address already in use")) {
         return new PortInUseException(
             "port "
@@ -169,8 +172,8 @@ public final class NodeActorSystem {
                 + " is in use (expected a free one); choose another with"
                 + " --port or estafette.cluster.port, or 0 for any free port");
       }
-      if (t instanceof java.net.UnknownHostException
-          || t instanceof java.nio.channels.UnresolvedAddressException) {
+      if (t instanceof UnknownHostException
+          || t instanceof UnresolvedAddressException) {
         return notLocal(host);
       }
     }

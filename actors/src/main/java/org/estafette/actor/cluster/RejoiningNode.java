@@ -52,7 +52,7 @@ public final class RejoiningNode implements AutoCloseable {
       if (leaveRequested.getCount() == 0) {
         return;
       }
-      if (why != null && lasting(why)) {
+      if (why != null && isPermanent(why)) {
         throw why;
       }
       plan.notices()
@@ -102,7 +102,7 @@ public final class RejoiningNode implements AutoCloseable {
     }
   }
 
-  static boolean lasting(RuntimeException why) {
+  static boolean isPermanent(RuntimeException why) {
     if (DeviceLostException.in(why) != null) {
       return true;
     }

@@ -56,7 +56,7 @@ final class RunHost {
 
   /** The live state of a run that is hosted on this node. */
   record Hosted(
-      RunMonitor monitor, RunContext home, RunClock clock, LiveRun live, RunControl control) {}
+      RunMonitor monitor, RunContext runContext, RunClock clock, LiveRun live, RunControl control) {}
 
   /**
    * Checks the settings and opens the tensor port, which the caller must close.
@@ -94,14 +94,14 @@ final class RunHost {
   }
 
   /** Starts the run's clock and live status. */
-  Hosted open(RunMonitor monitor, RunContext home, int workers) {
+  Hosted open(RunMonitor monitor, RunContext runContext, int workers) {
     if (faults != null) {
       checkpoints.diskFull(faults.activeFaults()::diskFull);
     }
     RunClock clock = new RunClock(monitor.now().seconds());
-    LiveRun live = LiveRunFactory.begin(run, factory, monitor, home, workers, clock, result);
+    LiveRun live = LiveRunFactory.begin(run, factory, monitor, runContext, workers, clock, result);
     return new Hosted(
-        monitor, home, clock, live, new ActorRunControl(this::tell, result, faults, clock));
+        monitor, runContext, clock, live, new ActorRunControl(this::tell, result, faults, clock));
   }
 
   /**
@@ -142,7 +142,7 @@ final class RunHost {
             hosted.live(),
             hosted.clock(),
             faults == null ? FaultHooks.NONE : faults,
-            hosted.home(),
+            hosted.runContext(),
             epoch,
             result));
   }
@@ -176,7 +176,7 @@ final class RunHost {
     RunDescription description =
         RunDescription.of(
             run, factory.config(), port.endpoint(), port.keys(), guardian.getSystem());
-    guardian.spawn(RunInfoActor.create(() -> description), RunInfoActor.NAME);
+    guardian.spawn(RunInfoActor.create(description), RunInfoActor.NAME);
     FailoverNotice.announce(guardian, result);
   }
 

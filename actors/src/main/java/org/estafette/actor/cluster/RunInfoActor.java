@@ -24,12 +24,12 @@ final class RunInfoActor {
 
   private RunInfoActor() {}
 
-  static Behavior<ServerMessage> create(Supplier<RunDescription> description) {
+  static Behavior<ServerMessage> create(RunDescription description) {
     return Behaviors.receive(ServerMessage.class)
         .onMessage(
             ServerMessage.DescribeRun.class,
             m -> {
-              m.replyTo().tell(description.get());
+              m.replyTo().tell(description);
               return Behaviors.same();
             })
         .build();

@@ -91,11 +91,11 @@ public final class ServerHost implements AutoCloseable {
    *
    * @param monitor of the run, with the counts of its earlier part
    * @param resume state of the newest checkpoint; null if there is none
-   * @param home name and folder of the run
+   * @param runContext name and folder of the run
    * @param position the previous server's last position
    */
   public record TakeoverState(
-      RunMonitor monitor, @Nullable ServerState resume, RunContext home, ResumePosition position) {}
+      RunMonitor monitor, @Nullable ServerState resume, RunContext runContext, ResumePosition position) {}
 
   /**
    * The server runs at this node.
@@ -192,7 +192,7 @@ public final class ServerHost implements AutoCloseable {
       long epoch = host.claimEpoch(at);
       TakeoverState from = plan.successor().succeed(epoch);
       RunHost.Hosted hosted =
-          host.open(from.monitor(), from.home(), plan.factory().config().workers().count());
+          host.open(from.monitor(), from.runContext(), plan.factory().config().workers().count());
       guardian.tell(new Started(hosted, from.position()));
       takenOver.complete(new TakenOver(epoch, from.monitor(), hosted.live(), hosted.control()));
       return host.runActor(hosted, from.resume(), epoch);

@@ -19,13 +19,13 @@ import org.estafette.actor.record.Metric;
  * thread.
  */
 public final class LiveConfig {
-  private final RunContext home;
+  private final RunContext runContext;
   private final RunEventLog log;
   private RunConfig config;
 
-  public LiveConfig(RunConfig config, RunContext home, RunEventLog log) {
+  public LiveConfig(RunConfig config, RunContext runContext, RunEventLog log) {
     this.config = config;
-    this.home = home;
+    this.runContext = runContext;
     this.log = log;
   }
 
@@ -79,7 +79,7 @@ public final class LiveConfig {
     }
     String text = ConfigReader.render(changed);
     try {
-      home.config().keep(text);
+      runContext.configWriter().write(text);
     } catch (IOException e) {
       return new Outcome.Failed(
           "the configuration could not be saved, so nothing was changed: " + e);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param release version of Estafette
  * @param past replays the metrics that a resumed run had recorded up to its checkpoint
  * @param resumed the checkpoint that it was resumed from; null for a new run
- * @param config writes the effective configuration, so that the run can be resumed with it
+ * @param configWriter writes the effective configuration, so that the run can be resumed with it
  * @param folder the run folder; null if it has none
  */
 public record RunContext(
@@ -22,11 +22,11 @@ public record RunContext(
     String release,
     Consumer<Consumer<Metric>> past,
     RunStatus.@Nullable CheckpointStatus resumed,
-    Keeper config,
+    ConfigWriter configWriter,
     @Nullable Path folder) {
   /** For a new run. */
-  public RunContext(String name, String release, Keeper config) {
-    this(name, release, to -> {}, null, config);
+  public RunContext(String name, String release, ConfigWriter configWriter) {
+    this(name, release, to -> {}, null, configWriter);
   }
 
   /** For a run without a folder. */
@@ -35,13 +35,13 @@ public record RunContext(
       String release,
       Consumer<Consumer<Metric>> past,
       RunStatus.@Nullable CheckpointStatus resumed,
-      Keeper config) {
-    this(name, release, past, resumed, config, null);
+      ConfigWriter configWriter) {
+    this(name, release, past, resumed, configWriter, null);
   }
 
   /** The same run, in that folder. */
   public RunContext at(Path runFolder) {
-    return new RunContext(name, release, past, resumed, config, runFolder);
+    return new RunContext(name, release, past, resumed, configWriter, runFolder);
   }
 
   /** Where histories go; null if the run has no folder. */
@@ -56,12 +56,12 @@ public record RunContext(
 
   /** Writes a configuration to the run's folder. */
   @FunctionalInterface
-  public interface Keeper {
+  public interface ConfigWriter {
     /**
      * Replaces the previous one.
      *
      * @throws IOException if it cannot be written; then the previous one is unchanged
      */
-    void keep(String hocon) throws IOException;
+    void write(String hocon) throws IOException;
   }
 }

@@ -8,6 +8,7 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import org.estafette.actor.discovery.ProbeResult.Kind;
+import java.util.Objects;
 
 /**
  * Checks an address from outside the cluster: whether the name resolves, something listens there,
@@ -38,7 +39,7 @@ public record AddressProbe(String host, boolean tls, int timeout) {
       }
       last = last == null || last.kind() == Kind.NO_ROUTE ? finding : last;
     }
-    return java.util.Objects.requireNonNull(last);
+    return Objects.requireNonNull(last);
   }
 
   private ProbeResult connect(HostPort target, InetAddress address) {
@@ -127,6 +128,6 @@ public record AddressProbe(String host, boolean tls, int timeout) {
           "an address of this machine that others reach",
           "leave --host out, or give such an address");
     }
-    return new ProbeResult(Kind.WELL, at + " is a node's port", "", "");
+    return ProbeResult.ok(at + " is a node's port");
   }
 }

@@ -55,7 +55,7 @@ final class AkkaDiscovery implements AutoCloseable {
   /**
    * @throws LookupException with the reason only; the caller adds what was looked up
    */
-  List<ServiceDiscovery.ResolvedTarget> look(Lookup lookup) throws LookupException {
+  List<ServiceDiscovery.ResolvedTarget> lookUp(Lookup lookup) throws LookupException {
     try {
       return discovery
           .lookup(lookup, TIMEOUT)

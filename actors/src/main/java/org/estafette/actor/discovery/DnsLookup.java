@@ -94,7 +94,7 @@ final class DnsLookup implements AddressSource {
     TreeSet<HostPort> all = new TreeSet<>();
     try {
       for (ServiceDiscovery.ResolvedTarget target :
-          discovery.look(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
+          discovery.lookUp(Lookup.create(of).withPortName(service).withProtocol(protocol))) {
         target
             .getPort()
             .ifPresent(p -> all.add(new HostPort(target.host().replaceFirst("\\.$", ""), (int) p)));

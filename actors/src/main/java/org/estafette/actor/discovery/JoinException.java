@@ -5,9 +5,9 @@ public final class JoinException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final boolean permanent;
 
-  private JoinException(String message, boolean lasting) {
+  private JoinException(String message, boolean permanent) {
     super(message);
-    this.permanent = lasting;
+    this.permanent = permanent;
   }
 
   /** For a failure that may be temporary. */

@@ -64,7 +64,7 @@ final class KubernetesLookup implements AddressSource {
   public List<HostPort> lookUp() throws LookupException {
     List<ServiceDiscovery.ResolvedTarget> found;
     try {
-      found = withCurrentToken().look(Lookup.create("estafette").withPortName(PORT));
+      found = withCurrentToken().lookUp(Lookup.create("estafette").withPortName(PORT));
     } catch (LookupException e) {
       throw new LookupException(
           "the Kubernetes API gave no pods for "

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.io.UncheckedIOException;
 
 /** Finds out the addresses of this machine. */
 public final class LocalAddress {
@@ -35,7 +36,7 @@ public final class LocalAddress {
               + other.host()
               + " does not resolve, so that this node's own address cannot"
               + " be chosen; name it with --host ADDRESS");
-    } catch (IOException | java.io.UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException e) {
       throw JoinException.temporary(
           "no route from this machine to "
               + other

@@ -12,7 +12,7 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
   /** Kinds of results. */
   public enum Kind {
     /** A node answers there. */
-    WELL,
+    OK,
     /** The name does not resolve. */
     UNRESOLVED,
     /** Connections are refused: nothing listens there. */
@@ -39,9 +39,14 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
     NO_TENSORS
   }
 
-  /** Whether there is no problem. */
+  /** A check that has passed. */
+public static ProbeResult ok(String seen) {
+return new ProbeResult(Kind.OK, seen, "", "");
+}
+
+/** Whether there is no problem. */
   public boolean isOk() {
-    return kind == Kind.WELL;
+    return kind == Kind.OK;
   }
 
   /** The result as one sentence. */

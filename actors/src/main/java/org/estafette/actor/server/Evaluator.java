@@ -56,7 +56,7 @@ final class Evaluator implements ModelEvaluator {
     }
     t.load(parameters);
     Score score = t.score(plan.batches());
-    return new Validation(score, last || sampling.left() ? sample(t, plan.sample()) : null);
+    return new Validation(score, last || sampling.hasTimeLeft() ? sample(t, plan.sample()) : null);
   }
 
   /** The validation counts even if sampling fails. */

@@ -149,8 +149,9 @@ final class MemberMonitor {
 
   private void publishWarnings() {
     List<String> warnings = new ArrayList<>(standbyWarnings.values());
-    if (quick && 1 + others.size() > MAX_NODES_FOR_QUICK) {
-      warnings.add(tooManyForQuick(1 + others.size()));
+    String tooMany = quick ? tooManyForQuick(1 + others.size()) : "";
+if (!tooMany.isEmpty()) {
+warnings.add(tooMany);
     }
     log.live().cluster(String.join("; ", warnings));
   }

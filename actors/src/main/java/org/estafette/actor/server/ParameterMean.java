@@ -15,7 +15,7 @@ final class ParameterMean implements AutoCloseable {
   private int count;
 
   /** The caller owns the lease of the mean. */
-  record Result(Lease mean, double consensus, int workers) {}
+  record Result(Lease mean, double consensus) {}
 
   /** Adds one worker's parameters, shape (d), and takes over their lease. */
   void add(Lease parameters) {
@@ -60,7 +60,7 @@ final class ParameterMean implements AutoCloseable {
       sum = null;
     }
     // Rounding may make it slightly negative when all agree.
-    return new Result(mean, Math.sqrt(Math.max(0, variance)), count);
+    return new Result(mean, Math.sqrt(Math.max(0, variance)));
   }
 
   @Override

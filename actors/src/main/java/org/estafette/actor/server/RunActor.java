@@ -85,7 +85,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.setup = setup;
     this.monitor = setup.monitor();
     this.log = setup.log();
-    this.config = new LiveConfig(setup.factory().config(), setup.home(), log);
+    this.config = new LiveConfig(setup.factory().config(), setup.runContext(), log);
     PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, setup.clock());
     this.pauses = new PauseController(timers, pausable, log);
     boolean withoutServer = setup.factory().config().withoutServer();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param live status of the run, for display
  * @param clock the run's clock
  * @param faults the fault injection of the run
- * @param home name and folder of the run
+ * @param runContext name and folder of the run
  * @param epoch claimed for this actor; writes and messages of earlier ones are refused
  * @param result completed when the run has ended and its last checkpoint is written
  */
@@ -39,7 +39,7 @@ public record RunSetup(
     LiveRun live,
     RunClock clock,
     FaultHooks faults,
-    RunContext home,
+    RunContext runContext,
     long epoch,
     CompletableFuture<RunResult> result) {
   /** Records events of the run. */

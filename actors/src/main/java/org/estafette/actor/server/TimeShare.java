@@ -20,7 +20,7 @@ final class TimeShare {
   }
 
   /** Whether the work so far leaves time for more. */
-  boolean left() {
+  boolean hasTimeLeft() {
     return spent <= share * (nanos.getAsLong() - began);
   }
 

@@ -72,11 +72,11 @@ final class MetricsReplay implements Consumer<Metric> {
    */
   private List<Rollback> bounds(double seconds) {
     List<Rollback> bounds = new ArrayList<>();
-    double least = seconds;
-    bounds.add(new Rollback(Long.MAX_VALUE, least));
+    double limit = seconds;
+    bounds.add(new Rollback(Long.MAX_VALUE, limit));
     for (Rollback r : rollbacks.reversed()) {
-      least = Math.min(least, r.seconds());
-      bounds.addFirst(new Rollback(r.line(), least));
+      limit = Math.min(limit, r.seconds());
+      bounds.addFirst(new Rollback(r.line(), limit));
     }
     return bounds;
   }

@@ -2,6 +2,7 @@ package org.estafette.actor.session;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.estafette.actor.protocol.ProtocolVersions;
 
 /** The versions of Estafette and its main dependencies. */
 public final class SoftwareVersions {
@@ -9,8 +10,7 @@ public final class SoftwareVersions {
 
   /** The version in the jar's manifest, or the development version outside a jar. */
   public static String own() {
-    String version = SoftwareVersions.class.getPackage().getImplementationVersion();
-    return version == null ? "0.1.0-SNAPSHOT" : version;
+    return ProtocolVersions.RELEASE;
   }
 
   static Map<String, String> all() {

@@ -71,21 +71,12 @@ public final class TensorPort implements AutoCloseable {
   /**
    * Opens the channel.
    *
+   * @param advertised {@code host:port} at which other nodes reach it; empty for the bound address
+   * @param activeFaults faults to apply to sent updates; null if the run allows none
    * @param payloads decodes incoming tensors
    * @param expected maximum number of received updates held at once
    * @param lost called if the channel fails
    * @throws org.estafette.channel.ChannelException if it cannot be opened; the message says why
-   */
-  public TensorPort(
-      ChannelConfig config, PayloadReader payloads, int expected, Consumer<String> lost) {
-    this(config, "", null, payloads, expected, lost);
-  }
-
-  /**
-   * Opens a channel that others reach at another address than the one it binds.
-   *
-   * @param advertised {@code host:port}; empty for the bound address
-   * @param activeFaults faults to apply to sent updates; null if the run allows none
    */
   public TensorPort(
       ChannelConfig config,

@@ -21,7 +21,8 @@ final class WorkerRestarter {
   /** After this many lost processes in a row without a completed round, there is no replacement. */
   private static final int MAX_FAILED_STARTS = 4;
 
-  private static final long MAX_BACKOFF_SECONDS = 30;
+  /** Delay before a restart, from the third lost process in a row. */
+private static final long BACKOFF_SECONDS = 2;
 
   private final ActorContext<WorkerMessage> context;
   private final TimerScheduler<WorkerMessage> timers;
@@ -98,7 +99,7 @@ final class WorkerRestarter {
         long backoff =
             consecutiveFailures <= 2
                 ? 0
-                : Math.min(MAX_BACKOFF_SECONDS, 1L << (consecutiveFailures - 2));
+                : BACKOFF_SECONDS;
         context.getLog().warn("{}\nAnother starts in {} s.", process.getMessage(), backoff);
         timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(backoff));
         return Behaviors.same();

@@ -222,7 +222,7 @@ final class FailoverTest {
             .atMost(TIMEOUT)
             .until(() -> standby.takenOver().get().monitor().now().version() > saved + 5);
         assertThat(worker.result().isDone()).as("the worker is still the same").isFalse();
-        launcher.dead("worker"); // Downs it, as if it were unreachable.
+        launcher.down("worker"); // Downs it, as if it were unreachable.
         assertThatThrownBy(() -> worker.result().get(40, TimeUnit.SECONDS))
             .hasCauseInstanceOf(JoinException.class)
             .hasMessageContaining("this node is no longer in the cluster");
@@ -274,7 +274,7 @@ final class FailoverTest {
         LauncherNode launcher = new LauncherNode(factory.config());
         ServerHost host = host(factory, run, launcher, driver, "server-0")) {
       await().atMost(TIMEOUT).until(() -> host.takenOver().isDone());
-      launcher.dead("server-0");
+      launcher.down("server-0");
       assertThatThrownBy(() -> host.result().get(40, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
           .hasMessageContaining("this node is no longer in the cluster");

@@ -11,8 +11,8 @@ final class RejoiningNodeTest {
   @Test
   void shouldNotRejoinWithAGpuThatIsLost() {
     RuntimeException lost = new DeviceLostException(new IllegalStateException("error 700"));
-    assertThat(RejoiningNode.lasting(new IllegalStateException("node-a cannot train", lost)))
+    assertThat(RejoiningNode.isPermanent(new IllegalStateException("node-a cannot train", lost)))
         .isTrue();
-    assertThat(RejoiningNode.lasting(JoinException.temporary("the coordinator is gone"))).isFalse();
+    assertThat(RejoiningNode.isPermanent(JoinException.temporary("the coordinator is gone"))).isFalse();
   }
 }

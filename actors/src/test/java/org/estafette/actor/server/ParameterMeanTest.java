@@ -39,8 +39,8 @@ final class ParameterMeanTest {
           squares += (xi[k] - mean[k]) * (xi[k] - mean[k]) / n;
         }
       }
-      ParameterMean.Result result = sums.take();
-      assertThat(result.workers()).isEqualTo(n);
+      assertThat(sums.count()).isEqualTo(n);
+ParameterMean.Result result = sums.take();
       assertThat(result.consensus())
           .as("seed=" + seed)
           .isCloseTo(Math.sqrt(squares), within(1e-4 * Math.sqrt(squares)));

@@ -9,14 +9,14 @@ final class TimeShareTest {
   void shouldWaitUntilTheWorkIsASmallPartOfTheTimeAgain() {
     long[] now = {1000};
     TimeShare share = new TimeShare(0.02, () -> now[0]);
-    assertThat(share.left()).isTrue();
+    assertThat(share.hasTimeLeft()).isTrue();
     share.start();
     now[0] += 10;
     share.stop();
-    assertThat(share.left()).isFalse();
+    assertThat(share.hasTimeLeft()).isFalse();
     now[0] += 489;
-    assertThat(share.left()).isFalse();
+    assertThat(share.hasTimeLeft()).isFalse();
     now[0] += 1;
-    assertThat(share.left()).isTrue();
+    assertThat(share.hasTimeLeft()).isTrue();
   }
 }

@@ -29,7 +29,7 @@ final class WorkerSlotTest {
     try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {
       TensorPort port =
           new TensorPort(
-              ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)),
+              ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)), "", null,
               factory.payloads(),
               8,
               lost -> {});

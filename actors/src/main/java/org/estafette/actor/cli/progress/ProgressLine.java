@@ -43,12 +43,12 @@ final class ProgressLine {
     List<Piece> pieces = pieces(view);
     boolean bar = !Double.isNaN(view.fraction());
     while (pieces.size() > 1) {
-      Piece least = pieces.stream().min(Comparator.comparingInt(Piece::rank)).orElseThrow();
-      int needed = bar && least.rank() < BAR_RANK ? SHORTEST_BAR + GAP.length() : 0;
+      Piece lowest = pieces.stream().min(Comparator.comparingInt(Piece::rank)).orElseThrow();
+      int needed = bar && lowest.rank() < BAR_RANK ? SHORTEST_BAR + GAP.length() : 0;
       if (width(pieces) + needed <= columns) {
         break;
       }
-      pieces.remove(least);
+      pieces.remove(lowest);
     }
     int free = Math.min(LONGEST_BAR, columns - width(pieces) - GAP.length());
     StringBuilder line = new StringBuilder();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.actor.cli.topology.TopologyReport.Averaging;
-import org.estafette.actor.cli.topology.TopologyReport.Judgement;
+import org.estafette.actor.cli.topology.TopologyReport.Assessment;
 import org.estafette.actor.cli.topology.TopologyReport.Mixing;
 import org.estafette.actor.cli.topology.TopologyReport.Neighbours;
 import org.estafette.actor.cli.topology.TopologyReport.Relay;
@@ -184,21 +184,21 @@ public final class TopologyAnalysis {
         mixing);
   }
 
-  private Map<String, Judgement> advice() {
-    Map<String, Judgement> all = new LinkedHashMap<>();
+  private Map<String, Assessment> advice() {
+    Map<String, Assessment> all = new LinkedHashMap<>();
     if (request.isOnePeer()) {
-      all.put("push-sum", judgement(new Advice.Ok()));
+      all.put("push-sum", assessment(new Advice.Ok()));
     } else if (request.isDoubleTrees()) {
       Graph tree = DoubleTrees.binary(graph.size()).a();
       methods(StrategyKind.RELAY)
-          .forEach((name, needs) -> all.put(name, judgement(Advisor.judge(Plan.of(needs, tree)))));
+          .forEach((name, needs) -> all.put(name, assessment(Advisor.judge(Plan.of(needs, tree)))));
     } else if (spectrum != null) {
       Spectrum known = spectrum;
       Map<String, GraphRequirements> methods = new LinkedHashMap<>(methods(StrategyKind.RELAY));
       methods.putAll(methods(StrategyKind.GOSSIP));
       methods.forEach((name, needs) -> {
         Plan plan = new Plan(needs, graph, mixing);
-        all.put(name, judgement(Advisor.judge(plan, () -> known)));
+        all.put(name, assessment(Advisor.judge(plan, () -> known)));
       });
     }
     return all;
@@ -216,11 +216,11 @@ public final class TopologyAnalysis {
     return all;
   }
 
-  private static Judgement judgement(Advice advice) {
+  private static Assessment assessment(Advice advice) {
     return switch (advice) {
-      case Advice.Ok ok -> new Judgement("ok", null, null);
-      case Advice.Warning w -> new Judgement("warning", w.reason(), w.remedy());
-      case Advice.Refused r -> new Judgement("refused", r.reason(), r.remedy());
+      case Advice.Ok ok -> new Assessment("ok", null, null);
+      case Advice.Warning w -> new Assessment("warning", w.reason(), w.remedy());
+      case Advice.Refused r -> new Assessment("refused", r.reason(), r.remedy());
     };
   }
 }

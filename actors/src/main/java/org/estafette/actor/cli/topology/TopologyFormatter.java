@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.cli.topology.TopologyReport.Averaging;
-import org.estafette.actor.cli.topology.TopologyReport.Judgement;
+import org.estafette.actor.cli.topology.TopologyReport.Assessment;
 import org.estafette.actor.cli.topology.TopologyReport.Neighbours;
 import org.estafette.actor.cli.topology.TopologyReport.Relay;
 import org.estafette.actor.cli.topology.TopologyReport.Shape;
@@ -97,9 +97,9 @@ public final class TopologyFormatter {
     }
   }
 
-  /** Methods with the same judgement share a line. */
-  private void advice(Map<String, Judgement> advice) {
-    Map<Judgement, List<String>> grouped = new LinkedHashMap<>();
+  /** Methods with the same assessment share a line. */
+  private void advice(Map<String, Assessment> advice) {
+    Map<Assessment, List<String>> grouped = new LinkedHashMap<>();
     advice.forEach((method, j) -> grouped.computeIfAbsent(j, k -> new ArrayList<>()).add(method));
     if (!grouped.isEmpty()) {
       lines.add("advice");

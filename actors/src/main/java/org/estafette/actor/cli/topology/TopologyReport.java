@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param shape basic properties
  * @param averaging its effect on gossip; null if the graph is too large for its spectrum
  * @param relays each relay tree: the graph itself, a spanning tree of it, or two trees
- * @param advice a judgement for each method
+ * @param advice an assessment of each method
  * @param edges each as two numbers
  */
 public record TopologyReport(
@@ -27,7 +27,7 @@ public record TopologyReport(
     Shape shape,
     @Nullable Averaging averaging,
     List<Relay> relays,
-    Map<String, Judgement> advice,
+    Map<String, Assessment> advice,
     List<int[]> edges) {
 
   /**
@@ -104,7 +104,7 @@ public record TopologyReport(
   public record Mixing(int m, double p, double ratio) {}
 
   /** ok, warning or refused; the latter two with reason and remedy. */
-  public record Judgement(String verdict, @Nullable String reason, @Nullable String remedy) {}
+  public record Assessment(String verdict, @Nullable String reason, @Nullable String remedy) {}
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder()

@@ -20,38 +20,91 @@ import org.estafette.simulation.experiment.RelayNeighbours;
 import org.estafette.simulation.experiment.RelayQuadratics;
 import org.estafette.simulation.experiment.RelaySpeeds;
 import org.estafette.simulation.experiment.optimizer.OptimizerClaims;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.estafette.actor.config.ConfigException;
 
 /** The published experiments that can be reproduced. */
 public final class Experiments {
-  private static final List<Experiment> WITHOUT_TEXT =
-      List.of(
-          new RelayQuadratics(),
-          new RelayLoss(),
-          new RelayFailure(),
-          new RelaySpeeds(),
-          new RelayNeighbours(),
-          RelayCifar.generated(Devices.open("cpu")),
-          new ClaimsExperiment(
-              "optimizers",
-              "What is claimed of the optimizers and schedules, each on a small problem of its"
-                  + " own.",
-              OptimizerClaims.class),
-          new Regions());
-
-  private Experiments() {}
-
-  /** All experiments, in the order in which they are listed. */
-  public static List<Experiment> all() {
-    return Stream.concat(WITHOUT_TEXT.stream(), onText("").stream()).toList();
+  /** Creates an experiment that runs on the user's data. */
+  @FunctionalInterface
+  private interface DataLoader {
+    Experiment load(Path data, ReadProgress progress) throws UnreadableDataException;
   }
 
   /**
-   * {@code relay-cifar} with real images.
-   *
-   * @param folder with the binary version of CIFAR-10
-   * @throws UnreadableDataException if it cannot be read
+   * @param experiment with its default data
+   * @param loader null if the experiment accepts no other data
    */
-  public static Experiment cifar(Path folder, ReadProgress progress)
+  private record Entry(Experiment experiment, @Nullable DataLoader loader) {
+    Entry(Experiment experiment) {
+      this(experiment, null);
+    }
+  }
+
+  private static final List<Entry> ALL =
+      List.of(
+          new Entry(new RelayQuadratics()),
+          new Entry(new RelayLoss()),
+          new Entry(new RelayFailure()),
+          new Entry(new RelaySpeeds()),
+          new Entry(new RelayNeighbours()),
+          new Entry(RelayCifar.generated(Devices.open("cpu")), Experiments::cifar),
+          new Entry(new ClaimsExperiment(
+              "optimizers",
+              "Checks the published claims about optimizers and schedules, each on a small problem.",
+              OptimizerClaims.class)),
+          new Entry(new Regions()),
+          onText(text -> speedup(text, 2)),
+          onText(Experiments::largeSpeedup),
+          onText(text -> new Compression(text, false)),
+          onText(text -> new Compression(text, true)));
+
+  private Experiments() {}
+
+  /** All experiments with their default data, in the order in which they are listed. */
+  public static List<Experiment> all() {
+    return ALL.stream().map(Entry::experiment).toList();
+  }
+
+  /** The names of all experiments, separated by commas. */
+  public static String names() {
+    return names(ALL.stream());
+  }
+
+  private static String names(Stream<Entry> entries) {
+    return entries.map(e -> e.experiment().name()).collect(Collectors.joining(", "));
+  }
+
+  /**
+   * The experiment with that name.
+   *
+   * @param data replaces its default data; null to keep it
+   * @throws ConfigException if there is no such experiment, or it accepts no other data
+   * @throws UnreadableDataException if the data cannot be read
+   */
+  public static Experiment named(String name, @Nullable Path data, ReadProgress progress)
+      throws UnreadableDataException {
+    Entry entry =
+        ALL.stream()
+            .filter(e -> e.experiment().name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> new ConfigException(
+                "reproduce " + name + ": no such experiment (expected one of " + names() + ")"));
+    if (data == null) {
+      return entry.experiment();
+    }
+    DataLoader loader = entry.loader();
+    if (loader == null) {
+      String others = names(ALL.stream().filter(e -> e.loader() != null));
+      throw new ConfigException("reproduce " + name + " takes no --data (only " + others + " do)");
+    }
+    return loader.load(data, progress);
+  }
+
+  /** Reads the binary version of CIFAR-10 from a folder. */
+  private static Experiment cifar(Path folder, ReadProgress progress)
       throws UnreadableDataException {
     CifarReader.Tables tables = new CifarReader(progress).read(folder);
     return new RelayCifar(
@@ -71,16 +124,12 @@ public final class Experiments {
   }
 
   /**
-   * The experiments that train a language model.
+   * An experiment that trains a language model.
    *
-   * @param text file, folder or zip; empty for the JDK's sources
+   * @param create takes a file, folder or zip; empty for the JDK's sources
    */
-  public static List<Experiment> onText(String text) {
-    return List.of(
-        speedup(text, 2),
-        largeSpeedup(text),
-        new Compression(text, false),
-        new Compression(text, true));
+  private static Entry onText(Function<String, Experiment> create) {
+    return new Entry(create.apply(""), (data, progress) -> create.apply(data.toString()));
   }
 
   /** {@code speedup}, with all runs repeated for that many seeds. */
@@ -91,10 +140,5 @@ public final class Experiments {
   /** {@code speedup-large}. */
   public static Experiment largeSpeedup(String text) {
     return new Speedup(GptTask.large(977, text), true, 1);
-  }
-
-  /** The experiment with that name. */
-  public static Optional<Experiment> named(String name) {
-    return all().stream().filter(e -> e.name().equals(name)).findFirst();
   }
 }

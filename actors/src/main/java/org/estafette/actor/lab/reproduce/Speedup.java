@@ -119,11 +119,11 @@ final class Speedup implements Experiment {
 
   private Trial trial(List<SpeedupCase> cases, long seed, ExecutorService pool, Progress progress) {
     List<Future<VirtualRun>> muon = new ArrayList<>();
-    int most = cases.stream().mapToInt(SpeedupCase::workers).max().orElseThrow();
+    int maxWorkers = cases.stream().mapToInt(SpeedupCase::workers).max().orElseThrow();
     double[] lengths =
         large
             ? new double[] {0.3, 1, 2.5, 3.5}
-            : most > 4 ? new double[] {0.25, 0.5, 1, 2, 3, 6} : new double[] {0.25, 0.5, 1, 2, 4};
+            : maxWorkers > 4 ? new double[] {0.25, 0.5, 1, 2, 3, 6} : new double[] {0.25, 0.5, 1, 2, 4};
     for (double length : lengths) {
       for (double rate : rates(length)) {
         muon.add(pool.submit(() -> alone("Muon", rate, length, seed, Map.of())));
@@ -283,14 +283,13 @@ final class Speedup implements Experiment {
             .filter(c -> !c.name().equals(SpeedupCase.RELEASED))
             .min(Comparator.comparingDouble(speedups))
             .orElseThrow();
-    double least = speedups.applyAsDouble(worst);
+    double minSpeedup = speedups.applyAsDouble(worst);
     claims.add(
         Claim.of(
             "no strategy is slower with several workers than with the fastest alone",
-            least >= 1,
+            minSpeedup >= 1,
             "at worst %.2f (%s)",
-            least,
-            worst));
+            minSpeedup, worst));
     return claims;
   }
 }

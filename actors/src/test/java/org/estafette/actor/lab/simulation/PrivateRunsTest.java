@@ -54,13 +54,13 @@ class PrivateRunsTest {
 
   @ParameterizedTest
   @CsvSource({"auto, 1, 80, 80", "2, 1, 1, 40", "2, 0.2, 41, 420"})
-  void shouldEndWithinItsBudget(String noise, double sampling, long least, long most)
+  void shouldEndWithinItsBudget(String noise, double sampling, long min, long max)
       throws Exception {
     try (RunFactory factory =
         factory(
             "privacy.epsilon", "8", "privacy.noise", noise, "privacy.sampling", "" + sampling)) {
       RunMonitor monitor = run(factory);
-      assertThat(monitor.now().version()).isBetween(least, most);
+      assertThat(monitor.now().version()).isBetween(min, max);
       assertThat(monitor.now().epsilon()).isBetween(5.0, 8.0001);
       assertThat(Objects.requireNonNull(monitor.workerLosses()).each()).hasSize(20);
     }
@@ -115,7 +115,7 @@ class PrivateRunsTest {
   void shouldRejectSettingsThatBreakPrivacy() {
     assertThatThrownBy(() -> factory("privacy.epsilon", "0.05"))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("privacy.epsilon = 0.05 with delta = 1.0E-5 (expected at least 0.1");
+        .hasMessageContaining("privacy.epsilon = 0.05 with delta = 1.0E-5 (expected at min 0.1");
     assertThatThrownBy(() -> factory("privacy.epsilon", "8", "strategy", "async"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("strategy = async (expected sync");
