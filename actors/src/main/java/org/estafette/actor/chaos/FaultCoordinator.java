@@ -200,7 +200,7 @@ private record Due(long number, double at, Fault fault) implements Message {}
         begin(f);
       }
       case Fault.SkewClock f ->
-          refuse(f, "nothing of a run is decided by a wall clock: all times are of monotonic ones");
+          refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
       case Fault.KillDriver f -> killDriver(f);
       default -> begin(fault);
     }
@@ -215,14 +215,14 @@ private record Due(long number, double at, Fault fault) implements Message {}
       tracker.began(now(), k);
       server.accept(new ServerMessage.CrashServer());
     } else {
-      refuse(k, "no other node can take the server over; train --processes --standby starts one");
+      refuse(k, "no other node can take over the server; train --processes --standby starts one");
     }
   }
 
   private void killWorker(Fault.Kill k) {
     RegisteredWorker worker = workers.get(k.who());
     if (worker == null) {
-      refuse(k, k.who() + " does not take part now");
+      refuse(k, k.who() + " is not in the run at the moment");
       return;
     }
     long id = tracker.began(now(), k);
@@ -239,7 +239,7 @@ private record Due(long number, double at, Fault fault) implements Message {}
       tracker.ended(now(), tracker.began(now(), k));
       port.killDriver();
     } else if (worker == null) {
-      refuse(k, k.who() + " does not take part now");
+      refuse(k, k.who() + " is not in the run at the moment");
     } else {
       long id = tracker.began(now(), k);
       tell(worker, id, new Active(k, System.nanoTime()));

@@ -84,7 +84,7 @@ final class CheckpointCommand {
   /** {@code checkpoint show}: shows the contents of a checkpoint. */
   @Command(
       name = "show",
-      description = "Shows what a checkpoint holds.",
+      description = "Shows the contents of a checkpoint.",
       mixinStandardHelpOptions = true,
       footer = {
         "",

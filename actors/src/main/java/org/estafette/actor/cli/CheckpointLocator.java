@@ -25,7 +25,7 @@ final class CheckpointLocator {
     if (checkpoint == null) {
       throw new CheckpointException(
           path
-              + " has no checkpoint that verifies"
+              + " has no intact checkpoint"
               + (search.corrupt().isEmpty()
                   ? ""
                   : ":\n" + String.join("\n", RunCheckpoints.reports(search))));

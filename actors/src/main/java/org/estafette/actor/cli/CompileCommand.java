@@ -53,7 +53,7 @@ final class CompileCommand implements Callable<Integer> {
       throw new ConfigException(
           "this Java has no compiler (expected a JDK, not a JRE: java.home = "
               + System.getProperty("java.home")
-              + "); ESTAFETTE_JAVA_HOME names another");
+              + "); set ESTAFETTE_JAVA_HOME to a JDK");
     }
     List<Path> files = files();
     Files.createDirectories(to);
@@ -80,7 +80,7 @@ final class CompileCommand implements Callable<Integer> {
               .call();
       if (!done) {
         throw new ConfigException(
-            "not compiled: see the compiler's messages above" + OptionalLibraries.remedy());
+            "compilation failed: see the compiler's messages above" + OptionalLibraries.remedy());
       }
     }
     System.out.println("  " + files.size() + " compiled into " + to);
@@ -98,7 +98,7 @@ final class CompileCommand implements Callable<Integer> {
       }
     }
     if (files.isEmpty()) {
-      throw new ConfigException(sources + " (expected Java files, or folders that hold some)");
+      throw new ConfigException(sources + " (expected Java files, or folders that contain some)");
     }
     return files;
   }

@@ -27,8 +27,7 @@ final class Conversation {
     this.tokenizer = tokenizer;
     if (tokenizer.chat(List.of(new ChatMessage("user", "?"))).isEmpty()) {
       throw new ConfigException(
-          "--chat: the model's folder has no chat template, because it was not made for"
-              + " conversations (expected a chat_template; without --chat it continues texts)");
+          "--chat: the model's folder has no chat template, so it is not a chat model (expected a chat_template; omit --chat to continue a text)");
     }
   }
 

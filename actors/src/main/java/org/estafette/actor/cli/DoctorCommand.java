@@ -54,21 +54,20 @@ final class DoctorCommand implements Callable<Integer> {
       description = "A port to check as well; may be repeated.")
   List<Integer> ports = new ArrayList<>();
 
-  @Option(names = "--keys", paramLabel = "DIR", description = "A folder of keys to check.")
+  @Option(names = "--keys", paramLabel = "DIR", description = "A key folder to check.")
   @Nullable Path keys;
 
   @Option(
       names = "--join",
       paramLabel = "WHERE",
-      description = "A cluster to check from here, as `node --join` takes it.")
+      description = "A cluster to check from here, in the format of `node --join`.")
   @Nullable String join;
 
   @Option(
       names = "--host",
       paramLabel = "H",
       description =
-          "Address of this machine that the others reach. Default: the one from which the cluster"
-              + " is reached.")
+          "Address at which other nodes reach this machine. Default: the local address of the route to the cluster.")
   String host = "auto";
 
   @Option(
@@ -181,7 +180,7 @@ final class DoctorCommand implements Callable<Integer> {
           "left over",
           String.format(
               Locale.ROOT,
-              "%d of killed nodes in %s, %,d MiB; the next node that starts here removes them",
+              "%d folders of killed nodes in %s, %,d MiB; the next node that starts here removes them",
               stale.size(),
               ShmCheck.sharedMemory(),
               bytes >> 20));
@@ -274,7 +273,7 @@ final class DoctorCommand implements Callable<Integer> {
                   + limit
                   + " (expected >= "
                   + MIN_OPEN_FILES
-                  + "): ulimit -n 4096, or LimitNOFILE= of the service");
+                  + "): ulimit -n 4096, or LimitNOFILE= in the service's unit");
     }
   }
 

@@ -50,7 +50,7 @@ record EvaluationReport(
       double perByte = loss / bytesPerToken;
       text +=
           String.format(
-              Locale.ROOT, " a token, %.4f nats (%.4f bits) a byte", perByte, perByte / BIT);
+              Locale.ROOT, " per token, %.4f nats (%.4f bits) per byte", perByte, perByte / BIT);
     } else {
       text += String.format(Locale.ROOT, " (%.4f bits)", loss / BIT);
     }
@@ -58,7 +58,7 @@ record EvaluationReport(
       text += String.format(Locale.ROOT, ", perplexity %.4g", Math.exp(loss));
     }
     if (score.classifies()) {
-      text += ", " + NumberFormats.percent(score.accuracy()) + " right";
+      text += ", " + NumberFormats.percent(score.accuracy()) + " correct";
     }
     text += " over " + batches + " batches, " + model;
     return Double.isNaN(ofAverage)

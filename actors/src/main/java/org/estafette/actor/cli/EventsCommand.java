@@ -18,7 +18,7 @@ final class EventsCommand extends ManagementCommand {
   @Option(
       names = "--after",
       paramLabel = "ID",
-      description = "Begin after this event; 0 for all that are kept. Default: new ones only.")
+      description = "Start after this event; 0 for all that are kept. Default: new ones only.")
   @Nullable Long after;
 
   @Override

@@ -82,7 +82,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
   private static String message(Throwable t, ExitStatus status) {
     String text = t.getMessage();
     if (diskFull(t)) {
-      return text + ": make room for the run's folder, then continue with --resume";
+      return text + ": free up space for the run's folder, then continue with --resume";
     }
     return status == ExitStatus.UNEXPECTED || text == null ? t.toString() : text;
   }

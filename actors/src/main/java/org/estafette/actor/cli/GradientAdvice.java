@@ -14,8 +14,7 @@ final class GradientAdvice {
     int batch = config.model().batch();
     if (Double.isInfinite(critical)) {
       out.println(
-          "gradients       too noisy to tell: the loss falls in no direction that these batches"
-              + " agree on (more --batches may help)");
+          "gradients       too noisy to tell: these batches do not agree on a descent direction (more --batches may help)");
     } else {
       out.printf(
           Locale.ROOT,

@@ -61,7 +61,7 @@ final class HistoryCommand implements Callable<Integer> {
       try {
         v = RunHistory.read(folders).check();
       } catch (DamagedHistoryException e) {
-        throw new RunFailedException("the history was changed: " + e.getMessage());
+        throw new RunFailedException("the history was modified: " + e.getMessage());
       }
       print(v, json ? System.err : System.out);
       if (json) {
@@ -79,12 +79,12 @@ final class HistoryCommand implements Callable<Integer> {
           Locale.ROOT,
           "  files      %,d%s%s%n",
           v.files(),
-          v.killed() == 0 ? "" : ", of which " + v.killed() + " have no end",
-          v.torn() == 0 ? "" : ", and " + v.torn() + " a last line that was cut off");
+          v.killed() == 0 ? "" : ", of which " + v.killed() + " are unfinished",
+          v.torn() == 0 ? "" : ", and " + v.torn() + " end in a truncated line");
       out.printf(Locale.ROOT, "  servers    %,d, one after the other%n", v.servers());
       out.printf(
           Locale.ROOT,
-          "  pushes     %,d: %,d applied, %,d refused, %,d lost with a reason, %,d under way%n",
+          "  pushes     %,d: %,d applied, %,d refused, %,d lost with a reason, %,d in flight%n",
           v.pushes(),
           v.applied(),
           v.refused(),

@@ -38,7 +38,7 @@ final class KeysCommand {
     @Option(
         names = "--host",
         paramLabel = "NAME_OR_IP",
-        description = "A name or an address under which the node is reached; may be repeated.")
+        description = "A name or an address at which the node is reached; may be repeated.")
     List<String> hosts = new ArrayList<>();
 
     @Option(
@@ -173,7 +173,7 @@ final class KeysCommand {
     }
     System.out.println(
         found.hasAuthority()
-            ? "  ca/ca.key      is here: this folder certifies further nodes"
+            ? "  ca/ca.key      is here: this folder can issue certificates for more nodes"
             : "  ca/ca.key      is not here");
     found.warnings().forEach(w -> System.out.println("  note  " + w));
     found.problems().forEach(p -> System.out.println("  BAD   " + p));

@@ -21,7 +21,7 @@ import picocli.CommandLine.IVersionProvider;
       "  estafette train                          a GPT on the JDK's own sources",
       "  estafette train --data book.txt --workers 4 --tokens 6000000",
       "  estafette simulate conf/sim/mixture.conf",
-      "  estafette topology ring --n 16           what a graph does to averaging",
+      "  estafette topology ring --n 16           how a graph affects averaging",
       "  estafette status                         progress of the active run",
       "  estafette runs                           all runs with their results",
       "  estafette COMMAND --help                 details of a command",

@@ -34,7 +34,7 @@ abstract class ManagementCommand implements Callable<Integer> {
   @Option(
       names = "--user",
       paramLabel = "NAME",
-      description = "User name. Default: estafette, or what the run's folder says.")
+      description = "User name. Default: estafette, or the one recorded in the run's folder.")
   @Nullable String user;
 
   @Option(
@@ -48,7 +48,7 @@ abstract class ManagementCommand implements Callable<Integer> {
   @Option(
       names = "--keys",
       paramLabel = "DIR",
-      description = "Keys of the cluster: their authority is trusted, their password sent.")
+      description = "The cluster's key folder, for its CA certificate and its password.")
   @Nullable Path keys;
 
   @Option(names = "--json", description = "Print the answer as JSON.")

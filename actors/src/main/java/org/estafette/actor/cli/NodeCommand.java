@@ -27,8 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "node",
     description = {
-      "Joins a running cluster with workers of this machine. The run's configuration comes from"
-          + " there.",
+      "Joins a running cluster with workers on this machine. The run's configuration comes from the cluster.",
       "After --: your own training program, started once per worker."
     },
     preprocessor = TrainingProgram.AfterDashes.class,
@@ -66,8 +65,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--host",
       paramLabel = "H",
       description =
-          "Address of this machine that the others reach. Default: the one from which the cluster"
-              + " is reached.")
+          "Address at which other nodes reach this machine. Default: the local address of the route to the cluster.")
   String host = "auto";
 
   @Option(
@@ -151,7 +149,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     String where = join != null ? join : ConfigReader.read(null, overrides).cluster().join();
     if (where.isEmpty()) {
       throw new ConfigException(
-          "no cluster to join (expected --join HOST:PORT, or a setting cluster.join)");
+          "no cluster to join (expected --join HOST:PORT, or the setting cluster.join)");
     }
     if (standby != null) {
       return StandbyNode.run(standby, where, host, port, overrides);
@@ -249,7 +247,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               + log
               + " cannot be written ("
               + e
-              + "); ESTAFETTE_OPTS=-Destafette.log=FILE names another");
+              + "); choose another file with ESTAFETTE_OPTS=-Destafette.log=FILE");
       return null;
     }
   }

@@ -19,7 +19,7 @@ final class OutOfMemoryExit implements Thread.UncaughtExceptionHandler {
     e.printStackTrace();
     if (e instanceof OutOfMemoryError) {
       System.err.println(
-          "estafette: no memory is left outside of the Java heap (expected room for the vectors):"
+          "estafette: no memory is left outside the Java heap (expected room for the vectors):"
               + " run fewer or smaller workers on this machine");
       Runtime.getRuntime().halt(ExitStatus.RUN.code());
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reproduce",
     description =
-        "Repeats a published experiment and compares its claims with what is measured: tables,"
+        "Repeats a published experiment and checks its claims against measurements: tables,"
             + " curves and a verdict. Exits with status 0 only if every claim holds.",
     mixinStandardHelpOptions = true,
     footer = {
@@ -40,7 +40,7 @@ final class ReproduceCommand implements Callable<Integer> {
 
   @Option(
       names = "--quick",
-      description = "Fewer sizes, seeds and rounds: the same claims, sooner.")
+      description = "Fewer sizes, seeds and rounds: checks the same claims faster.")
   boolean quick;
 
   @Option(

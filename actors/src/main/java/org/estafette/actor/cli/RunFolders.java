@@ -49,14 +49,14 @@ final class RunFolders {
   private static Path newest(Path runs) throws IOException {
     if (!Files.isDirectory(runs)) {
       throw new ConfigException(
-          "--resume: there is no folder " + runs + "; name the run with --out DIR");
+          "--resume: there is no folder " + runs + "; select the run with --out DIR");
     }
     try (Stream<Path> folders = Files.list(runs)) {
       return folders
           .filter(f -> Files.isRegularFile(f.resolve("config.conf")))
           .max(Comparator.comparing((Path f) -> f.resolve("config.conf").toFile().lastModified()))
           .orElseThrow(() ->
-              new ConfigException("--resume: no run in " + runs + "; name one with --out DIR"));
+              new ConfigException("--resume: no run in " + runs + "; select one with --out DIR"));
     }
   }
 }

@@ -40,7 +40,7 @@ final class RunOptions {
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, or the folder of one; the same as data.tokenizer.")
+      description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")

@@ -48,7 +48,7 @@ final class SoakStatistics {
         "  seed "
             + v.seed()
             + (v.kind().isEmpty() ? "" : " (" + v.kind() + ")")
-            + (v.finished() ? ":" : ": has not used up its budget"));
+            + (v.finished() ? ":" : ": did not finish"));
     v.violations().forEach(x -> out.println("    " + x.guarantee() + " " + x.detail()));
     out.println("    again: estafette soak --kind " + kind + " --runs 1 --seed " + v.seed());
   }

@@ -21,7 +21,7 @@ final class StoredModel {
     Path checkpoint = CheckpointLocator.open(path).path();
     if (!ModelFolder.is(checkpoint)) {
       throw new CheckpointException(
-          checkpoint + " holds no language model (there is no config.json for one)");
+          checkpoint + " does not contain a language model (expected a config.json that describes one)");
     }
     return ModelFolder.open(checkpoint);
   }

@@ -47,7 +47,7 @@ final class SummaryPrinter {
     if (s.wasted() != null) {
       out.printf(
           Locale.ROOT,
-          "  wasted    %d local steps (%,d tokens), of rounds that were given up%n",
+          "  wasted    %d local steps (%,d tokens) in abandoned rounds%n",
           s.wasted().steps(),
           s.wasted().tokens());
     }
@@ -76,7 +76,7 @@ final class SummaryPrinter {
       PrintStream out, RunFolder folder, RunConfig config, Summary s, List<String> program) {
     if (s.tokens() < config.tokens()) {
       String own = program.isEmpty() ? "" : " -- " + String.join(" ", program);
-      out.println("  go on     " + command() + " train --resume --out " + folder.path() + own);
+      out.println("  resume    " + command() + " train --resume --out " + folder.path() + own);
     }
   }
 
@@ -85,7 +85,7 @@ final class SummaryPrinter {
     if (losses != null && losses.each().size() > 1) {
       out.printf(
           Locale.ROOT,
-          "  workers   training loss %.3f … %.3f, the worst that of %s%n",
+          "  workers   training loss %.3f … %.3f, highest on %s%n",
           losses.best(),
           losses.worstLoss(),
           losses.worst());
@@ -118,7 +118,7 @@ final class SummaryPrinter {
     if (bytes != null) {
       out.printf(
           Locale.ROOT,
-          "  link      %s bytes a token from workers to server, %s back%n",
+          "  link      %s bytes per token from workers to server, %s back%n",
           NumberFormats.count(bytes.pushes()),
           NumberFormats.count(bytes.answers()));
     }
@@ -138,7 +138,7 @@ final class SummaryPrinter {
         e.consensus() == null ? "not measured" : String.format(Locale.ROOT, "%.4g", e.consensus()));
     if (e.repairs() > 0) {
       out.printf(
-          Locale.ROOT, "  repairs   %d (the graph closed around a lost worker)%n", e.repairs());
+          Locale.ROOT, "  repairs   %d (the graph was rewired around a lost worker)%n", e.repairs());
     }
   }
 
@@ -149,7 +149,7 @@ final class SummaryPrinter {
     String loss = String.format(Locale.ROOT, "%.3f nats", s.validationLoss());
     return s.validationAccuracy() == null
         ? loss
-        : loss + ", " + NumberFormats.percent(s.validationAccuracy()) + " right";
+        : loss + ", " + NumberFormats.percent(s.validationAccuracy()) + " correct";
   }
 
   /** How the launcher was called. */

@@ -32,7 +32,7 @@ final class TokenizerCommand {
       name = "train",
       description = {
         "Trains a byte-level BPE vocabulary on a text.",
-        "Hugging Face's libraries open the folder, too."
+        "Hugging Face's libraries can load the result, too."
       },
       mixinStandardHelpOptions = true,
       footer = {
@@ -88,7 +88,7 @@ final class TokenizerCommand {
       int vocabulary = Tokenizers.of(files).vocabulary();
       System.out.printf(
           Locale.ROOT,
-          "%s: %,d tokens, made of %,d bytes of text%s%n",
+          "%s: %,d tokens, trained on %,d bytes of text%s%n",
           out,
           vocabulary, words.bytes(),
           vocabulary < size ? "; no other pair occurs twice in it" : "");

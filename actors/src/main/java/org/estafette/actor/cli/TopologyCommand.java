@@ -63,7 +63,7 @@ final class TopologyCommand implements Callable<Integer> {
   @Option(
       names = "--n",
       paramLabel = "N",
-      description = "Nodes. Default: 16; 32 for social; as many as --edges names.")
+      description = "Number of nodes. Default: 16; 32 for social; with --edges, those in the file.")
   @Nullable Integer n;
 
   @Option(
@@ -111,7 +111,7 @@ final class TopologyCommand implements Callable<Integer> {
               + " ${DEFAULT-VALUE}.")
   String weights = GraphRequest.METROPOLIS;
 
-  @Option(names = "--json", description = "As JSON on standard output, without the drawing.")
+  @Option(names = "--json", description = "Print JSON, without the drawing.")
   boolean json;
 
   @Option(names = "--svg", paramLabel = "FILE", description = "Draws the graph into a file.")

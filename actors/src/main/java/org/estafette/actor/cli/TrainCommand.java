@@ -66,7 +66,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(
       names = "--port",
       paramLabel = "N",
-      description = "Port that other nodes join at. Default: a free one.")
+      description = "Port at which other nodes join. Default: a free one.")
   @Nullable Integer port;
 
   @Option(
@@ -78,7 +78,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(
       names = "--host",
       paramLabel = "H",
-      description = "Address of this machine that other nodes join at. Default: 127.0.0.1.")
+      description = "Address at which other nodes reach this machine. Default: 127.0.0.1.")
   @Nullable String host;
 
   @Option(
@@ -225,7 +225,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       return config;
     }
     InterruptHandler.onFirst(trainers::startNoMore);
-    out.println("  waiting   until " + trainers + " joins; it prints to " + folder.logs());
+    out.println("  waiting   until " + trainers + " joins; its output is in " + folder.logs());
     return TrainingProgram.fetchModel(trainers, config, folder);
   }
 

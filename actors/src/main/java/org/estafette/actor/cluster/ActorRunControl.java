@@ -91,7 +91,7 @@ final class ActorRunControl implements RunControl {
     if (f == null) {
       return CompletableFuture.completedFuture(
           new Outcome.Conflict(
-              "estafette.faults.enabled = false (expected true for this); start the run with --set"
+              "estafette.faults.enabled = false (expected true to inject faults); start the run with --set"
                   + " faults.enabled=true"));
     }
     if (result.isDone()) {

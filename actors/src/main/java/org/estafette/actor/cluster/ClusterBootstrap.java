@@ -153,10 +153,7 @@ final class ClusterBootstrap {
         (run, failure) ->
             new OtherCoordinator(
                 (run == null
-                        ? "the cluster already has a coordinator, which did not describe its run"
-                            + " within "
-                            + ASK_TIMEOUT.toSeconds()
-                            + " s, at "
+                        ? "a coordinator that did not answer within " + ASK_TIMEOUT.toSeconds() + " s is already running at "
                         : run.title() + " is already running at ")
                     + other
                     + ", found by cluster.join = "

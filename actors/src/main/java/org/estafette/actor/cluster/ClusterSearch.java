@@ -110,7 +110,7 @@ final class ClusterSearch {
       List<Address> seeds =
           m.all().stream().map(ClusterBootstrap::address).filter(a -> !a.equals(self)).toList();
       if (!seeds.isEmpty()) {
-        context.getLog().info("joining by {}", seeds);
+        context.getLog().info("joining via {}", seeds);
         Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(seeds));
         checkTls(m.all());
       }
@@ -204,7 +204,7 @@ final class ClusterSearch {
     }
     if (m.last()) {
       return JoinException.temporary(
-          "no server found behind "
+          "no server found via "
               + source
               + " within "
               + config.cluster().timeout().toSeconds()

@@ -142,7 +142,7 @@ public final class Coordinator implements AutoCloseable {
               + config.strategy()
               + " (expected at most "
               + WorkerMessage.LiveWorkers.MAX_WORKERS
-              + " where each worker knows all others; a simulated run may have more)");
+              + " because each worker must know all others; a simulated run may have more)");
     }
     int expected =
         WorkerSpawner.expectedUpdates(

@@ -208,7 +208,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     }
     if (server != null) {
       if (m.run().run() != run) {
-        return fail(JoinException.temporary("another run has begun in this cluster"));
+        return fail(JoinException.temporary("another run has started in this cluster"));
       }
       server = m.server();
       return this;

@@ -184,7 +184,6 @@ public final class NodeActorSystem {
     return new ConfigException(
         "estafette.cluster.host = "
             + host
-            + " is not an address of this machine; behind NAT or in a container, name the one to"
-            + " listen on as cluster.bind-host, for example 0.0.0.0");
+            + " is not an address of this machine; behind NAT or in a container, set cluster.bind-host to the address to listen on, for example 0.0.0.0");
   }
 }

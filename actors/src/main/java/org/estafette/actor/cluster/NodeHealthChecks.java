@@ -62,7 +62,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
     boolean up = self.status() == MemberStatus.up();
     String detail = self.status() + " as " + self.address().hostPort();
     return new Check(
-        "joined", up, up ? detail : detail + " (expected Up); the log says what it waits for");
+        "joined", up, up ? detail : detail + " (expected Up); see the log for what it is waiting for");
   }
 
   private static String describe(Endpoint own) {
@@ -75,7 +75,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
     String lost = open.port().lost();
     return lost == null
         ? new Check("channel", true, describe(open.port().endpoint()))
-        : new Check("channel", false, "ended: " + lost + "; start this node again");
+        : new Check("channel", false, "ended: " + lost + "; restart this node");
   }
 
   @Override

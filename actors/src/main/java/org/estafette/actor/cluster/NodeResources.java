@@ -39,7 +39,7 @@ final class NodeResources {
                     .accept(
                         "  note      the coordinator's release "
                             + run.release()
-                            + " has a key that this one does not know and ignores: "
+                            + " has a key that this release does not know and ignores: "
                             + key));
     Processes processes = plan.processes().apply(run.run());
     if (processes == null && config.model().external()) {
@@ -53,7 +53,7 @@ final class NodeResources {
     try {
       factory = RunFactory.open(config, ReadProgress.NONE, plan.notices(), processes);
     } catch (UnreadableDataException e) {
-      throw new ConfigException(e.getMessage() + "; on this node, name the data with --data PATH");
+      throw new ConfigException(e.getMessage() + "; on this node, give its location with --data PATH");
     }
     try {
       factory.checkMemory(plan.workers(), false);

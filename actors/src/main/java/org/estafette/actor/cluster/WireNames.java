@@ -87,7 +87,7 @@ final class WireNames {
     String name = NAMES.get(message);
     if (name == null) {
       throw new IllegalArgumentException(
-          message.getName() + " has no name for other nodes (expected one in WireNames)");
+          message.getName() + " has no serialization manifest (expected one in WireNames)");
     }
     return name;
   }
@@ -103,8 +103,7 @@ final class WireNames {
       throw new IllegalArgumentException(
           "message "
               + name
-              + " (expected one that this release knows): a node of a newer release has sent it,"
-              + " and continues without an answer");
+              + " (expected one that this release knows): it comes from a node of a newer release, which continues without an answer");
     }
     return message;
   }

@@ -155,7 +155,7 @@ public final class WorkerNode implements AutoCloseable {
     AddressSources.check(plan.join());
     if (!ActorPath.isValidPathElement(plan.key())) {
       throw new ConfigException(
-          "key=" + plan.key() + " (expected letters, digits, '-', '_' and '.' of ASCII)");
+          "key=" + plan.key() + " (expected ASCII letters, digits, '-', '_' and '.')");
     }
     Map<String, String> settings = new HashMap<>(plan.overrides());
     RunConfig first = ConfigReader.read(null, settings);

@@ -75,7 +75,7 @@ public final class LiveConfig {
               + changed.tokens()
               + " (expected more than the "
               + done
-              + " that are done; to end the run now, stop it)");
+              + " already trained on; to end the run now, stop it)");
     }
     String text = ConfigReader.render(changed);
     try {

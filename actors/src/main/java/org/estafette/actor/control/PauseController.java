@@ -47,7 +47,7 @@ public final class PauseController {
 
   public void pause(ServerMessage.Pause m, Collection<RegisteredWorker> workers) {
     if (paused()) {
-      m.reply().complete(new Outcome.Done("was paused already by " + by));
+      m.reply().complete(new Outcome.Done("already paused by " + by));
       return;
     }
     pausable.pause();
@@ -79,7 +79,7 @@ public final class PauseController {
 
   /** The run ends: restarts clock and timers, but not the workers. */
   public void over() {
-    answer(new Outcome.Done("paused by " + by + "; the run ends"));
+    answer(new Outcome.Done("paused by " + by + "; the run is ending"));
     pausable.resume();
   }
 
@@ -117,7 +117,7 @@ public final class PauseController {
 
   private void answerIfAllPaused() {
     if (paused() && stillRunning.isEmpty()) {
-      answer(new Outcome.Done("paused by " + by + ": all workers stand still"));
+      answer(new Outcome.Done("paused by " + by + ": all workers have paused"));
     }
   }
 

@@ -56,9 +56,7 @@ public final class AddressAliases {
         ProbeResult.Kind.NO_ANSWER,
         target + " listens, but no answer comes back to " + host,
         "a node that calls itself " + target + " and reaches " + host,
-        "compare with the address after \"join\" that `estafette train` printed: behind NAT or in a"
-            + " container it needs --host and --port as they are reached from here"
-            + " (cluster.bind-host, bind-port for its own); and let it reach this node's port:"
+        "compare it with the \"join\" address that `estafette train` printed. Behind NAT or in a container, the coordinator needs --host and --port as seen from here (and cluster.bind-host, bind-port for its local address). It must also be able to reach this node:"
             + " --host "
             + host
             + " --port N, open for TCP");

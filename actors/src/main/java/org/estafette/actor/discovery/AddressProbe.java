@@ -28,8 +28,8 @@ public record AddressProbe(String host, boolean tls, int timeout) {
       return new ProbeResult(
           Kind.UNRESOLVED,
           "the name " + target.host() + " does not resolve",
-          "a name that this machine's resolver knows",
-          "look at `getent hosts " + target.host() + "`, or join by the address");
+          "a name that this machine can resolve",
+          "check `getent hosts " + target.host() + "`, or join by IP address");
     }
     ProbeResult last = null;
     for (InetAddress address : addresses) {
@@ -73,8 +73,7 @@ public record AddressProbe(String host, boolean tls, int timeout) {
               + target.port()
               + (LocalAddress.isOwn(address)
                   ? "?"
-                  : "? One on 127.0.0.1, the default, is not reached from here: start it with"
-                      + " --host ADDRESS of that machine"));
+                  : "? By default it listens on 127.0.0.1, which is unreachable from here: start it with --host ADDRESS, using that machine's address"));
     } catch (IOException e) {
       return noRoute(at, e);
     }
@@ -84,8 +83,8 @@ public record AddressProbe(String host, boolean tls, int timeout) {
     return new ProbeResult(
         Kind.NO_ROUTE,
         "no route from this machine to " + at + " (" + e.getMessage() + ")",
-        "a network that both are in",
-        "look at `ip route get` of that address");
+        "a network that connects both",
+        "check `ip route get` for that address");
   }
 
   private ProbeResult classify(ArteryDetector.Protocol protocol, String at, InetAddress address) {
@@ -97,14 +96,14 @@ public record AddressProbe(String host, boolean tls, int timeout) {
               Kind.TLS_THERE,
               at + " speaks TLS, this node does not",
               "both with the same keys",
-              "copy the coordinator's folder of keys here and add --set security.keys=FOLDER");
+              "copy the coordinator's key folder here and add --set security.keys=FOLDER");
         }
         if (!theirs && tls) {
           yield new ProbeResult(
               Kind.TLS_HERE,
               "this node speaks TLS (security.keys), " + at + " does not",
               "both with the same keys",
-              "start the coordinator with security.keys too, or this node without");
+              "start the coordinator with security.keys too, or this node without it");
         }
         yield checkOwnAddress(at, address);
       }
@@ -113,8 +112,8 @@ public record AddressProbe(String host, boolean tls, int timeout) {
               Kind.NOT_A_NODE,
               at + " answers, but it is not an Estafette node",
               "the port for control messages",
-              "take the address that `estafette train` prints after \"join\"; its HTTP port (8558)"
-                  + " and its tensor port are different ones");
+              "use the address that `estafette train` prints after \"join\"; its HTTP port (8558)"
+                  + " and its tensor port will not work");
     };
   }
 
@@ -124,9 +123,9 @@ public record AddressProbe(String host, boolean tls, int timeout) {
     if (hereLoopback && !LocalAddress.isOwn(address)) {
       return new ProbeResult(
           Kind.LOOPBACK_HERE,
-          "this node calls itself " + host + ", which to " + at + " is that machine itself",
-          "an address of this machine that others reach",
-          "leave --host out, or give such an address");
+          "this node advertises " + host + ", a loopback address that " + at + " cannot reach",
+          "an address of this machine that others can reach",
+          "omit --host, or give such an address");
     }
     return ProbeResult.ok(at + " is a node's port");
   }

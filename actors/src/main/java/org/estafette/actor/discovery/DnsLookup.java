@@ -58,9 +58,7 @@ final class DnsLookup implements AddressSource {
         throw new LookupException(
             "DNS has no SRV record "
                 + name
-                + " (expected one per node; `dig SRV "
-                + name
-                + "` asks the same)");
+                + " (expected one per node; check with `dig SRV " + name + "`)");
       }
       return found;
     }
@@ -78,10 +76,9 @@ final class DnsLookup implements AddressSource {
       throw new LookupException(
           "the name "
               + name
-              + " does not resolve; `getent hosts "
+              + " does not resolve; check with `getent hosts "
               + name
-              + "` asks the same resolver (in Kubernetes a headless service has addresses as soon"
-              + " as a pod of it runs)");
+              + "` (in Kubernetes, a headless service resolves once one of its pods is running)");
     }
     return List.copyOf(all);
   }

@@ -45,7 +45,7 @@ final class KubernetesLookup implements AddressSource {
    */
   private synchronized AkkaDiscovery withCurrentToken() throws LookupException {
     if (closed) {
-      throw new LookupException("this node is ending");
+      throw new LookupException("this node is shutting down");
     }
     AkkaDiscovery known = discovery;
     if (known != null && known.textOf(TOKEN).equals(token)) {
@@ -67,7 +67,7 @@ final class KubernetesLookup implements AddressSource {
       found = withCurrentToken().lookUp(Lookup.create("estafette").withPortName(PORT));
     } catch (LookupException e) {
       throw new LookupException(
-          "the Kubernetes API gave no pods for "
+          "the Kubernetes API returned no pods for "
               + selector
               + ": "
               + e.getMessage()

@@ -34,15 +34,14 @@ public final class LocalAddress {
       throw JoinException.temporary(
           "the name "
               + other.host()
-              + " does not resolve, so that this node's own address cannot"
-              + " be chosen; name it with --host ADDRESS");
+              + " does not resolve, so this node's own address cannot be determined; set it with --host ADDRESS");
     } catch (IOException | UncheckedIOException e) {
       throw JoinException.temporary(
           "no route from this machine to "
               + other
               + " ("
               + e.getMessage()
-              + "); name this node's address with --host ADDRESS");
+              + "); set this node's address with --host ADDRESS");
     }
   }
 

@@ -38,7 +38,7 @@ record SeedFile(Path path) implements AddressSource {
       }
     }
     if (all.isEmpty()) {
-      throw new LookupException(path + " has no address in it (expected one HOST:PORT per line)");
+      throw new LookupException(path + " contains no address (expected one HOST:PORT per line)");
     }
     return List.copyOf(all);
   }

@@ -38,7 +38,7 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /** Why this release cannot join a cluster of the other one; empty if it can. */
   public String refusal(ProtocolVersions cluster) {
     if (cluster.wire != wire) {
-      return sentence(cluster, "updates of form " + cluster.wire, "form " + wire);
+      return sentence(cluster, "update format " + cluster.wire, "format " + wire);
     }
     if (Math.min(newest, cluster.newest) < Math.max(oldest, cluster.oldest)) {
       return sentence(cluster, "protocol " + cluster.range(), range());

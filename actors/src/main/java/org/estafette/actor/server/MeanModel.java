@@ -211,7 +211,7 @@ final class MeanModel implements ModelSource {
   private void onTimer(String timer) {
     pausable.fired(timer);
     if (timer.equals(GATHER) && collection != null) {
-      context.getLog().warn("no parameters came from slots {}", collection.missing());
+      context.getLog().warn("no parameters received from slots {}", collection.missing());
       collection.skipMissing();
       closeCollection();
     } else if (ending.isEmpty()) {
@@ -357,7 +357,7 @@ final class MeanModel implements ModelSource {
   @Override
   public RunControl.Outcome release(ServerMessage.ReleaseWorker request) {
     return new RunControl.Outcome.Conflict(
-        "this run has no server that could put a worker into quarantine (expected strategy = async"
+        "only a run with a server has a quarantine (expected strategy = async"
             + " or sync)");
   }
 

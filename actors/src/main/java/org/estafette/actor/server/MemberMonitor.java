@@ -41,10 +41,10 @@ final class MemberMonitor {
 
   /** Why a worker is gone; {@code orderly} if it left by itself. */
   record Cause(String text, boolean orderly) {
-    static final Cause LEFT = new Cause("left in good order", true);
+    static final Cause LEFT = new Cause("left gracefully", true);
     static final Cause UNREACHABLE = new Cause("its node cannot be reached", false);
 
-    static final Cause REPLACED = new Cause("another worker reported under its key", false);
+    static final Cause REPLACED = new Cause("another worker registered with its key", false);
 
     static Cause died(int status) {
       return new Cause("its process died (status " + status + ")", false);
@@ -164,7 +164,7 @@ warnings.add(tooMany);
             + nodes
             + " nodes (expected at most "
             + MAX_NODES_FOR_QUICK
-            + "): a short interruption may end them all; restart with \"patient\"";
+            + "): a short interruption may down them all; restart with \"patient\"";
   }
 
   /** Infers from its node's state why a worker disappeared without deregistering. */

@@ -48,7 +48,7 @@ final class ParameterMean implements AutoCloseable {
   Result take() {
     Lease mean = reference;
     if (mean == null) {
-      throw new IllegalStateException("workers=0 (expected at least one to take the mean of)");
+      throw new IllegalStateException("workers=0 (expected at least one)");
     }
     reference = null;
     double variance = 0;

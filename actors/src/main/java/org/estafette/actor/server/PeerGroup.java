@@ -154,7 +154,7 @@ final class PeerGroup {
                 context
                     .getSystem()
                     .log()
-                    .warn("first parameters for {} not sent: {}", worker.id(), why));
+                    .warn("initial parameters for {} not sent: {}", worker.id(), why));
   }
 
   void joined(RegisteredWorker worker) {

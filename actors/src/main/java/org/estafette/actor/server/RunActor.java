@@ -336,7 +336,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.Resume m -> pauses.resume(m, workers.all());
       case ServerMessage.CheckpointNow m -> checkpoint(m);
       case ServerMessage.StopNow m -> {
-        m.reply().complete(new Outcome.Done("stopping: a last checkpoint is written"));
+        m.reply().complete(new Outcome.Done("stopping after a final checkpoint"));
         end(STOPPED_BY + m.by());
       }
       case ServerMessage.ReleaseWorker m -> m.reply().complete(model.release(m));
@@ -347,13 +347,12 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void checkpoint(ServerMessage.CheckpointNow m) {
     if (monitor.now().version() == 0) {
-      m.reply().complete(new Outcome.Conflict("nothing has been learnt yet"));
+      m.reply().complete(new Outcome.Conflict("nothing to save yet: the model has not been updated"));
     } else if (pauses.paused() && !model.atRest()) {
       m.reply()
           .complete(
               new Outcome.Conflict(
-                  "the run is paused within a round, and some of its pushes are in: a checkpoint"
-                      + " is written between rounds; resume first"));
+                  "the run is paused within a round, and checkpoints are written only between rounds; resume first"));
     } else {
       checkpoints.request(m.reply());
     }

@@ -238,13 +238,12 @@ final class ServerModel implements ModelSource {
     return switch (server.release(worker, request.by(), effects)) {
       case DONE ->
           new Outcome.Done(
-              name + " is released: the round that it is in is still refused, the next one counts");
+              name + " is released: its current round will still be refused, the next one counts");
       case UNKNOWN_WORKER -> unknown(name);
       case NOT_IN_QUARANTINE ->
           new Outcome.Conflict(
               name
-                  + " is not in quarantine (expected a worker that is; `estafette workers` shows"
-                  + " who)");
+                  + " is not in quarantine (expected a quarantined worker; `estafette workers` lists them)");
     };
   }
 

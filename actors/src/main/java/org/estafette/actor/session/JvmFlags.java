@@ -12,8 +12,7 @@ import org.estafette.kernel.VectorModule;
  */
 public final class JvmFlags {
   private static final String WHERE =
-      "docs/library.md says where they go; the jar estafette-actors has them as"
-          + " org/estafette/jvm.options";
+      "see docs/library.md for how to set them, and org/estafette/jvm.options in the estafette-actors jar for the full list";
 
   private JvmFlags() {}
 

@@ -42,7 +42,7 @@ public record Resumption(StoredCheckpoint from, ServerState state, @Nullable Run
               + folder.path()
               + " has finished its "
               + factory.config().tokens()
-              + " tokens; give it more with --tokens N --resume");
+              + " tokens; train it further with --tokens N --resume");
     }
     return new Resumption(from, state, checkpoints.counters(from));
   }
@@ -63,8 +63,8 @@ public record Resumption(StoredCheckpoint from, ServerState state, @Nullable Run
               + folder.path()
               + (search.corrupt().isEmpty()
                   ? " has no checkpoint yet"
-                  : " has no checkpoint that verifies")
-              + "; a new run with the same settings: estafette train "
+                  : " has no intact checkpoint")
+              + "; to start a new run with the same settings: estafette train "
               + folder.config());
     }
     return newest;

@@ -294,14 +294,14 @@ public final class TensorPort implements AutoCloseable {
       Consumer<Update> sink = sinks.get(header.destination());
       if (sink == null) {
         payload.close();
-        drop(header, "nobody here has slot " + header.destination());
+        drop(header, "this node has no participant in slot " + header.destination());
         return;
       }
       try {
         UpdateCodec.Read read = UpdateCodec.read(meta, payload);
         Update update = read.update();
         if (update.header().sender().slot() != header.sender() || update.header().run() != run) {
-          throw new IllegalStateException("its head names another sender or run than its frame");
+          throw new IllegalStateException("its sender or run differs from the frame's");
         }
         check(update, header.destination() == PeerId.SERVER.slot());
         payloads.decode(update, read.encoding(), payloadBytes);
@@ -339,11 +339,9 @@ public final class TensorPort implements AutoCloseable {
       if (!fits) {
         throw new IllegalStateException(
             update.getClass().getSimpleName()
-                + " of "
-                + update.header().sender()
+                + " from " + update.header().sender()
                 + (toServer ? " to the server" : " to a worker")
-                + " (expected pushes and models of workers to servers, models of the server and"
-                + " messages of neighbours to workers)");
+                + " (expected pushes and worker models at the server, global models and neighbours' messages at a worker)");
       }
     }
 
@@ -373,7 +371,7 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public void peerLost(Endpoint peer, String why) {
-      LOG.info("tensor link to {} ended: {}", peer, why);
+      LOG.info("tensor link to {} closed: {}", peer, why);
     }
 
     @Override

@@ -125,7 +125,7 @@ final class OverlappedRound implements AutoCloseable {
     if (rebased) {
       return false;
     }
-    String why = abandoned == null ? "the worker begins anew" : abandoned;
+    String why = abandoned == null ? "the worker is starting over" : abandoned;
     tell.accept(
         new WorkerMessage.RoundDropped(previous.registration(), previous.round() + 1, result, why));
     return true;

@@ -98,7 +98,7 @@ final class ServerRegistration {
               setup.key()
                   + ": no server could be reached for "
                   + TIMEOUT.toSeconds()
-                  + " s; was the run's first node ended?");
+                  + " s; is the coordinator still running?");
       default -> {
         return false;
       }

@@ -415,7 +415,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     // During a pause no round ends, so there is nothing to wait for.
     leaving = !pausable.paused() && submitsBeforeLeaving();
     if (leaving) {
-      giveUp("the worker leaves");
+      giveUp("the worker is leaving");
       return this;
     }
     deregister(null);

@@ -315,11 +315,11 @@ final class TrainingThread extends Thread {
       case Evaluate e -> evaluateNow(trainer, e);
       case Train t -> {
         upcoming = t;
-        round.giveUp("another round was given out");
+        round.giveUp("another round was assigned");
       }
       case End e -> {
         upcoming = e;
-        round.giveUp("the worker ends");
+        round.giveUp("the worker is shutting down");
       }
     }
   }

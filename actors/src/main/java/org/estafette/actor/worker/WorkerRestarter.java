@@ -100,7 +100,7 @@ private static final long BACKOFF_SECONDS = 2;
             consecutiveFailures <= 2
                 ? 0
                 : BACKOFF_SECONDS;
-        context.getLog().warn("{}\nAnother starts in {} s.", process.getMessage(), backoff);
+        context.getLog().warn("{}\nRestarting it in {} s.", process.getMessage(), backoff);
         timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(backoff));
         return Behaviors.same();
       }

@@ -80,7 +80,7 @@ final class AddressSourcesTest {
         .isInstanceOf(LookupException.class)
         .hasMessageContaining(file + " does not exist yet");
     Files.writeString(file, "# none yet\n\n");
-    assertThatThrownBy(source::lookUp).hasMessageContaining("no address in it");
+    assertThatThrownBy(source::lookUp).hasMessageContaining("contains no address");
     Files.writeString(file, "# the first\n10.0.0.1:25520  # rack 3\n\n10.0.0.2:25520\n");
     assertThat(source.lookUp())
         .containsExactly(new HostPort("10.0.0.1", 25520), new HostPort("10.0.0.2", 25520));

@@ -95,7 +95,7 @@ final class KubernetesLookupTest {
           .anySatisfy(request ->
               assertThat(request).contains("app%3Destafette", "Bearer next-token-of-the-pod"));
       assertThat(output)
-          .contains("nothing: the Kubernetes API gave no pods for app=forbidden")
+          .contains("nothing: the Kubernetes API returned no pods for app=forbidden")
           .contains("rbac.yaml");
     } finally {
       api.stop(0);

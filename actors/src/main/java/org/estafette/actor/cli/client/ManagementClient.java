@@ -266,13 +266,12 @@ public final class ManagementClient implements AutoCloseable {
       return new RefusedException(
           target.password().isEmpty()
               ? where()
-                  + " asks for a password: name the cluster's keys with --keys DIR, or a file with"
+                  + " asks for a password: pass the cluster's keys with --keys DIR, or a file with"
                   + " --password-file, or set ESTAFETTE_PASSWORD or ESTAFETTE_PASSWORD_FILE"
               : where()
                   + " rejected user "
                   + target.user()
-                  + " with this password (expected those of estafette.management, or of the keys"
-                  + " that the node has)");
+                  + " with this password (expected the credentials in estafette.management or in the node's key folder)");
     }
     try {
       JsonNode problem = Json.LINES.readTree(body);
@@ -303,7 +302,7 @@ public final class ManagementClient implements AutoCloseable {
       return new UnreachableException(
           "nothing is listening at "
               + where()
-              + "; is the run over? `estafette train` prints where its dashboard is");
+              + "; is the run over? `estafette train` prints the dashboard's URL");
     }
     if (e instanceof HttpTimeoutException) {
       return new UnreachableException("no answer from " + where() + " in time");
@@ -325,7 +324,7 @@ public final class ManagementClient implements AutoCloseable {
     return target.keys() == null
         ? where()
             + " presents a certificate that this machine does not trust, such as one from"
-            + " `estafette keys create`: name the cluster's keys with --keys DIR"
+            + " `estafette keys create`: pass the cluster's keys with --keys DIR"
         : where()
             + " presents a certificate that the authority in "
             + target.keys().path()

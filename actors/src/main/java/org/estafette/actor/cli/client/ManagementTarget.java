@@ -92,7 +92,7 @@ public record ManagementTarget(
           url
               + origin
               + " would receive the password in clear text (expected https://, or a loopback"
-              + " address); a node with keys speaks https");
+              + " address); a node with keys uses https");
     }
     return new ManagementTarget(
         url,
@@ -117,7 +117,7 @@ public record ManagementTarget(
                 "no active run in "
                     + runs
                     + " (expected `estafette train`, which writes management.json into its"
-                    + " folder); name another with --run DIR or --url URL"));
+                    + " folder); select another with --run DIR or --url URL"));
   }
 
   private static URI uri(String what, String given) {

@@ -24,7 +24,7 @@ public final class TopologyFormatter {
     text.shape(report);
     Averaging averaging = report.averaging();
     if (averaging == null) {
-      text.lines.add("averaging: left out, eigenvalues of n=" + report.n() + " take too long");
+      text.lines.add("averaging: skipped, computing eigenvalues for n=" + report.n() + " takes too long");
     } else {
       text.averaging(averaging, report.n());
     }
@@ -53,7 +53,7 @@ public final class TopologyFormatter {
   private void averaging(Averaging a, int n) {
     lines.add("averaging with " + a.weights());
     if (a.period() > 1) {
-      fact("period", a.period(), "averagings to the exact mean");
+      fact("period", a.period(), "averaging steps to the exact mean");
     }
     eigenvalue("λ₂", a.lambda2(), "");
     eigenvalue("λ_min", a.lambdaMin(), "D² needs it above −0.3333");
@@ -87,13 +87,13 @@ public final class TopologyFormatter {
         "κ",
         f("%.3f", r.correction()),
         f(
-            "slower than SGD at the same step size: multiply it; overlapped %.3f",
+            "times slower than SGD: multiply the step size by it; overlapped %.3f",
             r.correctionOverlapped()));
     if (r.mixing() != null) {
       fact(
           "m/p",
           f("%.1f", r.mixing().ratio()),
-          f("overlapped delays forget %.4f a round over m=%d", r.mixing().p(), r.mixing().m()));
+          f("with overlap: mixing rate p=%.4f, m=%d rounds", r.mixing().p(), r.mixing().m()));
     }
   }
 

@@ -51,9 +51,9 @@ final class Compression implements Experiment {
   @Override
   public String about() {
     return large
-        ? "What a hundredth of the bytes costs with the GPT of conf/shakespeare.conf; takes much"
+        ? "The cost of 100-fold compression for the GPT of conf/shakespeare.conf; takes much"
             + " longer."
-        : "What every codec saves and costs over slow links, and what is claimed of the methods.";
+        : "Compares all codecs over slow links, and checks the published claims about them.";
   }
 
   private GptTask task(Effort effort) {
@@ -106,7 +106,7 @@ final class Compression implements Experiment {
             "a validation loss at most 1 % higher after the same tokens",
             above <= 1, "%.3f against %.3f: %+.1f %%", compressed.loss(), baseline.loss(), above),
         Claim.of(
-            "float32's final loss at least 20 times as soon",
+            "float32's final loss reached at least 20 times faster",
             speedup >= 20,
             Double.isNaN(speedup) ? "not reached" : "%.1f times",
             speedup));

@@ -88,7 +88,7 @@ final class Regions implements Experiment {
           List.of(
               new Table(
                   "runs",
-                  "Runs (time in steps of a worker, bytes there and back)",
+                  "Runs (time in steps of a worker, bytes in both directions)",
                   List.of("setting", "run", "loss", "time", "bytes per token"),
                   rows)),
           List.of(
@@ -162,10 +162,9 @@ final class Regions implements Experiment {
           run(setting, "one server", 8, List.of(far, own, Map.of("outer.momentum", "0.5")));
       VirtualRun rounds = run(setting, "synchronous rounds", 8, List.of(far, SYNC));
       claim(
-          "HALoS: a server for each region gives the loss of one asynchronous server, or 3 % more,"
-              + " in at most 0.65 of its time",
+          "HALoS: a server per region comes within 3 % of the loss of one asynchronous server in at most 0.65 of its time",
           halos, one, 1.03, 0.65);
-      claim("HALoS: and that of synchronous rounds in at most 0.2", halos, rounds, 1.03, 0.2);
+      claim("HALoS: and within 3 % of the loss of synchronous rounds in at most 0.2 of their time", halos, rounds, 1.03, 0.2);
       return List.of(halos.curve(), one.curve(), rounds.curve());
     }
 
@@ -201,8 +200,7 @@ final class Regions implements Experiment {
                       "exchange.codec", "top-k")));
       VirtualRun rounds = run(setting, "synchronous rounds", 4, List.of(jitter, SYNC));
       claim(
-          "ACPD: a server that answers the first half of the workers, sparse both ways, gives the"
-              + " loss of synchronous rounds, or 3 % more, in at most 0.8 of their time",
+          "ACPD: a server that answers the first half of the workers, sparse both ways, comes within 3 % of the loss of synchronous rounds in at most 0.8 of their time",
           first, rounds, 1.03, 0.8);
       double bytes = first.bytesPerToken() / rounds.bytesPerToken();
       claims.add(
@@ -228,15 +226,14 @@ final class Regions implements Experiment {
           run(setting, "fragments from a quorum", 8, List.of(faulty, PLAIN, merging));
       VirtualRun rounds = run(setting, "synchronous rounds", 8, List.of(faulty, SYNC));
       claim(
-          "Decoupled DiLoCo: a dead worker and one of a tenth of the speed cost no more than their"
-              + " work, a third of the time",
+          "Decoupled DiLoCo: a dead worker and one at a tenth of the speed cost only their share of the work, a third more time",
           decoupled,
           healthy,
           1.03,
           1.4);
       claims.add(
           new Claim(
-              "Decoupled DiLoCo: they hold up synchronous rounds at least 5 times as long",
+              "Decoupled DiLoCo: with them, synchronous rounds take at least 5 times as long",
               String.format(Locale.ROOT, "%.1f", rounds.seconds() / decoupled.seconds()),
               rounds.seconds() >= 5 * decoupled.seconds()));
     }
@@ -258,8 +255,7 @@ final class Regions implements Experiment {
       double means = many / Objects.requireNonNull(losses.get("mean16"));
       claims.add(
           new Claim(
-              "radial mean: at the same outer rate, 16 workers do not end higher than 2, and 5 %"
-                  + " lower than with the mean",
+              "radial mean: at the same outer rate, 16 workers reach a loss no higher than 2 workers, and 5 % lower than with the plain mean",
               String.format(
                   Locale.ROOT, "%.3f of the loss of 2 workers, %.3f of the mean's", radial, means),
               radial <= 1 && means <= 0.95));

@@ -63,7 +63,7 @@ final class Speedup implements Experiment {
   @Override
   public String about() {
     return large
-        ? "What four workers are worth with the GPT of conf/shakespeare.conf; takes much longer."
+        ? "The speedup of four workers for the GPT of conf/shakespeare.conf; takes much longer."
         : "How much sooner 2, 4 and 8 workers reach a loss than the fastest of them alone, with the"
             + " defaults of every strategy.";
   }
@@ -154,7 +154,7 @@ final class Speedup implements Experiment {
     started.forEach((c, future) -> {
       VirtualRun run = VirtualRun.await(future);
       trial.runs().put(c, run);
-      progress.line(String.format(Locale.ROOT, "%s: %s, worth %.2f", c, run, trial.speedup(run)));
+      progress.line(String.format(Locale.ROOT, "%s: %s, speedup %.2f", c, run, trial.speedup(run)));
     });
     return trial;
   }
@@ -236,8 +236,7 @@ final class Speedup implements Experiment {
     }
     return new Table(
         "alone",
-        "The fastest worker alone, at its best learning rate; its shortest and longest run limit a"
-            + " worth",
+        "The fastest worker alone, at its best learning rate; speedups are not extrapolated beyond its shortest and longest run",
         List.of("trial", "run", "time", "loss"),
         rows);
   }
@@ -275,7 +274,7 @@ final class Speedup implements Experiment {
       Double goal = GOALS.get(c.toString());
       if (goal != null) {
         double speedup = speedups.applyAsDouble(c);
-        claims.add(Claim.of(c + ": worth at least " + goal, speedup >= goal, "%.2f", speedup));
+        claims.add(Claim.of(c + ": a speedup of at least " + goal, speedup >= goal, "%.2f", speedup));
       }
     }
     SpeedupCase worst =

@@ -76,7 +76,7 @@ final class DisturbanceRunner {
         missed++;
         message.accept(
             String.format(
-                Locale.ROOT, "  %6.1f s  not done, %s: %s", next.at(), missing, next.what()));
+                Locale.ROOT, "  %6.1f s  skipped, %s: %s", next.at(), missing, next.what()));
       }
     }
   }
@@ -103,7 +103,7 @@ final class DisturbanceRunner {
       case Disturbance.KillServer k -> {
         Optional<ProcessHandle> server = server();
         if (server.isEmpty() || pendingDeath != null) {
-          yield "there is no server just now";
+          yield "there is no server at the moment";
         }
         pendingDeath = new Death(System.nanoTime(), server.get().pid());
         RunProcesses.kill(server.get());
@@ -115,7 +115,7 @@ final class DisturbanceRunner {
         Optional<ProcessHandle> other =
             processes.hosts().stream().filter(h -> pid >= 0 && h.pid() != pid).findFirst();
         other.ifPresent(RunProcesses::kill);
-        yield other.isPresent() ? null : "there is no standby just now";
+        yield other.isPresent() ? null : "there is no standby at the moment";
       }
       case Disturbance.Stop s -> {
         Optional<ProcessHandle> process = s.worker() < 0 ? server() : processes.worker(s.worker());

@@ -70,7 +70,7 @@ final class ManagementProbe implements AutoCloseable {
   Answer post(String path, String body) throws InterruptedException {
     Optional<Location> at = location();
     if (at.isEmpty()) {
-      return new Answer(false, "no server just now");
+      return new Answer(false, "no server at the moment");
     }
     HttpRequest request =
         to(at.get(), path)
@@ -79,7 +79,7 @@ final class ManagementProbe implements AutoCloseable {
             .build();
     return send(request)
         .map(r -> new Answer(r.statusCode() / 100 == 2, r.statusCode() + " " + r.body().strip()))
-        .orElse(new Answer(false, "no answer just now"));
+        .orElse(new Answer(false, "no answer at the moment"));
   }
 
   /**
