@@ -303,7 +303,7 @@ private record Due(long number, double at, Fault fault) implements Message {}
     tracker.ended(now(), id);
   }
 
-  /** Ends all faults, and records them as far as they are known here. */
+  /** Ends all faults, and records the effects that have been reported so far. */
   private void onEnd() {
     timers.cancelAll();
     List.copyOf(active.keySet()).forEach(this::over);

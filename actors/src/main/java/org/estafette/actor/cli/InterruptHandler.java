@@ -12,8 +12,7 @@ final class InterruptHandler {
   private InterruptHandler() {}
 
   /**
-   * Calls {@code stop} at the first SIGTERM. What a terminal sends to all its processes is ignored:
-   * the parent process handles it.
+   * Calls {@code stop} at the first SIGTERM. SIGINT and SIGHUP, which a terminal sends to the whole process group, are ignored: the parent process handles them.
    */
   static void onTermination(Runnable stop) {
     onFirst(stop);

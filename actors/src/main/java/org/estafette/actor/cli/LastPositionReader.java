@@ -8,7 +8,7 @@ import org.estafette.actor.record.MetricsLog;
 import org.estafette.actor.server.ResumePosition;
 
 /**
- * Derives from a run's metrics how far its earlier servers had got: each event is logged before it
+ * Derives from a run's metrics the position that its earlier servers reached: each event is logged before it
  * takes effect. Only progress points contain the version; between two points, each applied push
  * adds 1.
  */

@@ -41,7 +41,7 @@ final class RunPrinter {
     };
   }
 
-  /** Prints what the run consists of. */
+  /** Prints the run's data, model, methods and folder. */
   static void header(ProgressDisplay display, RunFolder folder, RunFactory factory) {
     header(display, factory);
     display.message("  run       " + folder.path());

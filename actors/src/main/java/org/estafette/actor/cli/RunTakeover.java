@@ -67,7 +67,7 @@ final class RunTakeover implements ServerHost.Successor, AutoCloseable {
     return over(folder);
   }
 
-  /** As {@link #over()}, for a run that this process may know from its folder only. */
+  /** Like {@link #over()}, but needs only the run's folder. */
   static boolean over(RunFolder folder) {
     try {
       Optional<FileTime> server = FencingEpochs.claimedAt(folder.checkpoints());

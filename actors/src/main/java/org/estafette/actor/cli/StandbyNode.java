@@ -128,7 +128,7 @@ final class StandbyNode {
     return stopRequested.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
   }
 
-  /** Ends an attempt to join a cluster that does not answer, if there may be a better one. */
+  /** Aborts a join attempt if the server's heartbeats have stopped or the attempt has timed out. */
   private void checkJoinAttempt(ServerHost host, long began) {
     Optional<Duration> silence = heartbeat.silence();
     if (silence.isEmpty() || host.isMember()) {

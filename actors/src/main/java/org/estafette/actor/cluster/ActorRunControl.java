@@ -12,7 +12,7 @@ import org.estafette.actor.run.RunClock;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
-/** Sends commands to the run's actor. Those that it no longer answers fail when the run ends. */
+/** Sends commands to the run's actor. Commands still unanswered when the run ends fail. */
 final class ActorRunControl implements RunControl {
   private final Consumer<ServerMessage> tell;
   private final CompletableFuture<RunResult> result;

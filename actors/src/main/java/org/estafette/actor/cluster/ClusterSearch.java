@@ -168,7 +168,7 @@ final class ClusterSearch {
   }
 
   /**
-   * Whether this node has been for a while in a cluster that has lost its coordinator. A restarted
+   * Whether two consecutive checks found this node in a cluster without a coordinator. A restarted
    * coordinator forms a new cluster, which this node would not notice.
    */
   private boolean orphaned(boolean up) {

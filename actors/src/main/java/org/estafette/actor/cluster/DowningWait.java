@@ -40,8 +40,7 @@ final class DowningWait {
   }
 
   /**
-   * Calls {@code then}, on any thread, when a current member was removed, or after the time that
-   * downing takes; at once if the dead node was removed already.
+   * Calls {@code then}, on any thread, once a current member has been removed or the downing timeout has passed; immediately if the dead node has already been removed.
    *
    * @param dead the dead node, {@code host:port}; null if unknown
    */
@@ -64,7 +63,7 @@ final class DowningWait {
     }
   }
 
-  /** An older removal concerned another node with the same address. */
+  /** Older removals are ignored: they were of another node with the same address. */
   private boolean recentlyRemoved(@Nullable String dead) {
     Long at = dead == null ? null : removed.get(dead);
     return at != null && System.nanoTime() - at <= maxWait;

@@ -96,7 +96,7 @@ public final class JoinCheck {
   }
 
   /**
-   * Sends an empty frame to a slot that nobody has; it is sent only if the other side has answered.
+   * Sends an empty frame to an unused slot. Sending succeeds only if the other side responds.
    */
   private static ProbeResult tensors(RunDescription run, RunConfig own) {
     Endpoint to = run.server();

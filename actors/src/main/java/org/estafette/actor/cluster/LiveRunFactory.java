@@ -18,7 +18,7 @@ public final class LiveRunFactory {
   private LiveRunFactory() {}
 
   /**
-   * Starts with what the run has recorded before, and then follows the monitor.
+   * Replays the run's earlier metrics, then subscribes to the monitor.
    *
    * @param workers expected number of workers
    * @param result of the run; a failure is shown in the status
@@ -43,8 +43,8 @@ public final class LiveRunFactory {
                     : PreviousRun.of(new RunFolder(runContext.folder())));
     live.replay(runContext.past());
     if (!factory.config().guard().outliers()) {
-      live.clearOutlierMarks(); // Outliers are no longer detected, so nothing would clear the
-      // marks.
+      // Outliers are no longer detected, so nothing else would clear the marks.
+live.clearOutlierMarks();
     }
     if (runContext.resumed() != null) {
       live.checkpoint(runContext.resumed());

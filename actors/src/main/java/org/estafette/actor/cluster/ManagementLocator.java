@@ -16,7 +16,7 @@ import org.estafette.actor.wire.ServiceKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells all nodes of a cluster the URL of the run's management, so that theirs can link to it. It
+ * Tells all nodes of a cluster the URL of the run's management, so that their own endpoints can link to it. It
  * is not part of the run's description, as it changes when another node takes over the run.
  */
 final class ManagementLocator {
@@ -59,7 +59,7 @@ final class ManagementLocator {
     system.systemActorOf(announcer, "estafette-management-announcer", Props.empty());
   }
 
-  /** Follows the announcements; null while there is none. */
+  /** Tracks the announced location, which is null while there is none. */
   static AtomicReference<ManagedNode.@Nullable Elsewhere> follow(ActorSystem<?> system) {
     AtomicReference<ManagedNode.@Nullable Elsewhere> location = new AtomicReference<>();
     String own = host(system);

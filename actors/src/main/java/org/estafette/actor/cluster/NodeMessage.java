@@ -13,12 +13,12 @@ sealed interface NodeMessage {
   /**
    * Addresses at which a cluster may be found.
    *
-   * @param found as they were found
-   * @param all these, and other names of the same machines
+   * @param found the addresses that the lookup returned
+   * @param all those addresses plus their aliases
    */
   record Addresses(List<HostPort> found, List<HostPort> all) implements NodeMessage {}
 
-  /** None were found. */
+  /** The lookup found no address. */
   record NoAddresses(String why) implements NodeMessage {}
 
   /** Time to look for addresses again. */
@@ -30,13 +30,13 @@ sealed interface NodeMessage {
   /** Why nobody answers. */
   record Diagnosed(String text, boolean last) implements NodeMessage {}
 
-  /** Actors of runs that can be reached now. */
+  /** The run actors that are currently reachable. */
   record Servers(Set<ActorRef<ServerMessage>> reachable) implements NodeMessage {}
 
   /**
    * A node was removed from the cluster.
    *
-   * @param selfLeaving whether it is this node that leaves, while the other is still there
+   * @param selfLeaving whether the event only means that this node is leaving
    */
   record MemberLeft(Address node, boolean selfLeaving) implements NodeMessage {}
 
@@ -49,15 +49,15 @@ sealed interface NodeMessage {
   /** Data, device and channel are open. */
   record Opened(WorkerNode.Parts parts) implements NodeMessage {}
 
-  /** One of them could not be opened. */
+  /** Data, device or channel could not be opened. */
   record CannotOpen(Throwable cause) implements NodeMessage {}
 
   /** The join timeout has expired. */
   record TimedOut() implements NodeMessage {}
 
-  /** Submit rounds that are running, and end. */
+  /** Submit the rounds in progress, then stop. */
   record Leave() implements NodeMessage {}
 
-  /** Submitting has taken too long. */
+  /** The timeout for leaving has expired. */
   record LeaveNow() implements NodeMessage {}
 }

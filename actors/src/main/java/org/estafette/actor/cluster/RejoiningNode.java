@@ -116,7 +116,7 @@ public final class RejoiningNode implements AutoCloseable {
     };
   }
 
-  /** Submits rounds that are running, and ends. */
+  /** Submits the rounds in progress, then stops. */
   public void leave() {
     synchronized (lock) {
       leaveRequested.countDown();
@@ -129,7 +129,7 @@ public final class RejoiningNode implements AutoCloseable {
     }
   }
 
-  /** Ends; {@link #run} returns soon after. */
+  /** Calls {@link #leave}; {@link #run} returns soon after. */
   @Override
   public void close() {
     leave();

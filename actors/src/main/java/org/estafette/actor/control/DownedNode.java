@@ -14,7 +14,7 @@ import org.estafette.actor.discovery.JoinException;
  * actor system without telling its actors why.
  */
 public final class DownedNode {
-  /** A downed node finds out at most this long after its actors were stopped. */
+  /** Maximum delay between a node's actors being stopped and it learning that it was downed. */
   private static final Duration NOTICE_DELAY = Duration.ofSeconds(2);
 
   private DownedNode() {}
@@ -49,7 +49,7 @@ public final class DownedNode {
         : e;
   }
 
-  /** As {@link #orElse}, for a node that was a member before: a removed one was downed. */
+  /** Like {@link #orElse}, for a node that has been a member: being removed counts as downed. */
   public static RuntimeException orElseAtMember(RuntimeException e, ActorSystem<?> system) {
     return Cluster.get(system).selfMember().status().equals(MemberStatus.removed())
         ? downed()

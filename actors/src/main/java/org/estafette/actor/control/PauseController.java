@@ -77,7 +77,7 @@ public final class PauseController {
     m.reply().complete(new Outcome.Done(text));
   }
 
-  /** The run ends: restarts clock and timers, but not the workers. */
+  /** The run ends: restarts the clock and the timers, but does not resume the workers. */
   public void over() {
     answer(new Outcome.Done("paused by " + by + "; the run is ending"));
     pausable.resume();
@@ -99,7 +99,7 @@ public final class PauseController {
       stillRunning.remove(worker.id());
       answerIfAllPaused();
     } else if (!paused()) {
-      worker.actor().tell(new WorkerMessage.Resume(pause)); // It has not received the first one.
+      worker.actor().tell(new WorkerMessage.Resume(pause)); // It missed the first resume message.
     }
   }
 

@@ -39,12 +39,12 @@ public record RunContext(
     this(name, release, past, resumed, configWriter, null);
   }
 
-  /** The same run, in that folder. */
+  /** A copy with the given run folder. */
   public RunContext at(Path runFolder) {
     return new RunContext(name, release, past, resumed, configWriter, runFolder);
   }
 
-  /** Where histories go; null if the run has no folder. */
+  /** The folder for history files; null if the run has no folder. */
   public @Nullable Path historyFolder() {
     return folder == null ? null : folder.resolve("history");
   }
@@ -58,7 +58,7 @@ public record RunContext(
   @FunctionalInterface
   public interface ConfigWriter {
     /**
-     * Replaces the previous one.
+     * Replaces the saved configuration.
      *
      * @throws IOException if it cannot be written; then the previous one is unchanged
      */

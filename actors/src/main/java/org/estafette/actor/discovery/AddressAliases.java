@@ -38,7 +38,7 @@ public final class AddressAliases {
     return List.copyOf(all);
   }
 
-  /** Explains why a node that listens at an address does not answer under it. */
+  /** Explains why a node accepts connections at an address but ignores messages sent to it. */
   public static ProbeResult unanswered(HostPort target, String host, int timeout) {
     Optional<String> own = SelfNameQuery.ask(target.host(), SelfNameQuery.PORT, timeout);
     if (own.isPresent() && !own.get().equals(target.toString())) {

@@ -3,7 +3,7 @@ package org.estafette.actor.discovery;
 import java.util.List;
 
 /**
- * A source of the addresses of a cluster's nodes. Each lookup may return others, because files are
+ * A source of the addresses of a cluster's nodes. Lookups may return different addresses, because files are
  * edited and pods move. Lookups block.
  */
 public interface AddressSource extends AutoCloseable {

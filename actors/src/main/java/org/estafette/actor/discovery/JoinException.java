@@ -20,7 +20,7 @@ public final class JoinException extends RuntimeException {
     return new JoinException(message, true);
   }
 
-  /** Whether trying again is useless. */
+  /** Whether a retry would fail in the same way. */
   public boolean isPermanent() {
     return permanent;
   }

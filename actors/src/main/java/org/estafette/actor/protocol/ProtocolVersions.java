@@ -14,7 +14,7 @@ import java.util.Objects;
  * @param release name of the release
  * @param newest version that it supports
  * @param oldest version that it still supports; 0 for releases that did not report it
- * @param wire version of the updates' format
+ * @param wire version of the update format
  */
 public record ProtocolVersions(String release, int newest, int oldest, int wire) {
   /** The name of this release. */
@@ -29,7 +29,7 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /**
    * The versions of this release.
    *
-   * @param wire version of the updates' format that it reads and writes
+   * @param wire version of the update format that it reads and writes
    */
   public static ProtocolVersions own(int wire) {
     return new ProtocolVersions(RELEASE, NEWEST, OLDEST, wire);

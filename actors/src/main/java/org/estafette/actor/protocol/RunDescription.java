@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Fields that the sender does not know are null or 0.
  *
  * @param run number of the run
- * @param wire version of the updates' format
+ * @param wire version of the update format
  * @param config effective configuration as HOCON
  * @param server address for tensors to the server
  * @param keys fingerprint of the tensor channel's key; empty or null if there is none

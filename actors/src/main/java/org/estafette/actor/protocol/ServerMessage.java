@@ -34,7 +34,7 @@ public sealed interface ServerMessage {
    *
    * @param key identifies the worker across restarts: a replacement registers with its
    *     predecessor's key and gets its slot
-   * @param worker receives the answer
+   * @param worker receives the reply
    * @param endpoint address for tensors to the worker
    */
   record Register(String key, ActorRef<WorkerMessage> worker, Endpoint endpoint)

@@ -73,7 +73,7 @@ public sealed interface WorkerMessage {
     SEED,
     /** A resumed run: the registrar sends the mean of the workers' saved parameters. */
     SENT,
-    /** The others are training already: one of them is asked. */
+    /** Other workers are already training: they are pulled from a neighbour. */
     NEIGHBOUR
   }
 
@@ -84,7 +84,7 @@ public sealed interface WorkerMessage {
    * @param live all of them, including the receiver
    */
   record LiveWorkers(long epoch, List<Address> live) implements WorkerMessage, ControlMessage {
-    /** This many compressed addresses fit into one transport frame, with room to spare. */
+    /** This many addresses, compressed, fit comfortably into one transport frame. */
     public static final int MAX_WORKERS = 4_000;
   }
 
@@ -98,7 +98,7 @@ public sealed interface WorkerMessage {
 
   /**
    * The registrar changes the pace of a worker without a server from its next round on; see {@link
-   * org.estafette.algorithm.peer.RoundPace}. Older releases keep theirs.
+   * org.estafette.algorithm.peer.RoundPace}. Workers of older releases ignore it.
    *
    * @param reached local steps of the whole run so far
    */
@@ -157,7 +157,7 @@ public sealed interface WorkerMessage {
   /**
    * The run continues.
    *
-   * @param pause number of the pause that has ended, and all earlier ones with it
+   * @param pause number of the pause that has ended; all earlier ones end with it
    */
   record Resume(long pause) implements WorkerMessage, ControlMessage {}
 
@@ -194,7 +194,7 @@ public sealed interface WorkerMessage {
   /** The run has ended. */
   record RunOver(String reason) implements WorkerMessage, ControlMessage {}
 
-  /** The run's actors that can be reached: none or one. */
+  /** The reachable run actors; there is at most one. */
   record Servers(Set<ActorRef<ServerMessage>> reachable) implements WorkerMessage {}
 
   /** A message is waiting in the worker's {@code WorkerInbox}. */

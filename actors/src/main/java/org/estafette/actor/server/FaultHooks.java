@@ -10,7 +10,7 @@ public interface FaultHooks {
   /** For a run without faults. */
   FaultHooks NONE = new FaultHooks() {};
 
-  /** The actor is up; {@code me} takes messages about faults. */
+  /** The run's actor has started; {@code me} delivers fault messages to it. */
   default void serving(Consumer<ServerMessage> me) {}
 
   /** A worker is registered. */

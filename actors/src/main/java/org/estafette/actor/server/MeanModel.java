@@ -234,9 +234,7 @@ final class MeanModel implements ModelSource {
   }
 
   /**
-   * Asks all workers for their parameters. Synchronous workers all answer after the same round: the
-   * first that none has completed or, at the end, the latest that any has. Asynchronous workers,
-   * and those of a run that is paused or was stopped, send what they have.
+   * Asks all workers for their parameters. Synchronous workers all answer after the same round: the first one that no worker has completed yet or, at the end of the run, the latest one that any worker has completed. Asynchronous workers, and those of a paused or stopped run, send their current parameters.
    */
   private void gather(boolean last) {
     boolean stopped = last && !ending.equals(RunActor.FINISHED);

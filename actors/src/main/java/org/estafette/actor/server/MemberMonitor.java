@@ -50,7 +50,7 @@ final class MemberMonitor {
       return new Cause("its process died (status " + status + ")", false);
     }
 
-    /** As the worker itself reports it. */
+    /** The cause that the worker itself has reported. */
     static Cause reported(ServerMessage.Deregister m) {
       String failure = m.failure();
       return failure == null ? LEFT : new Cause("its actor failed: " + failure, false);
@@ -156,7 +156,7 @@ warnings.add(tooMany);
     log.live().cluster(String.join("; ", warnings));
   }
 
-  /** A warning if this many nodes cannot agree on membership before one is downed. */
+  /** A warning if the cluster is too large for quick failure detection; otherwise empty. */
   static String tooManyForQuick(int nodes) {
     return nodes <= MAX_NODES_FOR_QUICK
         ? ""

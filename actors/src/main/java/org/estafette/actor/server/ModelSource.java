@@ -39,7 +39,7 @@ interface ModelSource extends AutoCloseable {
   /** Releases a worker from quarantine. */
   RunControl.Outcome release(ServerMessage.ReleaseWorker request);
 
-  /** Whether a checkpoint would be complete now; not while an open round holds pushes. */
+  /** Whether a checkpoint can be taken now; false while an open round holds pushes. */
   boolean atRest();
 
   /**

@@ -44,7 +44,7 @@ final class ParameterCollection implements AutoCloseable {
     return true;
   }
 
-  /** This worker will not answer. */
+  /** Stops waiting for this worker. */
   void skip(int slot, int incarnation) {
     missing.remove(slot, incarnation);
   }

@@ -126,7 +126,7 @@ final class PeerGroup {
   private WorkerMessage.PeerRegistered firstWelcome(RegisteredWorker worker, boolean hasMean) {
     boolean alone = workers.all().size() == 1;
     if (started && alone) {
-      // All others are gone, and with them what they had learnt since the last mean.
+      // All other workers are gone, so their progress since the last mean is lost.
       stepsBefore = monitor.now().localSteps() / config.workers().count();
     }
     WorkerMessage.First parameters =

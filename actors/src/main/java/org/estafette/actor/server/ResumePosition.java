@@ -11,7 +11,7 @@ public record ResumePosition(double seconds, long version) {
   /** For a new run. */
   public static final ResumePosition START = new ResumePosition(0, 0);
 
-  /** The later of the two. */
+  /** The component-wise maximum of this position and the given one. */
   public ResumePosition max(double otherSeconds, long otherVersion) {
     return new ResumePosition(Math.max(seconds, otherSeconds), Math.max(version, otherVersion));
   }

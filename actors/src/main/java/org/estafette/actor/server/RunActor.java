@@ -30,8 +30,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The central actor of a run, with or without a server: registers workers, has the model validated
- * and saved, answers commands, and ends the run. The model itself comes from a {@link ModelSource}.
+ * The central actor of a run, with or without a server: registers workers, schedules validations and checkpoints, answers commands, and ends the run. The model itself comes from a {@link ModelSource}.
  *
  * <p>Runs as a cluster singleton. Its epoch is claimed in the checkpoint folder, so that writes of
  * an earlier instance are refused.
@@ -253,7 +252,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     CrashInjection.reached(CrashInjection.HELLO);
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
-      model.welcome(known); // The answer was lost, or has crossed the repeated request.
+      model.welcome(known); // The reply was lost, or is still in flight.
       pauses.tell(known);
       return;
     }
@@ -398,7 +397,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         validations.start(last, true);
       }
       if (validations.inProgress()) {
-        return; // The last checkpoint counts the time of the last validation.
+        return; // The final checkpoint includes the final validation's time.
       }
     }
     if (!checkpoints.inProgress() && !savedLast && last != null) {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * What the {@link RunActor} needs.
  *
  * @param run number of the run
- * @param factory makes the participant and the model
+ * @param factory creates the participant and the model
  * @param port for tensors
- * @param monitor follows the run
+ * @param monitor tracks the run's progress
  * @param checkpoints of the run
  * @param resume state to resume from; null for a new run
  * @param live status of the run, for display

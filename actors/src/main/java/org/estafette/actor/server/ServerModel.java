@@ -225,7 +225,7 @@ final class ServerModel implements ModelSource {
         setup.factory().measuresTokens()
             ? Math.max(done + 1, setup.factory().steps(tokens))
             : setup.factory().steps(tokens));
-    peersChanged(); // Gives work to those that had none left.
+    peersChanged(); // Assigns work to workers that were idle.
   }
 
   @Override
@@ -380,7 +380,7 @@ final class ServerModel implements ModelSource {
       switch (decision) {
         case Decision.Joined j -> {
           context.getLog().info("{}", decision);
-          // A message that outlived its sender. Nobody would ever report this worker as gone.
+          // The sender left while its message was in flight, and will not be reported as gone again.
           unregisteredJoined |= workers.find(j.worker()) == null;
         }
         case Decision.Left l -> context.getLog().info("{}", decision);

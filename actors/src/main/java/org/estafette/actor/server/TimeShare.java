@@ -19,7 +19,7 @@ final class TimeShare {
     this.began = nanos.getAsLong();
   }
 
-  /** Whether the work so far leaves time for more. */
+  /** Whether the time spent so far is within the share. */
   boolean hasTimeLeft() {
     return spent <= share * (nanos.getAsLong() - began);
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The workers that take part in a run, their slots and incarnations. */
 final class WorkerRegistry {
-  /** Upper bound on the incarnations that one server gives to a slot. */
+  /** Upper bound on the incarnations that one server assigns to a slot. */
   private static final int PER_EPOCH = 1000;
 
   /** Keys of workers in this process, and in processes of their own. */
@@ -30,7 +30,7 @@ final class WorkerRegistry {
 
   /**
    * A registry that never repeats an incarnation: neither one that was saved, nor one that a server
-   * of an earlier epoch may have given after its last checkpoint.
+   * of an earlier epoch may have assigned after its last checkpoint.
    *
    * @param saved workers of the checkpoint that the run resumes from
    * @param epoch of this server, 1 for the first
@@ -102,7 +102,7 @@ final class WorkerRegistry {
     live.values().forEach(w -> w.actor().tell(message));
   }
 
-  /** The last incarnation of every slot that was ever given. */
+  /** The last incarnation of every slot that was ever assigned. */
   Map<Integer, Integer> incarnations() {
     return incarnations;
   }

@@ -1,5 +1,5 @@
 /**
- * The central actor of a run: it registers workers, has the model validated and saved, and ends the
+ * The central actor of a run: it registers workers, schedules validations and checkpoints, and ends the
  * run. The model comes from the parameter server, or without one from the workers.
  *
  * <p>May enter: Akka, participants of {@code org.estafette.algorithm}, checkpoints. May not enter:

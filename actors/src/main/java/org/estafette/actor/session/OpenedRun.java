@@ -38,7 +38,7 @@ public record OpenedRun(
         config, folder, null, Files.readString(folder.config()), metricsBytes(folder));
   }
 
-  /** This run with another configuration, in that folder; null if it has none yet. */
+  /** A copy with another configuration and folder; the folder is null if not yet created. */
   public OpenedRun with(RunConfig other, @Nullable RunFolder folder) {
     return new OpenedRun(other, folder, out, previousConfig, metricsBytes);
   }

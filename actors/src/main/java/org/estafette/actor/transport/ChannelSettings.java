@@ -7,7 +7,7 @@ import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.FrameKey;
 
-/** Makes the settings of a node's tensor channel from the configuration. */
+/** Builds the settings of a node's tensor channel from the configuration. */
 public final class ChannelSettings {
   private ChannelSettings() {}
 

@@ -16,7 +16,7 @@ import org.estafette.channel.FrameHeader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records what happens to the pushes that pass through a node's port, and what its server decides.
+ * Records the pushes that pass through a node's port, and the decisions of the node's server.
  * Records nothing before {@link #begin}.
  */
 public final class PortHistory implements FrameFaultListener, AutoCloseable {

@@ -22,7 +22,7 @@ final class ServerLink {
     this.lastFragment = nanos.getAsLong() - STALL_TIMEOUT;
   }
 
-  /** A slow answer has made progress. */
+  /** Another fragment of an answer has arrived. */
   void arriving() {
     lastFragment = nanos.getAsLong();
   }
@@ -34,17 +34,17 @@ final class ServerLink {
     }
   }
 
-  /** As last measured; infinite before that. */
+  /** The last measured throughput; infinite before the first measurement. */
   double bytesPerSecond() {
     return bytesPerSecond;
   }
 
   /**
    * How long an exchange may take. An answer in transit may be an uncompressed model for another
-   * worker, on a link that has slowed down. There is no limit for the first one.
+   * worker, on a link that has slowed down. The first answer has no time limit.
    *
    * @param expectedBytes bytes that are expected to cross the link
-   * @param plainBytes the same without compression
+   * @param plainBytes their size without compression
    */
   double secondsFor(long expectedBytes, long plainBytes) {
     if (nanos.getAsLong() - lastFragment >= STALL_TIMEOUT) {

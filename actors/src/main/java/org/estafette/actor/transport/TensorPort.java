@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class TensorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TensorPort.class);
 
-  /** Above all slots. */
+  /** Added to a worker's slot to address its evaluator; larger than any slot. */
   private static final int EVALUATOR_OFFSET = 1 << 30;
 
   private final long run;
@@ -317,7 +317,7 @@ public final class TensorPort implements AutoCloseable {
       }
     }
 
-    /** The server answers a push in the encoding in which it came. */
+    /** The server answers a push in the encoding that the push arrived in. */
     private static Update withEncoding(Update update, @Nullable Encoding encoding) {
       return encoding != null && update instanceof PseudoGradient push
           ? new PseudoGradient(
@@ -353,7 +353,7 @@ public final class TensorPort implements AutoCloseable {
     @Override
     public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {
       if (reason == Refusal.NOT_AUTHENTIC || reason == Refusal.REPLAYED) {
-        return; // The channel logs these itself, but rarely: an attacker could fill the log.
+        return; // The channel logs these itself, rate-limited against floods.
       }
       String seen = detail.isEmpty() ? reason.sentence() : reason.sentence() + " (" + detail + ")";
       warn(reason.name(), "frame {} refused: {}", String.valueOf(header), seen);

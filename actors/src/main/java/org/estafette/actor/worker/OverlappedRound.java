@@ -68,7 +68,7 @@ final class OverlappedRound implements AutoCloseable {
     }
   }
 
-  /** Receives the base parameters. Those of another round are released. */
+  /** Receives the base parameters, or releases them if they belong to another round. */
   void base(TrainingThread.Rebase r) {
     if (!awaitsBase()
         || r.registration() != previous.registration()
@@ -93,7 +93,7 @@ final class OverlappedRound implements AutoCloseable {
     }
   }
 
-  /** Ends the round at once if it has no base yet; otherwise completes it, and no other follows. */
+  /** Abandons the round if it has no base yet; otherwise lets it finish without starting another. */
   void giveUp(String why) {
     ahead = null;
     if (awaitsBase() && abandoned == null) {

@@ -296,7 +296,7 @@ final class PeerActor extends TrainingActor {
     }
     Peer p = peer;
     if (p == null || !hasParameters) {
-      // Before it has heard from the others, its parameters are not part of the run's model.
+      // Until it has synchronized with its neighbours, its parameters must not enter the mean.
       server.tell(new ServerMessage.NoParameters(self.slot(), incarnation, w.id()));
       wanted = null;
       return;

@@ -87,8 +87,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   protected int incarnation;
 
   /**
-   * Counts this actor's registrations. Incarnations do not always tell them apart: a server of the
-   * first release that took over without a checkpoint may give the same one again.
+   * Counts this actor's registrations. Incarnations are not always unique: a server of the first release that took over without a checkpoint may assign the same one again.
    */
   protected int registration;
 
@@ -256,7 +255,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.RoundDropped m -> dropped(m);
       case WorkerMessage.Evaluated m -> evaluated(m);
       case WorkerMessage.Paused m -> reportPaused(m.pause());
-      // Stops this actor with a failure, so that its node does not take it for the end of the run.
+      // Fails this actor, so that its node does not mistake this for the end of the run.
       case WorkerMessage.TrainingFailed m -> {
         ProcessFailure process = ProcessFailure.in(m.cause());
         if (process != null && process.orderly()) {

@@ -127,8 +127,7 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Abandons the provisional round after its current step. A round that has its base is completed,
-   * and no other follows.
+   * Abandons the provisional round after its current step. A round that already has its base parameters runs to its end, and no further round starts.
    */
   void giveUp(String why) {
     tasks.add(new GiveUp(why));
@@ -289,8 +288,7 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Waits for the base parameters of a round whose steps are done. For a pause, the thread counts
-   * as stopped meanwhile.
+   * Waits for the base parameters of a round whose steps are done. While it waits, the thread counts as paused.
    */
   private void awaitBase(LocalTrainer t, OverlappedRound round, int roundRegistration)
       throws InterruptedException {

@@ -159,7 +159,7 @@ final class WorkerActor extends TrainingActor {
     return setup.factory().config().workers().timeout().toNanos() / 1e9;
   }
 
-  /** The round is completed, pushed and answered first. */
+  /** A round in progress is finished and pushed, and its answer awaited, before leaving. */
   @Override
   protected boolean submitsBeforeLeaving() {
     return participant != null && roundUnderWay;

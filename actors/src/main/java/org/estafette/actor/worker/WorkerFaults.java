@@ -121,7 +121,7 @@ final class WorkerFaults {
   }
 
   /**
-   * Changes a pseudo-gradient that is about to be sent if a fault poisons this worker's.
+   * Corrupts an outgoing pseudo-gradient if a poison fault is active for this worker.
    *
    * @return whether it was changed
    */

@@ -18,7 +18,7 @@ final class ClosedTransportFilterTest {
 
   @Test
   void shouldSuppressOnlyReconnectErrorsAtShutdown() throws Exception {
-    // The exception is Akka's own; this fails if a new version names it otherwise.
+    // The exception is Akka's own; this fails if a new version renames it.
     Throwable ending =
         (Throwable)
             Class.forName(ClosedTransportFilter.SHUTTING_DOWN).getField("MODULE$").get(null);

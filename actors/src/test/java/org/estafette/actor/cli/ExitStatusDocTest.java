@@ -13,7 +13,7 @@ final class ExitStatusDocTest {
       Path.of(System.getProperty("estafette.root", ".."), "docs", "exit-statuses.md");
 
   @Test
-  void pageShouldListExactlyTheStatusesThatThereAre() throws Exception {
+  void pageShouldListExactlyTheExitStatuses() throws Exception {
     assertThat(
             Pattern.compile("(?m)^\\| (\\d+) \\| ([A-Z]+) \\|")
                 .matcher(Files.readString(PAGE))

@@ -22,7 +22,7 @@ final class FailureHandlerTest {
   }
 
   @Test
-  void shouldNameTheGpuThatWasLostBehindAWorkersFailure() {
+  void shouldReportALostGpuAsTheCauseOfAWorkerFailure() {
     DeviceLostException lost = new DeviceLostException(new IllegalStateException("error 700"));
     assertThat(status(new IllegalStateException("worker cannot train", lost))).isEqualTo(7);
   }

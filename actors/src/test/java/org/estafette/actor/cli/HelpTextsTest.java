@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
-/** conf/help.txt is what the commands say. */
+/** conf/help.txt matches the commands' descriptions. */
 final class HelpTextsTest {
   @Test
   void shouldBeUpToDate() throws Exception {

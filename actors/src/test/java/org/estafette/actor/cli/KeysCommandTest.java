@@ -109,7 +109,7 @@ final class KeysCommandTest {
   }
 
   @Test
-  void shouldTrainWithKeysAndWriteNoneOfThemDown() throws Exception {
+  void shouldTrainWithKeysWithoutLeakingThem() throws Exception {
     Path text = TinyRuns.text(dir);
     Path run = dir.resolve("run");
     List<String> args =

@@ -42,7 +42,7 @@ final class LauncherTest {
 
   /** A system service has neither a home nor a locale; with ASCII, Java would lose umlauts. */
   @Test
-  void shouldFindJavaAndTakeUtf8WhereTheEnvironmentIsEmpty() throws Exception {
+  void shouldFindJavaAndUseUtf8InAnEmptyEnvironment() throws Exception {
     String printed =
         script(
             InProcessCli.ROOT,
@@ -85,7 +85,7 @@ final class LauncherTest {
 
   /** A release may be anywhere, owned by another user and reached through symlinks. */
   @Test
-  void shouldHandEverythingToTheJavaOfARelease() throws Exception {
+  void shouldPassAllArgumentsToJavaInARelease() throws Exception {
     Path home = Files.createDirectories(dir.resolve("my programs/estafette-1.2.3"));
     Path lib = Files.createDirectories(home.resolve("lib"));
     Files.copy(InProcessCli.ROOT.resolve("estafette"), home.resolve("estafette"));

@@ -32,7 +32,7 @@ record Markdown(
     }
   }
 
-  /** The pages that people read; those below docs/results are evidence from programs. */
+  /** All documentation pages except the generated ones below docs/results. */
   static List<Markdown> all() throws IOException {
     List<Markdown> pages = new ArrayList<>();
     List<Path> files = new ArrayList<>();
@@ -96,7 +96,7 @@ record Markdown(
     return new Markdown(file, blocks, codes, linked.isEmpty() ? List.of() : links, anchors);
   }
 
-  /** As GitHub makes them. */
+  /** The anchor that GitHub generates for a heading. */
   private static String anchor(String heading) {
     return heading
         .replaceAll("[`*]", "")

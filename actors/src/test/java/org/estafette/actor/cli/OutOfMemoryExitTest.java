@@ -62,9 +62,9 @@ final class OutOfMemoryExitTest {
     }
   }
 
-  /** With status 3, unreadable data, no supervisor would replace it. */
+  /** Status 3 would mean unreadable data, and no supervisor would restart the process. */
   @Test
-  void aFullHeapShouldEndTheProcessAsTheSystemWould() throws Exception {
+  void aFullHeapShouldEndTheProcessWithARestartableStatus() throws Exception {
     Ended ended = run("heap");
     assertThat(ended.status()).as(ended.output()).isEqualTo(137);
     assertThat(ended.output()).contains("OutOfMemoryError: Java heap space");

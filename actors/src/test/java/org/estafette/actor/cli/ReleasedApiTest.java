@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Classes that users have compiled against commit d8cf15c find all that they call. */
+/** Classes that users have compiled against commit d8cf15c still link. */
 final class ReleasedApiTest {
   private static final Path RELEASED =
       Path.of("src/test/resources/released/d8cf15c/public-api.list");
@@ -72,7 +72,7 @@ final class ReleasedApiTest {
   }
 
   @Test
-  void nothingNewShouldBeAskedOfClassesThatUsersHaveWritten() throws Exception {
+  void interfacesThatUsersImplementShouldGainNoAbstractMethods() throws Exception {
     List<String> asked = new ArrayList<>();
     for (String name : PublicApi.IMPLEMENTED) {
       Set<String> released = released(name);
@@ -83,7 +83,7 @@ final class ReleasedApiTest {
           .forEach(l -> asked.add(name + ": " + l));
     }
     assertThat(asked)
-        .as("Users implement these types. Give a new method a body that does for their classes.")
+        .as("Users implement these types. Give new methods a default implementation.")
         .isEmpty();
   }
 

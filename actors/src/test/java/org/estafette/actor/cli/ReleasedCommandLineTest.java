@@ -20,7 +20,7 @@ final class ReleasedCommandLineTest {
     return Files.readAllLines(Path.of("src/test/resources/released/d8cf15c", file));
   }
 
-  /** Those that its documentation and its help show. */
+  /** The commands shown in that release's documentation and help. */
   @Test
   void commandsShouldBeUnderstood() throws IOException {
     List<String> refused = new ArrayList<>();
@@ -71,7 +71,7 @@ final class ReleasedCommandLineTest {
   }
 
   @Test
-  void statusesShouldMeanWhatTheyMeant() {
+  void exitStatusesShouldKeepTheirMeaning() {
     assertThat(
             List.of(
                 ExitStatus.OK.code(),

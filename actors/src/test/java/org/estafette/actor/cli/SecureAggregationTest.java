@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Keys, seeds and masked pushes between real actors. */
 class SecureAggregationTest {
   @Test
-  void workersWhosePushesAreHiddenShouldLearn(@TempDir Path dir) throws Exception {
+  void workersShouldLearnWithMaskedPushes(@TempDir Path dir) throws Exception {
     List<String> train =
         new ArrayList<>(List.of("train", "--plain", "--workers", "3", "--out", dir + "/run"));
     TinyRuns.settings(

@@ -227,7 +227,7 @@ final class ServerDeathTest {
 
   @Test
   @Tag("nightly")
-  void shouldContinueWhenTheMediaDriverIsTakenAway() throws Exception {
+  void shouldContinueWhenTheMediaDriverIsRemoved() throws Exception {
     Process p = train("", "300000", "--standby");
     await()
         .atMost(Duration.ofSeconds(90))
@@ -294,7 +294,7 @@ final class ServerDeathTest {
 
   @Test
   @Tag("nightly")
-  void shouldPrintOneSummaryWhoeverHasTheServerInTheEnd() throws Exception {
+  void shouldPrintExactlyOneSummaryAfterAFailover() throws Exception {
     finishes(train("applied:20", "80000", "--standby", "--json"));
     List<String> printed = Files.readAllLines(json());
     assertThat(printed).filteredOn(line -> line.equals("{")).hasSize(1);
@@ -302,7 +302,7 @@ final class ServerDeathTest {
     assertThat(new ObjectMapper().readTree(json))
         .isEqualTo(new ObjectMapper().readTree(run().resolve("summary.json").toFile()));
     assertThat(printed)
-        .as("what is for people goes elsewhere")
+        .as("progress goes to standard error")
         .noneMatch(line -> line.contains("goes on from") || line.contains("ended with status"));
     assertThat(output()).contains("epoch 2 goes on from").contains("ended with status 137");
     assertThat(assertRestoredAsSaved()).as(output()).containsOnlyKeys(2L);

@@ -21,7 +21,7 @@ final class TopologyCommandTest {
   }
 
   @Test
-  void shouldReportWhatARingDoesAndDrawIt() {
+  void shouldAnalyseAndDrawARing() {
     Result r = call("ring", "--n", "8");
     assertThat(r.status()).as(r.err()).isZero();
     assertThat(r.out())
@@ -75,7 +75,7 @@ final class TopologyCommandTest {
   }
 
   @Test
-  void shouldAnswerForTheSmallestGraphsOrSayWhyNot() {
+  void shouldAnalyseOrRejectTheSmallestGraphs() {
     for (String kind : GraphRequest.kinds()) {
       for (String n : new String[] {"1", "2", "3", "4", "6"}) {
         if (!kind.equals("edges")) {

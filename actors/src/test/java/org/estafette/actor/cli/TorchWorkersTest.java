@@ -70,7 +70,7 @@ final class TorchWorkersTest {
   }
 
   @Test
-  void twoTorchProcessesShouldTrainAGptBesideASlowerWorkerOfOurs() throws Exception {
+  void twoTorchProcessesShouldTrainAGptAlongsideASlowerJvmWorker() throws Exception {
     Path text = TinyRuns.text(dir);
     List<String> gpt =
         example(

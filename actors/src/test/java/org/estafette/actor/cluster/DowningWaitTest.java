@@ -67,7 +67,7 @@ final class DowningWaitTest {
   }
 
   @Test
-  void shouldFinishWhenTheClusterWouldHaveFoundADeadMember() throws Exception {
+  void shouldFinishAfterTheDowningTimeout() throws Exception {
     ActorSystem<Void> here =
         member(
             Map.of(
@@ -81,7 +81,7 @@ final class DowningWaitTest {
   }
 
   @Test
-  void shouldFinishAtOnceWhenTheClusterHasDecidedAboutTheDeadMemberBefore() throws Exception {
+  void shouldFinishAtOnceIfTheDeadMemberWasAlreadyRemoved() throws Exception {
     DowningWait downing = new DowningWait(start(Map.of()));
     downing.removed(AddressFromURIString.parse("akka://estafette@127.0.0.1:7"));
     downing.await("127.0.0.1:8", over::countDown);

@@ -75,7 +75,7 @@ final class FailoverTest {
   }
 
   @Test
-  void shouldStopAServerAsSoonAsAnotherHasTakenItsRunOver() throws Exception {
+  void shouldStopAServerAsSoonAsAnotherHasTakenOver() throws Exception {
     try (RunFactory factory = factory("tokens", "100000000")) {
       RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
       try (Coordinator former = Coordinator.start(plan(factory, own))) {
@@ -85,7 +85,7 @@ final class FailoverTest {
         assertThatThrownBy(() -> former.result().get(40, TimeUnit.SECONDS))
             .hasMessageContaining("epoch=1 (expected 2): another server has taken this run over");
       }
-      assertThat(own.latest().checkpoint()).as("it saved nothing any more").isNull();
+      assertThat(own.latest().checkpoint()).as("no checkpoint after the takeover").isNull();
     }
   }
 
@@ -108,7 +108,7 @@ final class FailoverTest {
   }
 
   @Test
-  void shouldTrainOnWhileTheDiskIsFullAndSaveAgainWhenThereIsRoom() throws Exception {
+  void shouldKeepTrainingWhileTheDiskIsFullAndSaveAgainWhenThereIsRoom() throws Exception {
     AtomicBoolean full = new AtomicBoolean();
     try (RunFactory factory = factory("tokens", "100000000", "checkpoint.every", "100ms")) {
       RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
@@ -127,7 +127,7 @@ final class FailoverTest {
         long then = coordinator.now().version();
         await().atMost(TIMEOUT).until(() -> coordinator.now().version() > then + 5);
         StoredCheckpoint before = own.latest().checkpoint();
-        assertThat(before).as("the former one is whole").isNotNull();
+        assertThat(before).as("the previous checkpoint is intact").isNotNull();
         assertThat(own.latest().corrupt()).isEmpty();
         full.set(false);
         await().atMost(TIMEOUT).until(() -> own.latest().checkpoint().version() > before.version());
@@ -179,7 +179,7 @@ final class FailoverTest {
   }
 
   @Test
-  void shouldContinueAtTheNodeThatStandsByAndKeepTheWorker() throws Exception {
+  void shouldFailOverToTheStandbyAndKeepTheWorker() throws Exception {
     long run = System.nanoTime();
     String[] settings = {
       "tokens", "100000000",

@@ -29,7 +29,7 @@ import org.estafette.memory.VectorPool;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server of a later epoch, made as a node makes it, against pushes of an earlier one. */
+/** A server, created as on a real node, receives pushes from an earlier epoch. */
 final class FencingTest {
   private final List<Decision> decisions = new ArrayList<>();
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sixteen nodes of this JVM that join at once, and two coordinators that would begin a cluster. */
+/** Sixteen nodes of this JVM that join at once, and two coordinators that compete to form a cluster. */
 @Tag("nightly")
 @Timeout(600)
 final class JoinStormTest {
@@ -134,7 +134,7 @@ final class JoinStormTest {
   }
 
   @Test
-  void shouldBeOneClusterThatTrainsThoughItsSeedIsRestartedWhileTheyJoin() throws Exception {
+  void shouldFormOneClusterEvenIfTheSeedRestartsWhileNodesJoin() throws Exception {
     int first = freePort();
     int second = freePort();
     String seeds = "127.0.0.1:" + first + ",127.0.0.1:" + second;
@@ -151,8 +151,8 @@ final class JoinStormTest {
         assertThatThrownBy(() -> twin.result().get(200, TimeUnit.SECONDS))
             .hasCauseInstanceOf(JoinException.class)
             .hasMessageContaining("is already running at 127.0.0.1:" + first);
-        assertThat(twin.begun()).as("it began no cluster of its own").isNotDone();
-        // While some are in and others are not.
+        assertThat(twin.begun()).as("no second cluster was formed").isNotDone();
+        // Some nodes have joined by now, others have not.
         await().atMost(LONG).until(() -> !pushed().isEmpty());
         coordinator.stop("restart");
         saved =

@@ -40,12 +40,12 @@ final class LiveRunFactoryTest {
   }
 
   @Test
-  void aMarkShouldStayWhereOutliersAreLookedFor() throws Exception {
+  void anOutlierMarkShouldBeKeptIfDetectionIsOn() throws Exception {
     assertThat(resumed().outlier()).isEqualTo("against the others");
   }
 
   @Test
-  void aMarkShouldNotStayWhenNobodyWouldTakeItAway() throws Exception {
+  void anOutlierMarkShouldBeClearedIfDetectionIsOff() throws Exception {
     WorkerStatus worker = resumed("guard.outliers", "false");
     assertThat(worker.live()).isTrue();
     assertThat(worker.outlier()).isNull();

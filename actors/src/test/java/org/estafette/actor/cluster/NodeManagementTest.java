@@ -131,7 +131,7 @@ final class NodeManagementTest {
   }
 
   @Test
-  void shouldRefuseToListenToOthersBeforeAnythingIsStarted() throws Exception {
+  void shouldRejectAnUnprotectedPublicAddressBeforeStarting() throws Exception {
     try (RunFactory factory =
         TinyRuns.factory(TinyRuns.text(dir), "management.host", "\"0.0.0.0\"")) {
       assertThatThrownBy(() -> start(factory, 0))

@@ -112,7 +112,7 @@ final class QuarantineReleaseTest {
           assertThat(e.worker()).isEqualTo("worker-2");
           assertThat(e.reason()).isEqualTo("by hand, by ada: the next one counts again");
         });
-    // What it sends is no better than before.
+    // The worker still sends NaN.
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> events(Metric.Kind.QUARANTINED).count() == 2);

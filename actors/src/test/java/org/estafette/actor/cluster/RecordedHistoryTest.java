@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A run of actors writes its history, and the history holds. */
+/** A run of actors writes its history, which satisfies all invariants. */
 @Timeout(90)
 final class RecordedHistoryTest {
   @TempDir Path dir;
@@ -46,7 +46,7 @@ final class RecordedHistoryTest {
   }
 
   @Test
-  void nothingShouldBeWrittenWhenNobodyAsksForIt() throws Exception {
+  void noHistoryShouldBeWrittenByDefault() throws Exception {
     Path folder = Files.createDirectories(dir.resolve("run"));
     train(folder);
     assertThat(folder.resolve("history")).doesNotExist();

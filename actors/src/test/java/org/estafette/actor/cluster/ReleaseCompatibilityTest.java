@@ -132,7 +132,7 @@ final class ReleaseCompatibilityTest {
   }
 
   @Test
-  void shouldWorkForANewerReleaseThatStillSpeaksItsProtocolAndIgnoreItsNewKeys() throws Exception {
+  void shouldJoinACompatibleNewerReleaseAndIgnoreItsNewKeys() throws Exception {
     RunConfig config = config();
     ActorSystem<Void> coordinator =
         coordinator(

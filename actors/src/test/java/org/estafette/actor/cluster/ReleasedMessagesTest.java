@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Nodes of the first release understand what ours send, and the other way round. */
+/** Nodes of the first release and of this one understand each other's messages. */
 final class ReleasedMessagesTest {
   /** The id of Akka's CBOR serializer, which wrote the released messages. */
   private static final int SERIALIZER = 33;
@@ -126,7 +126,7 @@ final class ReleasedMessagesTest {
             "org.estafette.actor.node.RunSign$Message estafette-management");
   }
 
-  /** As the receptionist tells the other nodes. */
+  /** The key as the receptionist sends it to other nodes. */
   private static String written(ServiceKey<?> key) {
     Serializer writer = serialization.findSerializerFor(key);
     return Serializers.manifestFor(writer, key)
@@ -145,7 +145,7 @@ final class ReleasedMessagesTest {
 
   /** Akka rejects a node whose split-brain strategy differs from the cluster's. */
   @Test
-  void partitionsShouldBeSettledAsTheReleaseDoes() {
+  void theSplitBrainStrategyShouldMatchTheRelease() {
     Config cluster = system.settings().config().getConfig("akka.cluster");
     assertThat(cluster.getString("downing-provider-class"))
         .isEqualTo("akka.cluster.sbr.SplitBrainResolverProvider");

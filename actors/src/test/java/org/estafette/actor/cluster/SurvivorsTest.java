@@ -25,7 +25,7 @@ final class SurvivorsTest {
           null, Map.of("cluster.survivors", "oldest", "cluster.failure-detection", "quick"));
 
   @Test
-  void aNodeShouldJoinWithoutKnowingWhoSurvives() {
+  void aNodeShouldJoinWithoutTheSurvivorsSetting() {
     RunConfig usual = ConfigReader.read(null, Map.of());
     try (LauncherNode launcher = new LauncherNode(OLDEST)) {
       ActorSystem<Void> node =

@@ -49,7 +49,7 @@ final class AddressProbeTest {
 
   @Test
   void shouldReportThatNothingComesBack() throws Exception {
-    // A listener whose queue is full drops what else comes, as a firewall does.
+    // A listener whose queue is full drops further connections, as a firewall does.
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         Socket first = new Socket();
         Socket second = new Socket()) {
@@ -94,7 +94,7 @@ final class AddressProbeTest {
   }
 
   @Test
-  void shouldKnowANodesPortAndMissItsTls() throws Exception {
+  void shouldRecogniseANodeAndReportThatItLacksTls() throws Exception {
     ActorSystem system =
         ActorSystem.create(
             "estafette",
@@ -120,7 +120,7 @@ final class AddressProbeTest {
   }
 
   @Test
-  void shouldNameTheAddressThatANodesManagementTells() throws Exception {
+  void shouldReportTheAddressThatANodeAdvertises() throws Exception {
     HttpServer http = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     http.createContext(
         "/cluster/members",

@@ -29,7 +29,7 @@ final class AddressSourcesTest {
     assertThat(new HostPort("::1", 3)).hasToString("[::1]:3");
   }
 
-  /** A node takes no message to another spelling of its address. */
+  /** A node ignores messages addressed to another spelling of its address. */
   @ParameterizedTest
   @CsvSource({
     "::1, ::1",
@@ -44,7 +44,7 @@ final class AddressSourcesTest {
     "fe80::1%eth0, fe80::1%eth0",
     "Node-1.example.org, Node-1.example.org"
   })
-  void shouldSpellTheSameAddressAlike(String given, String spelled) {
+  void shouldCanonicalizeAddresses(String given, String spelled) {
     assertThat(new HostPort(given, 1).host()).isEqualTo(spelled);
   }
 
@@ -124,7 +124,7 @@ final class AddressSourcesTest {
   }
 
   @Test
-  void shouldTryTheAddressesThatANameStandsFor() {
+  void shouldTryTheAddressesThatANameResolvesTo() {
     HostPort name = new HostPort("localhost", 25520);
     assertThat(AddressAliases.of(List.of(name), false))
         .startsWith(name)

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class ContainerRecipeTest {
   private static final Path ROOT = Path.of(System.getProperty("estafette.root", ".."));
 
-  /** Instructions, continued lines put together. */
+  /** Instructions, with continuation lines joined. */
   private static List<String> recipe() throws IOException {
     return Files.readString(ROOT.resolve("conf/k8s/Containerfile"))
         .replaceAll("\\\\\n\\s*", " ")
@@ -30,14 +30,14 @@ final class ContainerRecipeTest {
   }
 
   @Test
-  void shouldStartTheLauncherItselfAsAUserWithoutRights() throws IOException {
+  void shouldStartTheLauncherItselfAsAnUnprivilegedUser() throws IOException {
     assertThat(last("ENTRYPOINT")).isEqualTo("[\"/opt/estafette/bin/estafette\"]");
     assertThat(last("CMD")).startsWith("[");
     assertThat(last("USER")).isEqualTo("10001");
     assertThat(recipe()).anyMatch(line -> line.startsWith("RUN useradd --uid 10001 "));
   }
 
-  /** What users unpack is what containers have. */
+  /** Containers use the same archive that users download. */
   @Test
   void shouldUnpackARelease() throws IOException {
     assertThat(recipe())

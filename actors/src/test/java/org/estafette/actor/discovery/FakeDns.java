@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
-/** A name server that knows the SRV records of one name; of others it knows that there are none. */
+/** A name server that serves the SRV records of one name and answers NXDOMAIN for all others. */
 final class FakeDns implements AutoCloseable {
   private final DatagramSocket socket;
 

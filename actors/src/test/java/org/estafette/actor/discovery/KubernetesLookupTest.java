@@ -79,7 +79,7 @@ final class KubernetesLookupTest {
   }
 
   @Test
-  void shouldFindThePodsThatRunAndReportWhoMayList() throws Exception {
+  void shouldFindRunningPodsAndReportMissingPermissions() throws Exception {
     Queue<String> asked = new ConcurrentLinkedQueue<>();
     HttpsServer api = server(asked);
     try {

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** conf/k8s: every field is one that Kubernetes has, and what refers to each other fits. */
+/** conf/k8s: all fields are valid in Kubernetes, and cross-references resolve. */
 final class KubernetesManifestsTest {
   private static final Path FOLDER =
       Path.of(System.getProperty("estafette.root", "..")).resolve("conf/k8s");
@@ -239,7 +239,7 @@ final class KubernetesManifestsTest {
   }
 
   @Test
-  void shouldMountWhatIsThereAndEnoughSharedMemory() {
+  void shouldMountExistingVolumesAndEnoughSharedMemory() {
     for (StatefulSet set : every(StatefulSet.class)) {
       PodSpec pod = set.getSpec().getTemplate().getSpec();
       Container c = container(set);
@@ -285,7 +285,7 @@ final class KubernetesManifestsTest {
   }
 
   @Test
-  void shouldGiveTimeToLeaveAndNoRightsThatAreNotNeeded() {
+  void shouldGrantAGracePeriodAndMinimalPrivileges() {
     for (StatefulSet set : every(StatefulSet.class)) {
       PodSpec pod = set.getSpec().getTemplate().getSpec();
       assertThat(pod.getTerminationGracePeriodSeconds()).isGreaterThanOrEqualTo(60L);

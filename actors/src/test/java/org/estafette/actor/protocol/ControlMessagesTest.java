@@ -18,7 +18,7 @@ import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.junit.jupiter.api.Test;
 
-/** What travels between nodes is written as CBOR and read again as it was. */
+/** Control messages survive a round trip through CBOR. */
 final class ControlMessagesTest {
   private static ActorTestKit kit() {
     return ActorTestKit.create(
@@ -27,7 +27,7 @@ final class ControlMessagesTest {
             .withFallback(ConfigFactory.load()));
   }
 
-  /** A worker of its own machine, with all that differs between machines. */
+  /** A worker on a separate machine, so that no part of its address is shared. */
   private static WorkerMessage.Address worker(int slot, ActorRefResolver resolver) {
     Random random = new Random(slot);
     String host = "10." + slot / 62_500 + "." + slot / 250 % 250 + "." + slot % 250;
@@ -45,7 +45,7 @@ final class ControlMessagesTest {
             host + ":" + (30_000 + random.nextInt(30_000))));
   }
 
-  /** The transport drops longer ones, and the workers would wait for ever. */
+  /** The transport drops oversized messages, and the workers would wait for ever. */
   @Test
   void theAddressesOfAllWorkersShouldFitIntoAFrame() throws Exception {
     ActorTestKit kit = kit();

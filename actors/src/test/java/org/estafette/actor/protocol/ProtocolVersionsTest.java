@@ -10,7 +10,7 @@ final class ProtocolVersionsTest {
   @CsvSource({
     // own newest, oldest, wire; cluster's newest, oldest, wire; together?
     "1, 0, 1, 1, 0, 1, true",
-    "1, 0, 1, 0, 0, 1, true", // A release that did not say anything yet.
+    "1, 0, 1, 0, 0, 1, true", // A release that reports no version.
     "2, 1, 1, 3, 2, 1, true",
     "3, 2, 1, 2, 1, 1, true",
     "2, 2, 1, 1, 1, 1, false",

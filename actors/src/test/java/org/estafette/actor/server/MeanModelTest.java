@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The actor of a run without a server, with two workers that the test plays. */
+/** The actor of a run without a server, with two fake workers. */
 @Timeout(60)
 final class MeanModelTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -16,7 +16,7 @@ final class ParameterMeanTest {
   private final VectorPool pool = VectorPool.unbounded("mean", Precision.FLOAT32, LENGTH);
 
   @Test
-  void shouldGiveMeanAndConsensusDistanceOfTheirDefinition() {
+  void shouldMatchTheDefinitionsOfMeanAndConsensusDistance() {
     long seed = System.nanoTime();
     SplittableRandom random = new SplittableRandom(seed);
     int n = 5;
@@ -76,7 +76,7 @@ ParameterMean.Result result = sums.take();
   }
 
   @Test
-  void shouldReleaseWhatNobodyTook() {
+  void shouldReleaseItsLeasesWhenClosed() {
     ParameterMean sums = new ParameterMean();
     assertThatThrownBy(sums::take).isInstanceOf(IllegalStateException.class);
     sums.add(pool.lease());

@@ -47,7 +47,7 @@ class WorkerRegistryTest {
   }
 
   @Test
-  void workersOfTheRunShouldKeepTheirNumbersHoweverLateTheyCome() {
+  void localWorkersShouldGetTheirOwnSlotsInAnyOrder() {
     WorkerRegistry registry = new WorkerRegistry(List.of(), 1);
     assertThat(slot(registry, "process-1")).isEqualTo(1);
     assertThat(slot(registry, "host-4711")).isEqualTo(0);

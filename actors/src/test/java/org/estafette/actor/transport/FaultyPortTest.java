@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What faults do to updates on their way out: each is accounted for, whatever becomes of it. */
+/** Faults injected into outgoing updates: every update is accounted for. */
 @Timeout(60)
 final class FaultyPortTest {
   private static final long RUN = System.nanoTime();
@@ -79,7 +79,7 @@ final class FaultyPortTest {
   }
 
   @Test
-  void shouldAccountForEveryUpdateThatIsLostDoubledHeldBackOrDamaged() {
+  void shouldAccountForEveryUpdateThatIsLostDuplicatedDelayedOrCorrupted() {
     double left = 3600;
     activeFaults.begin(1, new Fault.Lose(0.2, left), left, 7);
     activeFaults.begin(2, new Fault.Corrupt(0.2, left), left, 7);
@@ -127,7 +127,7 @@ final class FaultyPortTest {
   }
 
   @Test
-  void shouldReleaseWhatIsHeldWhenThePortIsClosed() {
+  void shouldReleaseDelayedUpdatesWhenThePortIsClosed() {
     activeFaults.begin(1, new Fault.Delay(3600, 3600), 3600, 7);
     sendAllHeld();
     assertThat(port.leased()).isEqualTo(10);
@@ -152,7 +152,7 @@ final class FaultyPortTest {
     activeFaults.begin(1, new Fault.Cut(BOB, ALICE, 3600), 3600, 7);
     assertThat(activeFaults.cut(BOB, ALICE)).isTrue();
     assertThat(activeFaults.begin(1, new Fault.Cut(ALICE, BOB, 3600), 3600, 7))
-        .as("the same fault, told of by another worker of this node")
+        .as("the same fault, announced by another worker of this node")
         .isFalse();
     sendAll();
     await().until(() -> arrived.size() == SENT);

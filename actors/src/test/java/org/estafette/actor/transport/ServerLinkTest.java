@@ -21,7 +21,7 @@ class ServerLinkTest {
   }
 
   @Test
-  void laterOnesShouldGetTheirOwnTimeAndALimitedOneWhileOthersArrive() {
+  void laterAnswersShouldGetABoundedExtensionWhileFragmentsArrive() {
     link.measured(1_000_000, 8 * SECOND);
     link.measured(1_000, 8 * SECOND);
     assertThat(link.secondsFor(250_000, 2_000_000)).isEqualTo(2);

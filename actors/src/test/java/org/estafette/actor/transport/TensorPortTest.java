@@ -105,7 +105,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void shouldDropWhatTheAddresseeCannotBeSent() {
+  void shouldDropUpdatesOfTheWrongKindForTheirDestination() {
     RoundReport report = new RoundReport(1, 1, 1, 1, 0);
     send(BOB, new PseudoGradient(header(ALICE, 1), filled(1), report));
     send(PeerId.SERVER, new NeighbourShare(header(ALICE, 2), ExchangeTag.MODEL, filled(1)));
@@ -144,7 +144,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void shouldReleaseWhatComesAfterItsReaderHasEnded() {
+  void shouldReleaseUpdatesThatArriveAfterTheirSinkIsClosed() {
     Queue<Update> told = new ConcurrentLinkedQueue<>();
     UpdateSink sink = new UpdateSink(told::add);
     sink.accept(new NeighbourModel(header(ALICE, 1), ExchangeTag.MODEL, filled(1)));
@@ -156,7 +156,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void anEncodedPushShouldArriveToTheBitInItsFewerBytes() {
+  void anEncodedPushShouldArriveBitForBitAndUseFewerBytes() {
     Layout layout = Layout.of("x", 10_000);
     CodecProvider codec = Methods.of(CodecProvider.class).get("8-bit");
     PushEncoder encoder =

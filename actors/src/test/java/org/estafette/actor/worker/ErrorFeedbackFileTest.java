@@ -38,7 +38,7 @@ class ErrorFeedbackFileTest {
   }
 
   @Test
-  void aSuccessorShouldFindWhatWasPublishedAndNothingBefore() throws IOException {
+  void aSuccessorShouldFindTheBufferOnlyOnceItIsPublished() throws IOException {
     ErrorFeedbackFile first = new ErrorFeedbackFile(RUN, "worker");
     assertThat(first.previous()).isNull();
     MemorySegment memory = make(first, 1);
@@ -75,7 +75,7 @@ class ErrorFeedbackFileTest {
   }
 
   @Test
-  void withoutEnoughSharedMemoryThereShouldBeNone() throws IOException {
+  void noBufferShouldBeAllocatedWithoutEnoughSharedMemory() throws IOException {
     assertThat(new ErrorFeedbackFile(RUN, "huge").allocate(1L << 50)).isNull();
     assertThat(files()).isEmpty();
   }

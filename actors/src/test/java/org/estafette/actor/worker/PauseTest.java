@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 final class PauseTest {
   @Test
-  void aClockShouldTakeNoStepsWhileItIsStopped() {
+  void aStoppedClockShouldNotAdvance() {
     AtomicLong nanos = new AtomicLong(5_000_000_000L);
     RunClock clock = new RunClock(10, nanos::get);
     nanos.addAndGet(2_000_000_000L);
@@ -34,7 +34,7 @@ final class PauseTest {
     clock.stop();
     assertThat(clock.getAsDouble()).isEqualTo(12);
     assertThat(clock.start()).isEqualTo(60);
-    assertThat(clock.start()).as("it goes already").isZero();
+    assertThat(clock.start()).as("already running").isZero();
     nanos.addAndGet(1_000_000_000L);
     assertThat(clock.getAsDouble()).isEqualTo(13);
   }
@@ -45,7 +45,7 @@ final class PauseTest {
 
   private record Cancel(String key) implements Ask {}
 
-  private record Stand(boolean still) implements Ask {}
+  private record SetPaused(boolean paused) implements Ask {}
 
   private record Due(String key) implements Ask {}
 
@@ -56,8 +56,8 @@ final class PauseTest {
         switch (ask) {
           case Set s -> own.start(s.key(), new Due(s.key()), s.seconds());
           case Cancel c -> own.cancel(c.key());
-          case Stand s when s.still() -> own.pause();
-          case Stand s -> own.resume();
+          case SetPaused s when s.paused() -> own.pause();
+          case SetPaused s -> own.resume();
           case Due d -> {
             own.fired(d.key());
             told.tell(d.key());
@@ -69,7 +69,7 @@ final class PauseTest {
   }
 
   @Test
-  void timersShouldHaveLeftAfterAPauseWhatTheyHadLeftBeforeIt() {
+  void timersShouldKeepTheirRemainingTimeAcrossAPause() {
     ActorTestKit kit =
         ActorTestKit.create(
             ManualTime.config()
@@ -86,11 +86,11 @@ final class PauseTest {
       pass(time, nanos, told, 1);
       told.expectMessage("early");
       pass(time, nanos, told, 3);
-      actor.tell(new Stand(true));
+      actor.tell(new SetPaused(true));
       actor.tell(new Set("inPause", 2));
       actor.tell(new Cancel("never"));
       pass(time, nanos, told, 100);
-      actor.tell(new Stand(false));
+      actor.tell(new SetPaused(false));
       pass(time, nanos, told, 1);
       pass(time, nanos, told, 1);
       told.expectMessage("inPause");
@@ -103,7 +103,7 @@ final class PauseTest {
     }
   }
 
-  /** Nothing may come before the very end of that time. */
+  /** Advances the time, and checks that no timer fires early. */
   private static void pass(ManualTime time, AtomicLong nanos, TestProbe<String> told, int seconds) {
     time.expectNoMessageFor(Duration.ofSeconds(seconds).minusMillis(500), told);
     nanos.addAndGet(seconds * 1_000_000_000L);
@@ -111,16 +111,16 @@ final class PauseTest {
   }
 
   @Test
-  void aGateShouldTellOnceWhenNoStepIsUnderWay() throws Exception {
+  void aGateShouldNotifyOnceWhenNoStepIsRunning() throws Exception {
     PauseGate gate = new PauseGate();
     AtomicInteger told = new AtomicInteger();
     gate.close(told::incrementAndGet);
     assertThat(told).as("between two rounds").hasValue(1);
     gate.enter();
     gate.leave();
-    assertThat(told).as("once a closing").hasValue(1);
+    assertThat(told).as("once per close").hasValue(1);
     gate.open();
-    assertThat(gate.pass(() -> false)).as("an open gate holds nobody").isZero();
+    assertThat(gate.pass(() -> false)).as("an open gate does not block").isZero();
 
     gate.enter();
     gate.close(told::incrementAndGet);
@@ -137,7 +137,7 @@ final class PauseTest {
       Thread.onSpinWait();
     }
     gate.wakeUp();
-    assertThat(passed.await(100, TimeUnit.MILLISECONDS)).as("it holds").isFalse();
+    assertThat(passed.await(100, TimeUnit.MILLISECONDS)).as("a closed gate blocks").isFalse();
     over.set(true);
     gate.wakeUp();
     step.join();
@@ -145,7 +145,7 @@ final class PauseTest {
   }
 
   @Test
-  void aRoundThatEndsAtAClosedGateShouldTell() {
+  void aClosedGateShouldNotifyWhenTheRoundEnds() {
     PauseGate gate = new PauseGate();
     AtomicInteger told = new AtomicInteger();
     gate.enter();

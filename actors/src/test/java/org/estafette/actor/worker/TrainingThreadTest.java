@@ -44,7 +44,7 @@ final class TrainingThreadTest {
 
   /** Two workers of a node start at the same time. */
   @Test
-  void aNodeShouldKnowAllItsThreadsWhoeverStartsMeanwhile() {
+  void aNodeShouldTrackThreadsThatStartConcurrently() {
     TrainingThreads threads = new TrainingThreads();
     List<TrainingThread> all =
         IntStream.range(0, 200)
@@ -66,7 +66,7 @@ final class TrainingThreadTest {
     assertThat(all).noneMatch(Thread::isAlive);
   }
 
-  /** Adds 1 in each step, takes one only when it may, and copies no sooner than it is made to. */
+  /** Adds 1 in each step, takes a step only when permitted, and completes copies only when forced to. */
   private final class Slow implements LocalTrainer {
     private double x;
     private double start;
@@ -220,7 +220,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void shouldTakeStepsWhileThePushLeavesAndTheBaseComes() throws Exception {
+  void shouldKeepTrainingWhilePushAndBaseAreInFlight() throws Exception {
     step(5);
     assertThat(done(1, true)).isEqualTo(-4);
     thread.rebase(1, 2, null, lease(100));
@@ -257,7 +257,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void aPauseShouldNotWaitForWhoWaitsForItsBase() throws Exception {
+  void aThreadWaitingForItsBaseShouldCountAsPaused() throws Exception {
     step(8);
     done(1, true);
     thread.pause(() -> told.add(new WorkerMessage.Paused(1)));
@@ -284,7 +284,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void whoWaitsForItsBaseShouldGiveUpToo() throws Exception {
+  void aRoundWaitingForItsBaseShouldBeAbandonedToo() throws Exception {
     step(8);
     done(1, true);
     thread.giveUp("refused");
@@ -292,7 +292,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void aRoundThatHasItsBaseShouldBeFinishedAndNotGoneOnFrom() throws Exception {
+  void aRoundThatHasItsBaseShouldFinishWithoutStartingAnother() throws Exception {
     step(3);
     thread.giveUp("the worker leaves");
     step(1);
@@ -300,7 +300,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void anotherLifeShouldEndWhatTheFormerHadBegun() throws Exception {
+  void aNewRegistrationShouldAbandonThePreviousOnesRound() throws Exception {
     step(5);
     done(1, true);
     thread.train(2, 1, order(5), null, lease(0), List.of());
@@ -311,7 +311,7 @@ final class TrainingThreadTest {
   }
 
   @Test
-  void theEndShouldReleaseWhatIsOnItsWay() throws Exception {
+  void endingShouldReleaseVectorsInFlight() throws Exception {
     step(4);
     thread.rebase(1, 2, null, lease(100));
     thread.end();

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class WorkerSlotTest {
   @Test
-  void aWorkerShouldHaveTheSpeedOfItsSlotWhenItHasStartedBeforeOthers(@TempDir Path dir)
+  void aWorkersSpeedShouldDependOnItsSlotNotOnStartOrder(@TempDir Path dir)
       throws Exception {
     long run = System.nanoTime();
     try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {

@@ -86,7 +86,7 @@ public record TopologyReport(
    * @param over what the tree is, as text
    * @param root of the tree
    * @param tauMax rounds until every node has received the models of all others, synchronous
-   * @param tauMaxOverlapped the same if sending overlaps with local steps
+   * @param tauMaxOverlapped tauMax if sending overlaps with local steps
    * @param correction κ, synchronous
    * @param correctionOverlapped κ, overlapped
    * @param mixing m and p of the delay matrix; null for large trees

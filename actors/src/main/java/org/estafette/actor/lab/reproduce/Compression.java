@@ -19,7 +19,7 @@ import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.simulation.experiment.compression.CompressionClaims;
 
 /**
- * What codecs cost and save: the same GPT, trained by four workers over slow links. The small
+ * Compares codecs: the same GPT, trained by four workers over slow links. The small
  * variant runs every codec and checks each method's claims on a problem of its own; the large
  * variant checks the strongest codec against the project's goals.
  */

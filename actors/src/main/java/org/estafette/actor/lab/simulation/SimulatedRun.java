@@ -73,7 +73,7 @@ public final class SimulatedRun implements AutoCloseable {
 
   private final PeerPaces paces;
 
-  /** Makes the servers of regions; null if there are none. */
+  /** Creates the regional servers; null if there are none. */
   private final @Nullable ConfiguredRegions regions;
 
   /** Slots of the regions' servers, which come before the workers'. */

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param seed of the disturbances
  * @param minutes duration of the faults
  * @param faults number of applied disturbances
- * @param byKind the same, by kind
+ * @param byKind number of applied disturbances of each kind
  * @param metNobody disturbances whose target was missing at that moment
  * @param workerDeaths how many times each worker's process was killed
  * @param serverDeaths how many times the server's process was killed
- * @param recoverySeconds from each of these until a successor accepted updates
+ * @param recoverySeconds from each server death until a successor accepted updates
  * @param tokens of the run; null if it has no summary
  * @param validationLoss at the end; null if unknown
  * @param undisturbedLoss of the same run without faults; null if there was none

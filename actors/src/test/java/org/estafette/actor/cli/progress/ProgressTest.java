@@ -34,7 +34,7 @@ class ProgressTest {
   }
 
   @Test
-  void shouldLeaveOutWhatMattersLeastInANarrowTerminal() {
+  void shouldOmitLowPriorityPiecesInANarrowTerminal() {
     ProgressView view = view(2_700_000, 1.98);
     assertThat(ProgressLine.terminal(view, 80, ASCII))
         .contains("45 %", "loss 1.9312", "val 1.9800", "ETA 0:34")
@@ -208,7 +208,7 @@ class ProgressTest {
 
   @ParameterizedTest
   @CsvSource({"'50 132\n', 132", "'0 0\n', 80", "'', 80", "'stty: not a tty', 80"})
-  void shouldReadTheWidthThatSttyTells(String size, int columns) {
+  void shouldParseTheWidthFromStty(String size, int columns) {
     assertThat(Terminal.columns(size)).isEqualTo(columns);
   }
 

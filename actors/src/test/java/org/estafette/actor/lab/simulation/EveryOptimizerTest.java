@@ -102,7 +102,7 @@ final class EveryOptimizerTest {
     }
   }
 
-  /** Its batches must say enough about the loss's curvature. */
+  /** Its batches must be large enough to estimate the curvature. */
   @ParameterizedTest
   @ValueSource(strings = {"global = false", "global = true, search = global"})
   void newtonShouldLearnFromLargeBatches(String form) throws Exception {
@@ -161,7 +161,7 @@ final class EveryOptimizerTest {
   }
 
   @Test
-  void aRoundOfSeveralExchangesShouldOutliveItsWorkers() throws Exception {
+  void aRoundOfSeveralExchangesShouldSurviveWorkerDeaths() throws Exception {
     List<Double> losses = new ArrayList<>();
     try (RunFactory factory =
             tiny(

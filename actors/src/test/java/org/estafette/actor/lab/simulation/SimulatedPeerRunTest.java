@@ -43,7 +43,7 @@ final class SimulatedPeerRunTest {
 
   @ParameterizedTest
   @CsvSource({"relay, false", "gossip, false", "relay, true", "gossip, true"})
-  void shouldTrainTheSameBitsTwice(String strategy, String asynchronous) throws Exception {
+  void shouldBeReproducibleBitForBit(String strategy, String asynchronous) throws Exception {
     String[] settings = {
       "strategy",
       strategy,
@@ -68,7 +68,7 @@ final class SimulatedPeerRunTest {
 
   @ParameterizedTest
   @CsvSource({"relay", "gossip"})
-  void fasterWorkersShouldNotWaitForSlowerOnesWhereStepsFollowTheSpeed(String strategy)
+  void fasterWorkersShouldNotWaitForSlowerOnesWithDynamicLocalSteps(String strategy)
       throws Exception {
     String[] settings = {
       "strategy", strategy, "workers.count", "3", "workers.speeds", "[1, 1, 0.2]"

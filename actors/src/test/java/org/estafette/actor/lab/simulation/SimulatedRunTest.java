@@ -176,7 +176,7 @@ final class SimulatedRunTest {
   }
 
   @Test
-  void aLanguageModelShouldWriteAtValidationsTheSameEachTime() throws Exception {
+  void textSamplesShouldBeReproducible() throws Exception {
     List<String> first = written("20");
     assertThat(first).hasSizeBetween(3, 12).allSatisfy(text -> assertThat(text).isNotBlank());
     assertThat(written("20")).isEqualTo(first);
@@ -205,7 +205,7 @@ final class SimulatedRunTest {
   }
 
   @Test
-  void pushesInFewerBitsShouldTakeLessOfTheLinkAndTrainAsWell() throws Exception {
+  void quantizedPushesShouldUseLessBandwidthAndTrainEquallyWell() throws Exception {
     double[] ended = new double[3];
     double[] loss = new double[3];
     String[] codecs = {"none", "8-bit", "4-bit"};

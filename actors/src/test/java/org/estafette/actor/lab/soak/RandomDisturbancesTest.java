@@ -36,7 +36,7 @@ class RandomDisturbancesTest {
   }
 
   @Test
-  void timesShouldGoUpWithinThePlansLength() {
+  void timesShouldIncreaseAndStayWithinThePlan() {
     List<RandomDisturbances.Timed> plan = plan(3);
     assertThat(plan).isSortedAccordingTo((a, b) -> Double.compare(a.at(), b.at()));
     assertThat(plan).allMatch(t -> t.at() >= 0 && t.at() < 600);
