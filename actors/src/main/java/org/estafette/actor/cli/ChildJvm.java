@@ -13,6 +13,8 @@ final class ChildJvm {
   /** Names the file of flags with which the launcher has started this JVM. */
   private static final String OPTIONS = "estafette.options";
 
+  private static final long MAX_BACKOFF_SECONDS = 30;
+
   private ChildJvm() {}
 
   /**
@@ -87,6 +89,17 @@ final class ChildJvm {
       options.add("cluster.survivors=oldest");
     }
     return options;
+  }
+
+  /**
+   * The delay before a restart: 2, 4, 8, 16, then 30 seconds.
+   *
+   * @param failures consecutive failures so far
+   * @param immediate number of failures after which the process is still restarted at once
+   */
+  static long backoffSeconds(int failures, int immediate) {
+    int doublings = failures - immediate;
+    return doublings <= 0 ? 0 : (long) Math.min(MAX_BACKOFF_SECONDS, Math.pow(2, doublings));
   }
 
   /** Waits for a process to exit, and kills it after the timeout. */

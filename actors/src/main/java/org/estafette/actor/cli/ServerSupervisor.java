@@ -23,7 +23,6 @@ import org.estafette.actor.record.RunFolder;
  */
 final class ServerSupervisor implements AutoCloseable {
   private static final int MAX_CONSECUTIVE_FAILURES = 20;
-  private static final long MAX_BACKOFF_SECONDS = 30;
   private static final long SHUTDOWN_SECONDS = 15;
 
   private final RunFolder folder;
@@ -160,7 +159,7 @@ final class ServerSupervisor implements AutoCloseable {
       result.complete(ExitStatus.RUN.code());
       return;
     }
-    long backoff = consecutive <= 4 ? 0 : Math.min(MAX_BACKOFF_SECONDS, 1L << (consecutive - 4));
+    long backoff = ChildJvm.backoffSeconds(consecutive, 4);
     message.accept(
         exitMessage(role, process, status)
             + (running.isEmpty() ? "; a new one starts " : "; another stands by, a new one starts ")

@@ -17,7 +17,6 @@ import org.estafette.actor.config.RunConfig;
  * replacement gets its slot. After repeated failures the delay before a restart grows.
  */
 final class WorkerSupervisor implements AutoCloseable {
-  private static final long MAX_BACKOFF_SECONDS = 30;
 
   private final String join;
   private final RunConfig config;
@@ -117,7 +116,7 @@ final class WorkerSupervisor implements AutoCloseable {
     // failure.
     boolean wasStable = System.nanoTime() - startedAt > TimeUnit.MINUTES.toNanos(1);
     int consecutive = wasStable ? 1 : failures + 1;
-    long backoff = consecutive <= 2 ? 0 : Math.min(MAX_BACKOFF_SECONDS, 1L << (consecutive - 2));
+    long backoff = ChildJvm.backoffSeconds(consecutive, 2);
     message.accept(
         "  process-"
             + index
