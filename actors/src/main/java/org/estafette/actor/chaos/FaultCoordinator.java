@@ -76,7 +76,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   record End() implements Message {}
 
   /** The number makes each one a distinct timer key, even for equal faults at the same time. */
-private record Due(long number, double at, Fault fault) implements Message {}
+  private record Due(long number, double at, Fault fault) implements Message {}
 
   private record Over(long id) implements Message {}
 

@@ -80,7 +80,7 @@ final class CompileCommand implements Callable<Integer> {
               .call();
       if (!done) {
         throw new ConfigException(
-            "compilation failed: see the compiler's messages above" + OptionalLibraries.remedy());
+            "not compiled: see the compiler's messages above" + OptionalLibraries.remedy());
       }
     }
     System.out.println("  " + files.size() + " compiled into " + to);

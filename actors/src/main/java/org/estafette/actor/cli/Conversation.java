@@ -27,7 +27,8 @@ final class Conversation {
     this.tokenizer = tokenizer;
     if (tokenizer.chat(List.of(new ChatMessage("user", "?"))).isEmpty()) {
       throw new ConfigException(
-          "--chat: the model's folder has no chat template, so it is not a chat model (expected a chat_template; omit --chat to continue a text)");
+          "--chat: the model's folder has no chat template, so it is not a chat model (expected a"
+              + " chat_template; omit --chat to continue a text)");
     }
   }
 

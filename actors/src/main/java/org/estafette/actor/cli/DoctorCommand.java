@@ -67,7 +67,8 @@ final class DoctorCommand implements Callable<Integer> {
       names = "--host",
       paramLabel = "H",
       description =
-          "Address at which other nodes reach this machine. Default: the local address of the route to the cluster.")
+          "Address at which other nodes reach this machine. Default: the local address of the route"
+              + " to the cluster.")
   String host = "auto";
 
   @Option(
@@ -180,7 +181,8 @@ final class DoctorCommand implements Callable<Integer> {
           "left over",
           String.format(
               Locale.ROOT,
-              "%d folders of killed nodes in %s, %,d MiB; the next node that starts here removes them",
+              "%d folders of killed nodes in %s, %,d MiB; the next node that starts here removes"
+                  + " them",
               stale.size(),
               ShmCheck.sharedMemory(),
               bytes >> 20));

@@ -110,11 +110,14 @@ final class EvaluateCommand implements Callable<Integer> {
   /** Evaluates a model that comes from no run, so all of the data counts as held out. */
   private int evaluateFolder() throws Exception {
     if (data == null) {
-      throw new ConfigException("evaluate " + path + " (expected --data with a text to evaluate on)");
+      throw new ConfigException(
+          "evaluate " + path + " (expected --data with a text to evaluate on)");
     }
     if (gradients) {
       throw new ConfigException(
-          "--gradients with " + path + " (expected a run, because gradients are compared with its settings)");
+          "--gradients with "
+              + path
+              + " (expected a run, because gradients are compared with its settings)");
     }
     PretrainedSettings model = PretrainedSettings.of(path);
     Map<String, String> settings = new LinkedHashMap<>(model.defaults());

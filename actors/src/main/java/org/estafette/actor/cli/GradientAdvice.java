@@ -14,7 +14,8 @@ final class GradientAdvice {
     int batch = config.model().batch();
     if (Double.isInfinite(critical)) {
       out.println(
-          "gradients       too noisy to tell: these batches do not agree on a descent direction (more --batches may help)");
+          "gradients       too noisy to tell: these batches do not agree on a descent direction"
+              + " (more --batches may help)");
     } else {
       out.printf(
           Locale.ROOT,

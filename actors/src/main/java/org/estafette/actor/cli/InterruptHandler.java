@@ -12,7 +12,8 @@ final class InterruptHandler {
   private InterruptHandler() {}
 
   /**
-   * Calls {@code stop} at the first SIGTERM. SIGINT and SIGHUP, which a terminal sends to the whole process group, are ignored: the parent process handles them.
+   * Calls {@code stop} at the first SIGTERM. SIGINT and SIGHUP, which a terminal sends to the whole
+   * process group, are ignored: the parent process handles them.
    */
   static void onTermination(Runnable stop) {
     onFirst(stop);

@@ -8,9 +8,9 @@ import org.estafette.actor.record.MetricsLog;
 import org.estafette.actor.server.ResumePosition;
 
 /**
- * Derives from a run's metrics the position that its earlier servers reached: each event is logged before it
- * takes effect. Only progress points contain the version; between two points, each applied push
- * adds 1.
+ * Derives from a run's metrics the position that its earlier servers reached: each event is logged
+ * before it takes effect. Only progress points contain the version; between two points, each
+ * applied push adds 1.
  */
 final class LastPositionReader implements Consumer<Metric> {
   private ResumePosition furthest = ResumePosition.START;

@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "node",
     description = {
-      "Joins a running cluster with workers on this machine. The run's configuration comes from the cluster.",
+      "Joins a running cluster with workers on this machine. The run's configuration comes from the"
+          + " cluster.",
       "After --: your own training program, started once per worker."
     },
     preprocessor = TrainingProgram.AfterDashes.class,
@@ -65,7 +66,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--host",
       paramLabel = "H",
       description =
-          "Address at which other nodes reach this machine. Default: the local address of the route to the cluster.")
+          "Address at which other nodes reach this machine. Default: the local address of the route"
+              + " to the cluster.")
   String host = "auto";
 
   @Option(

@@ -2,11 +2,9 @@ package org.estafette.actor.cli;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.lab.reproduce.Experiments;
 import org.estafette.actor.lab.reproduce.ResultFolder;
 import org.estafette.simulation.experiment.Experiment;

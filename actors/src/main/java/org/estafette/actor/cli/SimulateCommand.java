@@ -156,7 +156,8 @@ final class SimulateCommand implements Callable<Integer> {
     SimulationState state = checkpoints.readSimulation(from, run::lease);
     if (state.server().finished()) {
       throw new ConfigException(
-          "the simulated run has finished: there is nothing to resume (a longer run has a different schedule, so it must start from scratch)");
+          "the simulated run has finished: there is nothing to resume (a longer run has a different"
+              + " schedule, so it must start from scratch)");
     }
     try {
       run.restore(state);

@@ -23,7 +23,8 @@ import picocli.CommandLine.Option;
     description = {
       "Simulates many small runs under random faults (killed workers and servers, cut links, lost,"
           + " duplicated, delayed, corrupt and poisoned messages) and checks Estafette's invariants"
-          + " in each: runs with a server, and runs without one for all relay and gossip methods. The same kind and seed always give the same run.",
+          + " in each: runs with a server, and runs without one for all relay and gossip methods."
+          + " The same kind and seed always give the same run.",
       "With --minutes faults are injected into one real run instead: processes are killed and"
           + " stopped, messages lost, and its result is compared with that of the same run without"
           + " faults.",

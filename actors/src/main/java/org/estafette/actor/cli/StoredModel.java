@@ -21,7 +21,8 @@ final class StoredModel {
     Path checkpoint = CheckpointLocator.open(path).path();
     if (!ModelFolder.is(checkpoint)) {
       throw new CheckpointException(
-          checkpoint + " does not contain a language model (expected a config.json that describes one)");
+          checkpoint
+              + " does not contain a language model (expected a config.json that describes one)");
     }
     return ModelFolder.open(checkpoint);
   }

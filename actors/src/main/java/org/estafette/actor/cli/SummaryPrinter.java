@@ -138,7 +138,9 @@ final class SummaryPrinter {
         e.consensus() == null ? "not measured" : String.format(Locale.ROOT, "%.4g", e.consensus()));
     if (e.repairs() > 0) {
       out.printf(
-          Locale.ROOT, "  repairs   %d (the graph was rewired around a lost worker)%n", e.repairs());
+          Locale.ROOT,
+          "  repairs   %d (the graph was rewired around a lost worker)%n",
+          e.repairs());
     }
   }
 

@@ -90,7 +90,8 @@ final class TokenizerCommand {
           Locale.ROOT,
           "%s: %,d tokens, trained on %,d bytes of text%s%n",
           out,
-          vocabulary, words.bytes(),
+          vocabulary,
+          words.bytes(),
           vocabulary < size ? "; no other pair occurs twice in it" : "");
       return ExitStatus.OK.code();
     }

@@ -92,7 +92,8 @@ final class TrainingProgram {
     }
     if (!nodesOnly) {
       throw new ConfigException(
-          "model.kind = process: this run needs your own training program (expected its command at the end: -- python3 train.py; or --nodes-only)");
+          "model.kind = process: this run needs your own training program (expected its command at"
+              + " the end: -- python3 train.py; or --nodes-only)");
     }
     if (!needsModel(config) || config.model().init().isEmpty()) {
       return run;

@@ -91,8 +91,8 @@ final class ActorRunControl implements RunControl {
     if (f == null) {
       return CompletableFuture.completedFuture(
           new Outcome.Conflict(
-              "estafette.faults.enabled = false (expected true to inject faults); start the run with --set"
-                  + " faults.enabled=true"));
+              "estafette.faults.enabled = false (expected true to inject faults); start the run"
+                  + " with --set faults.enabled=true"));
     }
     if (result.isDone()) {
       CompletableFuture<Outcome> reply = new CompletableFuture<>();

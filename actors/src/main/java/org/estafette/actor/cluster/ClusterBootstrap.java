@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent;
@@ -23,7 +24,6 @@ import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.LookupException;
-import akka.actor.typed.PostStop;
 
 /**
  * Lets a coordinator with seed nodes join their cluster. It forms a new one only if its own address
@@ -153,7 +153,9 @@ final class ClusterBootstrap {
         (run, failure) ->
             new OtherCoordinator(
                 (run == null
-                        ? "a coordinator that did not answer within " + ASK_TIMEOUT.toSeconds() + " s is already running at "
+                        ? "a coordinator that did not answer within "
+                            + ASK_TIMEOUT.toSeconds()
+                            + " s is already running at "
                         : run.title() + " is already running at ")
                     + other
                     + ", found by cluster.join = "

@@ -99,7 +99,8 @@ public final class Coordinator implements AutoCloseable {
     RunConfig config = plan.factory().config();
     this.hasSeeds = !config.cluster().join().isEmpty();
     this.startSeconds = plan.monitor().now().seconds();
-    this.hosted = host.open(plan.monitor(), plan.runContext(), plan.localWorkers() + plan.moreWorkers());
+    this.hosted =
+        host.open(plan.monitor(), plan.runContext(), plan.localWorkers() + plan.moreWorkers());
     this.system =
         NodeActorSystem.start(
             guardian(plan),

@@ -40,7 +40,8 @@ final class DowningWait {
   }
 
   /**
-   * Calls {@code then}, on any thread, once a current member has been removed or the downing timeout has passed; immediately if the dead node has already been removed.
+   * Calls {@code then}, on any thread, once a current member has been removed or the downing
+   * timeout has passed; immediately if the dead node has already been removed.
    *
    * @param dead the dead node, {@code host:port}; null if unknown
    */

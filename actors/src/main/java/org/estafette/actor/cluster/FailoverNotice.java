@@ -1,5 +1,6 @@
 package org.estafette.actor.cluster;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.wire.ServiceKeys;
-import akka.actor.Address;
 
 /**
  * Tells standby nodes that the run has ended, so that none takes it over. If the message is lost,

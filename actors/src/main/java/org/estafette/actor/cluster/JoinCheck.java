@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,6 @@ import org.estafette.channel.SendOutcome;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CancellationException;
 
 /**
  * Checks, without joining, whether a node could join a coordinator: that it answers, that the
@@ -67,8 +67,7 @@ public final class JoinCheck {
       return List.of(AddressAliases.unanswered(target, host, PROBE_MILLIS));
     }
     List<ProbeResult> all = new ArrayList<>();
-    all.add(
-        ProbeResult.ok(run.title() + " answers as " + run.address() + " and reaches " + host));
+    all.add(ProbeResult.ok(run.title() + " answers as " + run.address() + " and reaches " + host));
     String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
     all.add(
         refusal.isEmpty()
@@ -95,9 +94,7 @@ public final class JoinCheck {
     }
   }
 
-  /**
-   * Sends an empty frame to an unused slot. Sending succeeds only if the other side responds.
-   */
+  /** Sends an empty frame to an unused slot. Sending succeeds only if the other side responds. */
   private static ProbeResult tensors(RunDescription run, RunConfig own) {
     Endpoint to = run.server();
     if (to.udp() == null || to.onThisMachine()) {

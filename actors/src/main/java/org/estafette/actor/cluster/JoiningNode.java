@@ -19,6 +19,7 @@ import akka.japi.function.Function;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -36,7 +37,6 @@ import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 
 /**
  * Joins an existing cluster, asks for the description of the run, opens what it needs, and starts

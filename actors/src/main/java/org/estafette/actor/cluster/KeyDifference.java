@@ -33,6 +33,8 @@ final class KeyDifference {
             + ", this node's "
             + (ours.isEmpty() ? "is missing" : "is " + ours + ", in " + own.keys());
     return seen
-        + " (expected the same); each side would refuse the other's tensors. Run `estafette keys add --host HOST` where the run's keys were created, and pass the new folder with --keys DIR or security.keys";
+        + " (expected the same); each side would refuse the other's tensors. Run `estafette keys"
+        + " add --host HOST` where the run's keys were created, and pass the new folder with --keys"
+        + " DIR or security.keys";
   }
 }

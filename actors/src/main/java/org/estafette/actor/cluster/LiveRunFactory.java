@@ -44,7 +44,7 @@ public final class LiveRunFactory {
     live.replay(runContext.past());
     if (!factory.config().guard().outliers()) {
       // Outliers are no longer detected, so nothing else would clear the marks.
-live.clearOutlierMarks();
+      live.clearOutlierMarks();
     }
     if (runContext.resumed() != null) {
       live.checkpoint(runContext.resumed());
@@ -58,7 +58,8 @@ live.clearOutlierMarks();
     return live;
   }
 
-  private static RunIdentity identity(long run, RunFactory factory, RunContext runContext, int workers) {
+  private static RunIdentity identity(
+      long run, RunFactory factory, RunContext runContext, int workers) {
     RunConfig config = factory.config();
     boolean star = !config.withoutServer();
     return new RunIdentity(
@@ -70,6 +71,8 @@ live.clearOutlierMarks();
         config.ownGraph().isPresent(),
         workers,
         factory.gain(),
-        runContext.folder() == null ? null : runContext.folder().toAbsolutePath().normalize().toString());
+        runContext.folder() == null
+            ? null
+            : runContext.folder().toAbsolutePath().normalize().toString());
   }
 }

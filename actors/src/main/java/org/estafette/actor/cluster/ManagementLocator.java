@@ -16,8 +16,9 @@ import org.estafette.actor.wire.ServiceKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells all nodes of a cluster the URL of the run's management, so that their own endpoints can link to it. It
- * is not part of the run's description, as it changes when another node takes over the run.
+ * Tells all nodes of a cluster the URL of the run's management, so that their own endpoints can
+ * link to it. It is not part of the run's description, as it changes when another node takes over
+ * the run.
  */
 final class ManagementLocator {
   static final ServiceKey<Message> KEY =

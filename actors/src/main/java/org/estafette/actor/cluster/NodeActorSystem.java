@@ -9,6 +9,9 @@ import akka.cluster.typed.Down;
 import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.net.BindException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,9 +31,6 @@ import org.estafette.actor.security.KeyFolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContextExecutor;
-import java.net.BindException;
-import java.net.UnknownHostException;
-import java.nio.channels.UnresolvedAddressException;
 
 /** Starts, queries and terminates a node's actor system. */
 public final class NodeActorSystem {
@@ -172,8 +172,7 @@ public final class NodeActorSystem {
                 + " is in use (expected a free one); choose another with"
                 + " --port or estafette.cluster.port, or 0 for any free port");
       }
-      if (t instanceof UnknownHostException
-          || t instanceof UnresolvedAddressException) {
+      if (t instanceof UnknownHostException || t instanceof UnresolvedAddressException) {
         return notLocal(host);
       }
     }
@@ -184,6 +183,7 @@ public final class NodeActorSystem {
     return new ConfigException(
         "estafette.cluster.host = "
             + host
-            + " is not an address of this machine; behind NAT or in a container, set cluster.bind-host to the address to listen on, for example 0.0.0.0");
+            + " is not an address of this machine; behind NAT or in a container, set"
+            + " cluster.bind-host to the address to listen on, for example 0.0.0.0");
   }
 }

@@ -62,7 +62,9 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
     boolean up = self.status() == MemberStatus.up();
     String detail = self.status() + " as " + self.address().hostPort();
     return new Check(
-        "joined", up, up ? detail : detail + " (expected Up); see the log for what it is waiting for");
+        "joined",
+        up,
+        up ? detail : detail + " (expected Up); see the log for what it is waiting for");
   }
 
   private static String describe(Endpoint own) {

@@ -53,7 +53,8 @@ final class NodeResources {
     try {
       factory = RunFactory.open(config, ReadProgress.NONE, plan.notices(), processes);
     } catch (UnreadableDataException e) {
-      throw new ConfigException(e.getMessage() + "; on this node, give its location with --data PATH");
+      throw new ConfigException(
+          e.getMessage() + "; on this node, give its location with --data PATH");
     }
     try {
       factory.checkMemory(plan.workers(), false);

@@ -56,7 +56,11 @@ final class RunHost {
 
   /** The live state of a run that is hosted on this node. */
   record Hosted(
-      RunMonitor monitor, RunContext runContext, RunClock clock, LiveRun live, RunControl control) {}
+      RunMonitor monitor,
+      RunContext runContext,
+      RunClock clock,
+      LiveRun live,
+      RunControl control) {}
 
   /**
    * Checks the settings and opens the tensor port, which the caller must close.

@@ -95,7 +95,10 @@ public final class ServerHost implements AutoCloseable {
    * @param position the previous server's last position
    */
   public record TakeoverState(
-      RunMonitor monitor, @Nullable ServerState resume, RunContext runContext, ResumePosition position) {}
+      RunMonitor monitor,
+      @Nullable ServerState resume,
+      RunContext runContext,
+      ResumePosition position) {}
 
   /**
    * The server runs at this node.

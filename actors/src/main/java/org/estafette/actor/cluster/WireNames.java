@@ -103,7 +103,8 @@ final class WireNames {
       throw new IllegalArgumentException(
           "message "
               + name
-              + " (expected one that this release knows): it comes from a node of a newer release, which continues without an answer");
+              + " (expected one that this release knows): it comes from a node of a newer release,"
+              + " which continues without an answer");
     }
     return message;
   }

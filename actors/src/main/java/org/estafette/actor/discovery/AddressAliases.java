@@ -56,8 +56,10 @@ public final class AddressAliases {
         ProbeResult.Kind.NO_ANSWER,
         target + " listens, but no answer comes back to " + host,
         "a node that calls itself " + target + " and reaches " + host,
-        "compare it with the \"join\" address that `estafette train` printed. Behind NAT or in a container, the coordinator needs --host and --port as seen from here (and cluster.bind-host, bind-port for its local address). It must also be able to reach this node:"
-            + " --host "
+        "compare it with the \"join\" address that `estafette train` printed. Behind NAT or in a"
+            + " container, the coordinator needs --host and --port as seen from here (and"
+            + " cluster.bind-host, bind-port for its local address). It must also be able to reach"
+            + " this node: --host "
             + host
             + " --port N, open for TCP");
   }

@@ -7,8 +7,8 @@ import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import org.estafette.actor.discovery.ProbeResult.Kind;
 import java.util.Objects;
+import org.estafette.actor.discovery.ProbeResult.Kind;
 
 /**
  * Checks an address from outside the cluster: whether the name resolves, something listens there,
@@ -73,7 +73,8 @@ public record AddressProbe(String host, boolean tls, int timeout) {
               + target.port()
               + (LocalAddress.isOwn(address)
                   ? "?"
-                  : "? By default it listens on 127.0.0.1, which is unreachable from here: start it with --host ADDRESS, using that machine's address"));
+                  : "? By default it listens on 127.0.0.1, which is unreachable from here: start it"
+                      + " with --host ADDRESS, using that machine's address"));
     } catch (IOException e) {
       return noRoute(at, e);
     }

@@ -3,8 +3,8 @@ package org.estafette.actor.discovery;
 import java.util.List;
 
 /**
- * A source of the addresses of a cluster's nodes. Lookups may return different addresses, because files are
- * edited and pods move. Lookups block.
+ * A source of the addresses of a cluster's nodes. Lookups may return different addresses, because
+ * files are edited and pods move. Lookups block.
  */
 public interface AddressSource extends AutoCloseable {
   /**

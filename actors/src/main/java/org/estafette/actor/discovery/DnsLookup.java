@@ -58,7 +58,9 @@ final class DnsLookup implements AddressSource {
         throw new LookupException(
             "DNS has no SRV record "
                 + name
-                + " (expected one per node; check with `dig SRV " + name + "`)");
+                + " (expected one per node; check with `dig SRV "
+                + name
+                + "`)");
       }
       return found;
     }

@@ -1,13 +1,13 @@
 package org.estafette.actor.discovery;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.io.UncheckedIOException;
 
 /** Finds out the addresses of this machine. */
 public final class LocalAddress {
@@ -34,7 +34,8 @@ public final class LocalAddress {
       throw JoinException.temporary(
           "the name "
               + other.host()
-              + " does not resolve, so this node's own address cannot be determined; set it with --host ADDRESS");
+              + " does not resolve, so this node's own address cannot be determined; set it with"
+              + " --host ADDRESS");
     } catch (IOException | UncheckedIOException e) {
       throw JoinException.temporary(
           "no route from this machine to "

@@ -40,11 +40,11 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
   }
 
   /** A check that has passed. */
-public static ProbeResult ok(String seen) {
-return new ProbeResult(Kind.OK, seen, "", "");
-}
+  public static ProbeResult ok(String seen) {
+    return new ProbeResult(Kind.OK, seen, "", "");
+  }
 
-/** Whether there is no problem. */
+  /** Whether there is no problem. */
   public boolean isOk() {
     return kind == Kind.OK;
   }

@@ -234,7 +234,10 @@ final class MeanModel implements ModelSource {
   }
 
   /**
-   * Asks all workers for their parameters. Synchronous workers all answer after the same round: the first one that no worker has completed yet or, at the end of the run, the latest one that any worker has completed. Asynchronous workers, and those of a paused or stopped run, send their current parameters.
+   * Asks all workers for their parameters. Synchronous workers all answer after the same round: the
+   * first one that no worker has completed yet or, at the end of the run, the latest one that any
+   * worker has completed. Asynchronous workers, and those of a paused or stopped run, send their
+   * current parameters.
    */
   private void gather(boolean last) {
     boolean stopped = last && !ending.equals(RunActor.FINISHED);
@@ -355,8 +358,7 @@ final class MeanModel implements ModelSource {
   @Override
   public RunControl.Outcome release(ServerMessage.ReleaseWorker request) {
     return new RunControl.Outcome.Conflict(
-        "only a run with a server has a quarantine (expected strategy = async"
-            + " or sync)");
+        "this run has no server, and therefore no quarantine (expected strategy = async or sync)");
   }
 
   @Override

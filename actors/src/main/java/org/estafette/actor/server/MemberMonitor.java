@@ -150,8 +150,8 @@ final class MemberMonitor {
   private void publishWarnings() {
     List<String> warnings = new ArrayList<>(standbyWarnings.values());
     String tooMany = quick ? tooManyForQuick(1 + others.size()) : "";
-if (!tooMany.isEmpty()) {
-warnings.add(tooMany);
+    if (!tooMany.isEmpty()) {
+      warnings.add(tooMany);
     }
     log.live().cluster(String.join("; ", warnings));
   }

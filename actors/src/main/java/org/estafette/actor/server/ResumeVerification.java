@@ -22,8 +22,8 @@ final class ResumeVerification {
   static void check(RunSetup setup, Server server) {
     ServerState from = setup.resume();
     if (from == null) {
-      String how = setup.epoch() == 1 ? "" : " from scratch: there is no checkpoint";
-      setup.log().event(Metric.RunKind.NOTE, "server of epoch " + setup.epoch() + " begins" + how);
+      String anew = setup.epoch() == 1 ? "" : " anew: there is no checkpoint";
+      setup.log().event(Metric.RunKind.NOTE, "server of epoch " + setup.epoch() + " begins" + anew);
       return;
     }
     Map<String, String> saved = VectorDigests.of(from.vectors());

@@ -30,7 +30,9 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The central actor of a run, with or without a server: registers workers, schedules validations and checkpoints, answers commands, and ends the run. The model itself comes from a {@link ModelSource}.
+ * The central actor of a run, with or without a server: registers workers, schedules validations
+ * and checkpoints, answers commands, and ends the run. The model itself comes from a {@link
+ * ModelSource}.
  *
  * <p>Runs as a cluster singleton. Its epoch is claimed in the checkpoint folder, so that writes of
  * an earlier instance are refused.
@@ -346,12 +348,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void checkpoint(ServerMessage.CheckpointNow m) {
     if (monitor.now().version() == 0) {
-      m.reply().complete(new Outcome.Conflict("nothing to save yet: the model has not been updated"));
+      m.reply()
+          .complete(new Outcome.Conflict("nothing to save yet: the model has not been updated"));
     } else if (pauses.paused() && !model.atRest()) {
       m.reply()
           .complete(
               new Outcome.Conflict(
-                  "the run is paused within a round, and checkpoints are written only between rounds; resume first"));
+                  "the run is paused within a round, and checkpoints are written only between"
+                      + " rounds; resume first"));
     } else {
       checkpoints.request(m.reply());
     }

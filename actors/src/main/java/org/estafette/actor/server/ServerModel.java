@@ -243,7 +243,8 @@ final class ServerModel implements ModelSource {
       case NOT_IN_QUARANTINE ->
           new Outcome.Conflict(
               name
-                  + " is not in quarantine (expected a quarantined worker; `estafette workers` lists them)");
+                  + " is not in quarantine (expected a quarantined worker; `estafette workers`"
+                  + " lists them)");
     };
   }
 
@@ -380,7 +381,7 @@ final class ServerModel implements ModelSource {
       switch (decision) {
         case Decision.Joined j -> {
           context.getLog().info("{}", decision);
-          // The sender left while its message was in flight, and will not be reported as gone again.
+          // The sender left while its message was in flight; nothing else would remove it.
           unregisteredJoined |= workers.find(j.worker()) == null;
         }
         case Decision.Left l -> context.getLog().info("{}", decision);

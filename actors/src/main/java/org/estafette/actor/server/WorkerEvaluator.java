@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates a model that only the training processes can compute: sends the parameters to one
- * worker after another until one has validation data. Workers take turns, because evaluating interrupts their training. Used by the actor's thread.
+ * worker after another until one has validation data. Workers take turns, because evaluating
+ * interrupts their training. Used by the actor's thread.
  */
 final class WorkerEvaluator implements ModelEvaluator {
   /** Time allowed for an answer, in multiples of the worker timeout. */

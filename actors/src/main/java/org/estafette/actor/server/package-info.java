@@ -1,6 +1,6 @@
 /**
- * The central actor of a run: it registers workers, schedules validations and checkpoints, and ends the
- * run. The model comes from the parameter server, or without one from the workers.
+ * The central actor of a run: it registers workers, schedules validations and checkpoints, and ends
+ * the run. The model comes from the parameter server, or without one from the workers.
  *
  * <p>May enter: Akka, participants of {@code org.estafette.algorithm}, checkpoints. May not enter:
  * local steps, joining a cluster, HTTP.

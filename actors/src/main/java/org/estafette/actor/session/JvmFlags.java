@@ -12,7 +12,8 @@ import org.estafette.kernel.VectorModule;
  */
 public final class JvmFlags {
   private static final String WHERE =
-      "see docs/library.md for how to set them, and org/estafette/jvm.options in the estafette-actors jar for the full list";
+      "see docs/library.md for how to set them, and org/estafette/jvm.options in the"
+          + " estafette-actors jar for the full list";
 
   private JvmFlags() {}
 

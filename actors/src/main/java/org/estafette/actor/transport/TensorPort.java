@@ -339,9 +339,11 @@ public final class TensorPort implements AutoCloseable {
       if (!fits) {
         throw new IllegalStateException(
             update.getClass().getSimpleName()
-                + " from " + update.header().sender()
+                + " from "
+                + update.header().sender()
                 + (toServer ? " to the server" : " to a worker")
-                + " (expected pushes and worker models at the server, global models and neighbours' messages at a worker)");
+                + " (expected pushes and worker models at the server, global models and neighbours'"
+                + " messages at a worker)");
       }
     }
 

@@ -93,7 +93,9 @@ final class OverlappedRound implements AutoCloseable {
     }
   }
 
-  /** Abandons the round if it has no base yet; otherwise lets it finish without starting another. */
+  /**
+   * Abandons the round if it has no base yet; otherwise lets it finish without starting another.
+   */
   void giveUp(String why) {
     ahead = null;
     if (awaitsBase() && abandoned == null) {

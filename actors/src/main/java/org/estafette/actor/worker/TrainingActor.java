@@ -87,7 +87,8 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   protected int incarnation;
 
   /**
-   * Counts this actor's registrations. Incarnations are not always unique: a server of the first release that took over without a checkpoint may assign the same one again.
+   * Counts this actor's registrations. Incarnations are not always unique: a server of the first
+   * release that took over without a checkpoint may assign the same one again.
    */
   protected int registration;
 

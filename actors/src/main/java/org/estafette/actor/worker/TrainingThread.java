@@ -127,7 +127,8 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Abandons the provisional round after its current step. A round that already has its base parameters runs to its end, and no further round starts.
+   * Abandons the provisional round after its current step. A round that already has its base
+   * parameters runs to its end, and no further round starts.
    */
   void giveUp(String why) {
     tasks.add(new GiveUp(why));
@@ -288,7 +289,8 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Waits for the base parameters of a round whose steps are done. While it waits, the thread counts as paused.
+   * Waits for the base parameters of a round whose steps are done. While it waits, the thread
+   * counts as paused.
    */
   private void awaitBase(LocalTrainer t, OverlappedRound round, int roundRegistration)
       throws InterruptedException {

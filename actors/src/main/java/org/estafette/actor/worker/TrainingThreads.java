@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 public final class TrainingThreads {
   private final Set<TrainingThread> running = ConcurrentHashMap.newKeySet();
 
-  /** Starts a thread. Synchronized, because a concurrent call could prune the thread before it is alive. */
+  /**
+   * Starts a thread. Synchronized, because a concurrent call could prune the thread before it is
+   * alive.
+   */
   synchronized void start(TrainingThread thread) {
     running.removeIf(t -> !t.isAlive());
     running.add(thread);

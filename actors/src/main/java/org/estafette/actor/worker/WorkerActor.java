@@ -122,7 +122,8 @@ final class WorkerActor extends TrainingActor {
       getContext()
           .getLog()
           .warn(
-              "{}: the server does not support codec {} (it supports {}): pushes are sent uncompressed",
+              "{}: the server does not support codec {} (it supports {}): pushes are sent"
+                  + " uncompressed",
               setup.key(),
               encoder.encoding(),
               readable);

@@ -22,7 +22,7 @@ final class WorkerRestarter {
   private static final int MAX_FAILED_STARTS = 4;
 
   /** Delay before a restart, from the third lost process in a row. */
-private static final long BACKOFF_SECONDS = 2;
+  private static final long BACKOFF_SECONDS = 2;
 
   private final ActorContext<WorkerMessage> context;
   private final TimerScheduler<WorkerMessage> timers;
@@ -96,10 +96,7 @@ private static final long BACKOFF_SECONDS = 2;
     if (process != null) {
       consecutiveFailures = process.worked() ? 1 : consecutiveFailures + 1;
       if (consecutiveFailures < MAX_FAILED_STARTS) {
-        long backoff =
-            consecutiveFailures <= 2
-                ? 0
-                : BACKOFF_SECONDS;
+        long backoff = consecutiveFailures <= 2 ? 0 : BACKOFF_SECONDS;
         context.getLog().warn("{}\nRestarting it in {} s.", process.getMessage(), backoff);
         timers.startSingleTimer(new WorkerMessage.Restart(), Duration.ofSeconds(backoff));
         return Behaviors.same();

@@ -34,7 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sixteen nodes of this JVM that join at once, and two coordinators that compete to form a cluster. */
+/**
+ * Sixteen nodes of this JVM that join at once, and two coordinators that compete to form a cluster.
+ */
 @Tag("nightly")
 @Timeout(600)
 final class JoinStormTest {

@@ -13,6 +13,7 @@ final class RejoiningNodeTest {
     RuntimeException lost = new DeviceLostException(new IllegalStateException("error 700"));
     assertThat(RejoiningNode.isPermanent(new IllegalStateException("node-a cannot train", lost)))
         .isTrue();
-    assertThat(RejoiningNode.isPermanent(JoinException.temporary("the coordinator is gone"))).isFalse();
+    assertThat(RejoiningNode.isPermanent(JoinException.temporary("the coordinator is gone")))
+        .isFalse();
   }
 }

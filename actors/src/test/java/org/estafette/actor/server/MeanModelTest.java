@@ -66,7 +66,9 @@ final class MeanModelTest {
     checkpoints = new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
     port =
         new TensorPort(
-            ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)), "", null,
+            ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)),
+            "",
+            null,
             factory.payloads(),
             8,
             lost -> {});

@@ -40,7 +40,7 @@ final class ParameterMeanTest {
         }
       }
       assertThat(sums.count()).isEqualTo(n);
-ParameterMean.Result result = sums.take();
+      ParameterMean.Result result = sums.take();
       assertThat(result.consensus())
           .as("seed=" + seed)
           .isCloseTo(Math.sqrt(squares), within(1e-4 * Math.sqrt(squares)));

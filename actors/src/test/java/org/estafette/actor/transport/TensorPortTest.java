@@ -51,7 +51,9 @@ final class TensorPortTest {
   private final TensorPort port =
       new TensorPort(
           ChannelSettings.own(
-              ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "port"), "", null,
+              ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "port"),
+          "",
+          null,
           new PayloadReader(Layout.of("x", 100), List.of()),
           8,
           lost -> {});
@@ -125,7 +127,9 @@ final class TensorPortTest {
     try (TensorPort large =
         new TensorPort(
             ChannelSettings.own(
-                ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "large"), "", null,
+                ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "large"),
+            "",
+            null,
             new PayloadReader(layout, List.of()),
             4,
             lost -> {})) {
@@ -165,7 +169,9 @@ final class TensorPortTest {
     try (TensorPort port =
         new TensorPort(
             ChannelSettings.own(
-                ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "packed"), "", null,
+                ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "packed"),
+            "",
+            null,
             new PayloadReader(layout, List.of(codec)),
             4,
             lost -> {})) {
@@ -219,7 +225,9 @@ final class TensorPortTest {
         ChannelSettings.own(ConfigReader.read(null, Map.of("channel.term", "512KiB")), RUN, "five");
     try (TensorPort five =
             new TensorPort(
-                own, "", null,
+                own,
+                "",
+                null,
                 new PayloadReader(layout, Methods.of(CodecProvider.class).all()),
                 4,
                 lost -> {});

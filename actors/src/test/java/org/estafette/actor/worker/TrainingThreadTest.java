@@ -66,7 +66,10 @@ final class TrainingThreadTest {
     assertThat(all).noneMatch(Thread::isAlive);
   }
 
-  /** Adds 1 in each step, takes a step only when permitted, and completes copies only when forced to. */
+  /**
+   * Adds 1 in each step, takes a step only when permitted, and completes copies only when forced
+   * to.
+   */
   private final class Slow implements LocalTrainer {
     private double x;
     private double start;

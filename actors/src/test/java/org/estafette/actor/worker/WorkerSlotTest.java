@@ -23,13 +23,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 final class WorkerSlotTest {
   @Test
-  void aWorkersSpeedShouldDependOnItsSlotNotOnStartOrder(@TempDir Path dir)
-      throws Exception {
+  void aWorkersSpeedShouldDependOnItsSlotNotOnStartOrder(@TempDir Path dir) throws Exception {
     long run = System.nanoTime();
     try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {
       TensorPort port =
           new TensorPort(
-              ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)), "", null,
+              ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)),
+              "",
+              null,
               factory.payloads(),
               8,
               lost -> {});

@@ -271,7 +271,8 @@ public final class ManagementClient implements AutoCloseable {
               : where()
                   + " rejected user "
                   + target.user()
-                  + " with this password (expected the credentials in estafette.management or in the node's key folder)");
+                  + " with this password (expected the credentials in estafette.management or in"
+                  + " the node's key folder)");
     }
     try {
       JsonNode problem = Json.LINES.readTree(body);

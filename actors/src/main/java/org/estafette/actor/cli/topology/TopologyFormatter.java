@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.estafette.actor.cli.topology.TopologyReport.Averaging;
 import org.estafette.actor.cli.topology.TopologyReport.Assessment;
+import org.estafette.actor.cli.topology.TopologyReport.Averaging;
 import org.estafette.actor.cli.topology.TopologyReport.Neighbours;
 import org.estafette.actor.cli.topology.TopologyReport.Relay;
 import org.estafette.actor.cli.topology.TopologyReport.Shape;
@@ -24,7 +24,8 @@ public final class TopologyFormatter {
     text.shape(report);
     Averaging averaging = report.averaging();
     if (averaging == null) {
-      text.lines.add("averaging: skipped, computing eigenvalues for n=" + report.n() + " takes too long");
+      text.lines.add(
+          "averaging: skipped, computing eigenvalues for n=" + report.n() + " takes too long");
     } else {
       text.averaging(averaging, report.n());
     }

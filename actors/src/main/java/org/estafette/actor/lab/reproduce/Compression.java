@@ -19,9 +19,9 @@ import org.estafette.simulation.experiment.ExperimentResult.Table;
 import org.estafette.simulation.experiment.compression.CompressionClaims;
 
 /**
- * Compares codecs: the same GPT, trained by four workers over slow links. The small
- * variant runs every codec and checks each method's claims on a problem of its own; the large
- * variant checks the strongest codec against the project's goals.
+ * Compares codecs: the same GPT, trained by four workers over slow links. The small variant runs
+ * every codec and checks each method's claims on a problem of its own; the large variant checks the
+ * strongest codec against the project's goals.
  */
 final class Compression implements Experiment {
   private static final int WORKERS = 4;

@@ -2,8 +2,10 @@ package org.estafette.actor.lab.reproduce;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.data.CifarReader;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.algorithm.data.Augmentation;
@@ -20,10 +22,7 @@ import org.estafette.simulation.experiment.RelayNeighbours;
 import org.estafette.simulation.experiment.RelayQuadratics;
 import org.estafette.simulation.experiment.RelaySpeeds;
 import org.estafette.simulation.experiment.optimizer.OptimizerClaims;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.estafette.actor.config.ConfigException;
 
 /** The published experiments that can be reproduced. */
 public final class Experiments {
@@ -51,10 +50,12 @@ public final class Experiments {
           new Entry(new RelaySpeeds()),
           new Entry(new RelayNeighbours()),
           new Entry(RelayCifar.generated(Devices.open("cpu")), Experiments::cifar),
-          new Entry(new ClaimsExperiment(
-              "optimizers",
-              "Checks the published claims about optimizers and schedules, each on a small problem.",
-              OptimizerClaims.class)),
+          new Entry(
+              new ClaimsExperiment(
+                  "optimizers",
+                  "Checks the published claims about optimizers and schedules, each on a small"
+                      + " problem.",
+                  OptimizerClaims.class)),
           new Entry(new Regions()),
           onText(text -> speedup(text, 2)),
           onText(Experiments::largeSpeedup),
@@ -90,8 +91,13 @@ public final class Experiments {
         ALL.stream()
             .filter(e -> e.experiment().name().equals(name))
             .findFirst()
-            .orElseThrow(() -> new ConfigException(
-                "reproduce " + name + ": no such experiment (expected one of " + names() + ")"));
+            .orElseThrow(() ->
+                new ConfigException(
+                    "reproduce "
+                        + name
+                        + ": no such experiment (expected one of "
+                        + names()
+                        + ")"));
     if (data == null) {
       return entry.experiment();
     }

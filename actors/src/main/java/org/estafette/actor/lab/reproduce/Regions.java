@@ -162,9 +162,12 @@ final class Regions implements Experiment {
           run(setting, "one server", 8, List.of(far, own, Map.of("outer.momentum", "0.5")));
       VirtualRun rounds = run(setting, "synchronous rounds", 8, List.of(far, SYNC));
       claim(
-          "HALoS: a server per region comes within 3 % of the loss of one asynchronous server in at most 0.65 of its time",
+          "HALoS: a server per region comes within 3 % of the loss of one asynchronous server in at"
+              + " most 0.65 of its time",
           halos, one, 1.03, 0.65);
-      claim("HALoS: and within 3 % of the loss of synchronous rounds in at most 0.2 of their time", halos, rounds, 1.03, 0.2);
+      claim(
+          "HALoS: and within 3 % of the loss of synchronous rounds in at most 0.2 of their time",
+          halos, rounds, 1.03, 0.2);
       return List.of(halos.curve(), one.curve(), rounds.curve());
     }
 
@@ -200,7 +203,8 @@ final class Regions implements Experiment {
                       "exchange.codec", "top-k")));
       VirtualRun rounds = run(setting, "synchronous rounds", 4, List.of(jitter, SYNC));
       claim(
-          "ACPD: a server that answers the first half of the workers, sparse both ways, comes within 3 % of the loss of synchronous rounds in at most 0.8 of their time",
+          "ACPD: a server that answers the first half of the workers, sparse both ways, comes"
+              + " within 3 % of the loss of synchronous rounds in at most 0.8 of their time",
           first, rounds, 1.03, 0.8);
       double bytes = first.bytesPerToken() / rounds.bytesPerToken();
       claims.add(
@@ -226,7 +230,8 @@ final class Regions implements Experiment {
           run(setting, "fragments from a quorum", 8, List.of(faulty, PLAIN, merging));
       VirtualRun rounds = run(setting, "synchronous rounds", 8, List.of(faulty, SYNC));
       claim(
-          "Decoupled DiLoCo: a dead worker and one at a tenth of the speed cost only their share of the work, a third more time",
+          "Decoupled DiLoCo: a dead worker and one at a tenth of the speed cost only their share of"
+              + " the work, a third more time",
           decoupled,
           healthy,
           1.03,
@@ -255,7 +260,8 @@ final class Regions implements Experiment {
       double means = many / Objects.requireNonNull(losses.get("mean16"));
       claims.add(
           new Claim(
-              "radial mean: at the same outer rate, 16 workers reach a loss no higher than 2 workers, and 5 % lower than with the plain mean",
+              "radial mean: at the same outer rate, 16 workers reach a loss no higher than 2"
+                  + " workers, and 5 % lower than with the plain mean",
               String.format(
                   Locale.ROOT, "%.3f of the loss of 2 workers, %.3f of the mean's", radial, means),
               radial <= 1 && means <= 0.95));

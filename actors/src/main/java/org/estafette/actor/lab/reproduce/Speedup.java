@@ -123,7 +123,9 @@ final class Speedup implements Experiment {
     double[] lengths =
         large
             ? new double[] {0.3, 1, 2.5, 3.5}
-            : maxWorkers > 4 ? new double[] {0.25, 0.5, 1, 2, 3, 6} : new double[] {0.25, 0.5, 1, 2, 4};
+            : maxWorkers > 4
+                ? new double[] {0.25, 0.5, 1, 2, 3, 6}
+                : new double[] {0.25, 0.5, 1, 2, 4};
     for (double length : lengths) {
       for (double rate : rates(length)) {
         muon.add(pool.submit(() -> alone("Muon", rate, length, seed, Map.of())));
@@ -236,7 +238,8 @@ final class Speedup implements Experiment {
     }
     return new Table(
         "alone",
-        "The fastest worker alone, at its best learning rate; speedups are not extrapolated beyond its shortest and longest run",
+        "The fastest worker alone, at its best learning rate; speedups are not extrapolated beyond"
+            + " its shortest and longest run",
         List.of("trial", "run", "time", "loss"),
         rows);
   }
@@ -274,7 +277,8 @@ final class Speedup implements Experiment {
       Double goal = GOALS.get(c.toString());
       if (goal != null) {
         double speedup = speedups.applyAsDouble(c);
-        claims.add(Claim.of(c + ": a speedup of at least " + goal, speedup >= goal, "%.2f", speedup));
+        claims.add(
+            Claim.of(c + ": a speedup of at least " + goal, speedup >= goal, "%.2f", speedup));
       }
     }
     SpeedupCase worst =
@@ -288,7 +292,8 @@ final class Speedup implements Experiment {
             "no strategy is slower with several workers than with the fastest alone",
             minSpeedup >= 1,
             "at worst %.2f (%s)",
-            minSpeedup, worst));
+            minSpeedup,
+            worst));
     return claims;
   }
 }

@@ -101,7 +101,8 @@ public final class SimulatedRun implements AutoCloseable {
     this.servers = regions == null ? 0 : config.simulation().regions().count();
     if (servers > 0 && !faults.isEmpty()) {
       throw new ConfigException(
-          "estafette.simulation.regions.servers = true with a fault plan (expected only one of the two: fault plans assume a single server)");
+          "estafette.simulation.regions.servers = true with a fault plan (expected only one of the"
+              + " two: fault plans assume a single server)");
     }
     this.pool = VectorPool.unbounded("simulation", Precision.FLOAT32, factory.layout().length());
     this.evaluator = factory.newTrainer();
