@@ -67,7 +67,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   record Version(long version) implements Message {}
 
   /** A node has reported how often a fault took effect there. */
-  record Reported(long id, long met) implements Message {}
+  record Reported(long id, long hits) implements Message {}
 
   /** Adds faults to the plan. */
   record Plan(FaultPlan plan) implements Message {}
@@ -75,6 +75,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   /** The run is ending. */
   record End() implements Message {}
 
+  /** The number makes each one a distinct timer key, even for equal faults at the same time. */
   private record Due(long number, double at, Fault fault) implements Message {}
 
   private record Over(long id) implements Message {}
@@ -199,7 +200,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
         begin(f);
       }
       case Fault.SkewClock f ->
-          refuse(f, "nothing of a run is decided by a wall clock: all times are of monotonic ones");
+          refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
       case Fault.KillDriver f -> killDriver(f);
       default -> begin(fault);
     }
@@ -214,14 +215,14 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       tracker.began(now(), k);
       server.accept(new ServerMessage.CrashServer());
     } else {
-      refuse(k, "no other node can take the server over; train --processes --standby starts one");
+      refuse(k, "no other node can take over the server; train --processes --standby starts one");
     }
   }
 
   private void killWorker(Fault.Kill k) {
     RegisteredWorker worker = workers.get(k.who());
     if (worker == null) {
-      refuse(k, k.who() + " does not take part now");
+      refuse(k, k.who() + " is not in the run at the moment");
       return;
     }
     long id = tracker.began(now(), k);
@@ -238,7 +239,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       tracker.ended(now(), tracker.began(now(), k));
       port.killDriver();
     } else if (worker == null) {
-      refuse(k, k.who() + " does not take part now");
+      refuse(k, k.who() + " is not in the run at the moment");
     } else {
       long id = tracker.began(now(), k);
       tell(worker, id, new Active(k, System.nanoTime()));
@@ -289,9 +290,9 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private void onReported(Reported m) {
     if (active.containsKey(m.id())) {
-      tracker.addEffects(m.id(), m.met());
+      tracker.addEffects(m.id(), m.hits());
     } else {
-      tracker.late(now(), m.id(), m.met());
+      tracker.late(now(), m.id(), m.hits());
     }
   }
 
@@ -302,7 +303,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
     tracker.ended(now(), id);
   }
 
-  /** Ends all faults, and records them as far as they are known here. */
+  /** Ends all faults, and records the effects that have been reported so far. */
   private void onEnd() {
     timers.cancelAll();
     List.copyOf(active.keySet()).forEach(this::over);

@@ -2,11 +2,9 @@ package org.estafette.actor.cli;
 
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.lab.reproduce.Experiments;
 import org.estafette.actor.lab.reproduce.ResultFolder;
 import org.estafette.simulation.experiment.Experiment;
@@ -20,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reproduce",
     description =
-        "Repeats a published experiment and compares its claims with what is measured: tables,"
+        "Repeats a published experiment and checks its claims against measurements: tables,"
             + " curves and a verdict. Exits with status 0 only if every claim holds.",
     mixinStandardHelpOptions = true,
     footer = {
@@ -40,7 +38,7 @@ final class ReproduceCommand implements Callable<Integer> {
 
   @Option(
       names = "--quick",
-      description = "Fewer sizes, seeds and rounds: the same claims, sooner.")
+      description = "Fewer sizes, seeds and rounds: checks the same claims faster.")
   boolean quick;
 
   @Option(
@@ -72,7 +70,11 @@ final class ReproduceCommand implements Callable<Integer> {
       }
       return ExitStatus.OK.code();
     }
-    Experiment experiment = chosen();
+    if (name == null) {
+      throw new ConfigException(
+          "reproduce: no experiment given (expected one of " + Experiments.names() + ")");
+    }
+    Experiment experiment = Experiments.named(name, data, new ReadProgressPrinter(to, true));
     Path folder = out != null ? out : Path.of("runs", "reproduce", experiment.name());
     to.println("  " + experiment.about());
     long start = System.nanoTime();
@@ -97,34 +99,5 @@ final class ReproduceCommand implements Callable<Integer> {
     to.println("  written   " + folder);
     // As for doctor: the command itself worked, but a check failed.
     return findings.hold() ? ExitStatus.OK.code() : ExitStatus.UNEXPECTED.code();
-  }
-
-  private Experiment chosen() throws UnreadableDataException {
-    List<String> names = Experiments.all().stream().map(Experiment::name).toList();
-    if (name == null) {
-      throw new ConfigException(
-          "reproduce: no experiment named (expected one of " + String.join(", ", names) + ")");
-    }
-    if (data != null) {
-      if (name.equals("relay-cifar")) {
-        return Experiments.cifar(data, new ReadProgressPrinter(System.out, true));
-      }
-      return Experiments.onText(data.toString()).stream()
-          .filter(e -> e.name().equals(name))
-          .findFirst()
-          .orElseThrow(() ->
-              new ConfigException(
-                  "reproduce "
-                      + name
-                      + " takes no --data (relay-cifar, speedup and compression do)"));
-    }
-    return Experiments.named(name)
-        .orElseThrow(() ->
-            new ConfigException(
-                String.format(
-                    Locale.ROOT,
-                    "reproduce %s: no such experiment (expected one of %s)",
-                    name,
-                    String.join(", ", names))));
   }
 }

@@ -40,7 +40,7 @@ final class RunOptions {
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, or the folder of one; the same as data.tokenizer.")
+      description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
@@ -146,10 +146,10 @@ final class RunOptions {
   }
 
   /** Rejects an option whose value is below the minimum. */
-  static void atLeast(double least, String option, double value) {
-    if (!(value >= least)) {
+  static void atLeast(double min, String option, double value) {
+    if (!(value >= min)) {
       String given = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
-      throw new ConfigException(option + " " + given + " (expected >= " + (long) least + ")");
+      throw new ConfigException(option + " " + given + " (expected >= " + (long) min + ")");
     }
   }
 

@@ -32,7 +32,7 @@ final class TokenizerCommand {
       name = "train",
       description = {
         "Trains a byte-level BPE vocabulary on a text.",
-        "Hugging Face's libraries open the folder, too."
+        "Hugging Face's libraries can load the result, too."
       },
       mixinStandardHelpOptions = true,
       footer = {
@@ -85,14 +85,14 @@ final class TokenizerCommand {
       for (Map.Entry<String, byte[]> file : files.entrySet()) {
         Files.write(out.resolve(file.getKey()), file.getValue());
       }
-      int made = Tokenizers.of(files).vocabulary();
+      int vocabulary = Tokenizers.of(files).vocabulary();
       System.out.printf(
           Locale.ROOT,
-          "%s: %,d tokens, made of %,d bytes of text%s%n",
+          "%s: %,d tokens, trained on %,d bytes of text%s%n",
           out,
-          made,
+          vocabulary,
           words.bytes(),
-          made < size ? "; no other pair occurs twice in it" : "");
+          vocabulary < size ? "; no other pair occurs twice in it" : "");
       return ExitStatus.OK.code();
     }
   }

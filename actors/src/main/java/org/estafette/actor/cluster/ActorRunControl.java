@@ -12,7 +12,7 @@ import org.estafette.actor.run.RunClock;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
-/** Sends commands to the run's actor. Those that it no longer answers fail when the run ends. */
+/** Sends commands to the run's actor. Commands still unanswered when the run ends fail. */
 final class ActorRunControl implements RunControl {
   private final Consumer<ServerMessage> tell;
   private final CompletableFuture<RunResult> result;
@@ -91,8 +91,8 @@ final class ActorRunControl implements RunControl {
     if (f == null) {
       return CompletableFuture.completedFuture(
           new Outcome.Conflict(
-              "estafette.faults.enabled = false (expected true for this); start the run with --set"
-                  + " faults.enabled=true"));
+              "estafette.faults.enabled = false (expected true to inject faults); start the run"
+                  + " with --set faults.enabled=true"));
     }
     if (result.isDone()) {
       CompletableFuture<Outcome> reply = new CompletableFuture<>();

@@ -4,6 +4,7 @@ import akka.actor.Address;
 import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.ClusterEvent;
@@ -90,7 +91,7 @@ final class ClusterBootstrap {
         .onMessage(OtherCoordinator.class, m -> refuse(m.why()))
         .onMessage(TimedOut.class, m -> refuse(timeoutMessage()))
         .onSignal(
-            akka.actor.typed.PostStop.class,
+            PostStop.class,
             s -> {
               source.close();
               return Behaviors.same();
@@ -152,10 +153,9 @@ final class ClusterBootstrap {
         (run, failure) ->
             new OtherCoordinator(
                 (run == null
-                        ? "the cluster already has a coordinator, which did not describe its run"
-                            + " within "
+                        ? "a coordinator that did not answer within "
                             + ASK_TIMEOUT.toSeconds()
-                            + " s, at "
+                            + " s is already running at "
                         : run.title() + " is already running at ")
                     + other
                     + ", found by cluster.join = "

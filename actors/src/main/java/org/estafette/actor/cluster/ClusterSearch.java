@@ -110,7 +110,7 @@ final class ClusterSearch {
       List<Address> seeds =
           m.all().stream().map(ClusterBootstrap::address).filter(a -> !a.equals(self)).toList();
       if (!seeds.isEmpty()) {
-        context.getLog().info("joining by {}", seeds);
+        context.getLog().info("joining via {}", seeds);
         Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(seeds));
         checkTls(m.all());
       }
@@ -168,7 +168,7 @@ final class ClusterSearch {
   }
 
   /**
-   * Whether this node has been for a while in a cluster that has lost its coordinator. A restarted
+   * Whether two consecutive checks found this node in a cluster without a coordinator. A restarted
    * coordinator forms a new cluster, which this node would not notice.
    */
   private boolean orphaned(boolean up) {
@@ -204,7 +204,7 @@ final class ClusterSearch {
     }
     if (m.last()) {
       return JoinException.temporary(
-          "no server found behind "
+          "no server found via "
               + source
               + " within "
               + config.cluster().timeout().toSeconds()

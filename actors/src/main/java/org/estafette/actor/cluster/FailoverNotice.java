@@ -1,5 +1,6 @@
 package org.estafette.actor.cluster;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -97,7 +98,7 @@ final class FailoverNotice {
   }
 
   /** Whether a node other than the lost one can take over or restart the server. */
-  static boolean possibleWithout(ActorSystem<?> system, akka.actor.Address gone) {
+  static boolean possibleWithout(ActorSystem<?> system, Address gone) {
     return candidates(system).anyMatch(m -> !m.address().equals(gone));
   }
 

@@ -19,6 +19,7 @@ import akka.japi.function.Function;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -207,7 +208,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     }
     if (server != null) {
       if (m.run().run() != run) {
-        return fail(JoinException.temporary("another run has begun in this cluster"));
+        return fail(JoinException.temporary("another run has started in this cluster"));
       }
       server = m.server();
       return this;
@@ -237,7 +238,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
             (parts, failure) ->
                 parts != null
                     ? new NodeMessage.Opened(parts)
-                    : new NodeMessage.CannotOpen(java.util.Objects.requireNonNull(failure)));
+                    : new NodeMessage.CannotOpen(Objects.requireNonNull(failure)));
     return this;
   }
 

@@ -9,6 +9,9 @@ import akka.cluster.typed.Down;
 import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.net.BindException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +162,7 @@ public final class NodeActorSystem {
       if (String.valueOf(t.getMessage()).contains("Cannot assign requested address")) {
         return notLocal(host);
       }
-      if (t instanceof java.net.BindException
+      if (t instanceof BindException
           || String.valueOf(t.getMessage()).contains("Address already in use")) {
         return new PortInUseException(
             "port "
@@ -169,8 +172,7 @@ public final class NodeActorSystem {
                 + " is in use (expected a free one); choose another with"
                 + " --port or estafette.cluster.port, or 0 for any free port");
       }
-      if (t instanceof java.net.UnknownHostException
-          || t instanceof java.nio.channels.UnresolvedAddressException) {
+      if (t instanceof UnknownHostException || t instanceof UnresolvedAddressException) {
         return notLocal(host);
       }
     }
@@ -181,7 +183,7 @@ public final class NodeActorSystem {
     return new ConfigException(
         "estafette.cluster.host = "
             + host
-            + " is not an address of this machine; behind NAT or in a container, name the one to"
-            + " listen on as cluster.bind-host, for example 0.0.0.0");
+            + " is not an address of this machine; behind NAT or in a container, set"
+            + " cluster.bind-host to the address to listen on, for example 0.0.0.0");
   }
 }

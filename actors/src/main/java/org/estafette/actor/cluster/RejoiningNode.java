@@ -52,7 +52,7 @@ public final class RejoiningNode implements AutoCloseable {
       if (leaveRequested.getCount() == 0) {
         return;
       }
-      if (why != null && lasting(why)) {
+      if (why != null && isPermanent(why)) {
         throw why;
       }
       plan.notices()
@@ -102,7 +102,7 @@ public final class RejoiningNode implements AutoCloseable {
     }
   }
 
-  static boolean lasting(RuntimeException why) {
+  static boolean isPermanent(RuntimeException why) {
     if (DeviceLostException.in(why) != null) {
       return true;
     }
@@ -116,7 +116,7 @@ public final class RejoiningNode implements AutoCloseable {
     };
   }
 
-  /** Submits rounds that are running, and ends. */
+  /** Submits the rounds in progress, then stops. */
   public void leave() {
     synchronized (lock) {
       leaveRequested.countDown();
@@ -129,7 +129,7 @@ public final class RejoiningNode implements AutoCloseable {
     }
   }
 
-  /** Ends; {@link #run} returns soon after. */
+  /** Calls {@link #leave}; {@link #run} returns soon after. */
   @Override
   public void close() {
     leave();

@@ -9,7 +9,6 @@ import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.javadsl.Behaviors;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
@@ -24,12 +23,12 @@ final class RunInfoActor {
 
   private RunInfoActor() {}
 
-  static Behavior<ServerMessage> create(Supplier<RunDescription> description) {
+  static Behavior<ServerMessage> create(RunDescription description) {
     return Behaviors.receive(ServerMessage.class)
         .onMessage(
             ServerMessage.DescribeRun.class,
             m -> {
-              m.replyTo().tell(description.get());
+              m.replyTo().tell(description);
               return Behaviors.same();
             })
         .build();

@@ -47,7 +47,7 @@ public final class PauseController {
 
   public void pause(ServerMessage.Pause m, Collection<RegisteredWorker> workers) {
     if (paused()) {
-      m.reply().complete(new Outcome.Done("was paused already by " + by));
+      m.reply().complete(new Outcome.Done("already paused by " + by));
       return;
     }
     pausable.pause();
@@ -77,9 +77,9 @@ public final class PauseController {
     m.reply().complete(new Outcome.Done(text));
   }
 
-  /** The run ends: restarts clock and timers, but not the workers. */
+  /** The run ends: restarts the clock and the timers, but does not resume the workers. */
   public void over() {
-    answer(new Outcome.Done("paused by " + by + "; the run ends"));
+    answer(new Outcome.Done("paused by " + by + "; the run is ending"));
     pausable.resume();
   }
 
@@ -99,7 +99,7 @@ public final class PauseController {
       stillRunning.remove(worker.id());
       answerIfAllPaused();
     } else if (!paused()) {
-      worker.actor().tell(new WorkerMessage.Resume(pause)); // It has not received the first one.
+      worker.actor().tell(new WorkerMessage.Resume(pause)); // It missed the first resume message.
     }
   }
 
@@ -117,7 +117,7 @@ public final class PauseController {
 
   private void answerIfAllPaused() {
     if (paused() && stillRunning.isEmpty()) {
-      answer(new Outcome.Done("paused by " + by + ": all workers stand still"));
+      answer(new Outcome.Done("paused by " + by + ": all workers have paused"));
     }
   }
 

@@ -38,7 +38,7 @@ public final class AddressAliases {
     return List.copyOf(all);
   }
 
-  /** Explains why a node that listens at an address does not answer under it. */
+  /** Explains why a node accepts connections at an address but ignores messages sent to it. */
   public static ProbeResult unanswered(HostPort target, String host, int timeout) {
     Optional<String> own = SelfNameQuery.ask(target.host(), SelfNameQuery.PORT, timeout);
     if (own.isPresent() && !own.get().equals(target.toString())) {
@@ -56,10 +56,10 @@ public final class AddressAliases {
         ProbeResult.Kind.NO_ANSWER,
         target + " listens, but no answer comes back to " + host,
         "a node that calls itself " + target + " and reaches " + host,
-        "compare with the address after \"join\" that `estafette train` printed: behind NAT or in a"
-            + " container it needs --host and --port as they are reached from here"
-            + " (cluster.bind-host, bind-port for its own); and let it reach this node's port:"
-            + " --host "
+        "compare it with the \"join\" address that `estafette train` printed. Behind NAT or in a"
+            + " container, the coordinator needs --host and --port as seen from here (and"
+            + " cluster.bind-host, bind-port for its local address). It must also be able to reach"
+            + " this node: --host "
             + host
             + " --port N, open for TCP");
   }

@@ -1,6 +1,7 @@
 package org.estafette.actor.discovery;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,15 +34,15 @@ public final class LocalAddress {
       throw JoinException.temporary(
           "the name "
               + other.host()
-              + " does not resolve, so that this node's own address cannot"
-              + " be chosen; name it with --host ADDRESS");
-    } catch (IOException | java.io.UncheckedIOException e) {
+              + " does not resolve, so this node's own address cannot be determined; set it with"
+              + " --host ADDRESS");
+    } catch (IOException | UncheckedIOException e) {
       throw JoinException.temporary(
           "no route from this machine to "
               + other
               + " ("
               + e.getMessage()
-              + "); name this node's address with --host ADDRESS");
+              + "); set this node's address with --host ADDRESS");
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.Objects;
  * @param release name of the release
  * @param newest version that it supports
  * @param oldest version that it still supports; 0 for releases that did not report it
- * @param wire version of the updates' format
+ * @param wire version of the update format
  */
 public record ProtocolVersions(String release, int newest, int oldest, int wire) {
   /** The name of this release. */
@@ -29,7 +29,7 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /**
    * The versions of this release.
    *
-   * @param wire version of the updates' format that it reads and writes
+   * @param wire version of the update format that it reads and writes
    */
   public static ProtocolVersions own(int wire) {
     return new ProtocolVersions(RELEASE, NEWEST, OLDEST, wire);
@@ -38,7 +38,7 @@ public record ProtocolVersions(String release, int newest, int oldest, int wire)
   /** Why this release cannot join a cluster of the other one; empty if it can. */
   public String refusal(ProtocolVersions cluster) {
     if (cluster.wire != wire) {
-      return sentence(cluster, "updates of form " + cluster.wire, "form " + wire);
+      return sentence(cluster, "update format " + cluster.wire, "format " + wire);
     }
     if (Math.min(newest, cluster.newest) < Math.max(oldest, cluster.oldest)) {
       return sentence(cluster, "protocol " + cluster.range(), range());

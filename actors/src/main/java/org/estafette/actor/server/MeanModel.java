@@ -211,7 +211,7 @@ final class MeanModel implements ModelSource {
   private void onTimer(String timer) {
     pausable.fired(timer);
     if (timer.equals(GATHER) && collection != null) {
-      context.getLog().warn("no parameters came from slots {}", collection.missing());
+      context.getLog().warn("no parameters received from slots {}", collection.missing());
       collection.skipMissing();
       closeCollection();
     } else if (ending.isEmpty()) {
@@ -235,8 +235,9 @@ final class MeanModel implements ModelSource {
 
   /**
    * Asks all workers for their parameters. Synchronous workers all answer after the same round: the
-   * first that none has completed or, at the end, the latest that any has. Asynchronous workers,
-   * and those of a run that is paused or was stopped, send what they have.
+   * first one that no worker has completed yet or, at the end of the run, the latest one that any
+   * worker has completed. Asynchronous workers, and those of a paused or stopped run, send their
+   * current parameters.
    */
   private void gather(boolean last) {
     boolean stopped = last && !ending.equals(RunActor.FINISHED);
@@ -357,8 +358,7 @@ final class MeanModel implements ModelSource {
   @Override
   public RunControl.Outcome release(ServerMessage.ReleaseWorker request) {
     return new RunControl.Outcome.Conflict(
-        "this run has no server that could put a worker into quarantine (expected strategy = async"
-            + " or sync)");
+        "this run has no server, and therefore no quarantine (expected strategy = async or sync)");
   }
 
   @Override

@@ -41,16 +41,16 @@ final class MemberMonitor {
 
   /** Why a worker is gone; {@code orderly} if it left by itself. */
   record Cause(String text, boolean orderly) {
-    static final Cause LEFT = new Cause("left in good order", true);
+    static final Cause LEFT = new Cause("left gracefully", true);
     static final Cause UNREACHABLE = new Cause("its node cannot be reached", false);
 
-    static final Cause REPLACED = new Cause("another worker reported under its key", false);
+    static final Cause REPLACED = new Cause("another worker registered with its key", false);
 
     static Cause died(int status) {
       return new Cause("its process died (status " + status + ")", false);
     }
 
-    /** As the worker itself reports it. */
+    /** The cause that the worker itself has reported. */
     static Cause reported(ServerMessage.Deregister m) {
       String failure = m.failure();
       return failure == null ? LEFT : new Cause("its actor failed: " + failure, false);
@@ -149,13 +149,14 @@ final class MemberMonitor {
 
   private void publishWarnings() {
     List<String> warnings = new ArrayList<>(standbyWarnings.values());
-    if (quick && 1 + others.size() > MAX_NODES_FOR_QUICK) {
-      warnings.add(tooManyForQuick(1 + others.size()));
+    String tooMany = quick ? tooManyForQuick(1 + others.size()) : "";
+    if (!tooMany.isEmpty()) {
+      warnings.add(tooMany);
     }
     log.live().cluster(String.join("; ", warnings));
   }
 
-  /** A warning if this many nodes cannot agree on membership before one is downed. */
+  /** A warning if the cluster is too large for quick failure detection; otherwise empty. */
   static String tooManyForQuick(int nodes) {
     return nodes <= MAX_NODES_FOR_QUICK
         ? ""
@@ -163,7 +164,7 @@ final class MemberMonitor {
             + nodes
             + " nodes (expected at most "
             + MAX_NODES_FOR_QUICK
-            + "): a short interruption may end them all; restart with \"patient\"";
+            + "): a short interruption may down them all; restart with \"patient\"";
   }
 
   /** Infers from its node's state why a worker disappeared without deregistering. */

@@ -22,7 +22,7 @@ final class ResumeVerification {
   static void check(RunSetup setup, Server server) {
     ServerState from = setup.resume();
     if (from == null) {
-      String anew = setup.epoch() == 1 ? "" : " anew: nothing was saved before";
+      String anew = setup.epoch() == 1 ? "" : " anew: there is no checkpoint";
       setup.log().event(Metric.RunKind.NOTE, "server of epoch " + setup.epoch() + " begins" + anew);
       return;
     }

@@ -30,8 +30,9 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The central actor of a run, with or without a server: registers workers, has the model validated
- * and saved, answers commands, and ends the run. The model itself comes from a {@link ModelSource}.
+ * The central actor of a run, with or without a server: registers workers, schedules validations
+ * and checkpoints, answers commands, and ends the run. The model itself comes from a {@link
+ * ModelSource}.
  *
  * <p>Runs as a cluster singleton. Its epoch is claimed in the checkpoint folder, so that writes of
  * an earlier instance are refused.
@@ -85,7 +86,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.setup = setup;
     this.monitor = setup.monitor();
     this.log = setup.log();
-    this.config = new LiveConfig(setup.factory().config(), setup.home(), log);
+    this.config = new LiveConfig(setup.factory().config(), setup.runContext(), log);
     PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, setup.clock());
     this.pauses = new PauseController(timers, pausable, log);
     boolean withoutServer = setup.factory().config().withoutServer();
@@ -253,7 +254,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     CrashInjection.reached(CrashInjection.HELLO);
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
-      model.welcome(known); // The answer was lost, or has crossed the repeated request.
+      model.welcome(known); // The reply was lost, or is still in flight.
       pauses.tell(known);
       return;
     }
@@ -336,7 +337,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.Resume m -> pauses.resume(m, workers.all());
       case ServerMessage.CheckpointNow m -> checkpoint(m);
       case ServerMessage.StopNow m -> {
-        m.reply().complete(new Outcome.Done("stopping: a last checkpoint is written"));
+        m.reply().complete(new Outcome.Done("stopping after a final checkpoint"));
         end(STOPPED_BY + m.by());
       }
       case ServerMessage.ReleaseWorker m -> m.reply().complete(model.release(m));
@@ -347,13 +348,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void checkpoint(ServerMessage.CheckpointNow m) {
     if (monitor.now().version() == 0) {
-      m.reply().complete(new Outcome.Conflict("nothing has been learnt yet"));
+      m.reply()
+          .complete(new Outcome.Conflict("nothing to save yet: the model has not been updated"));
     } else if (pauses.paused() && !model.atRest()) {
       m.reply()
           .complete(
               new Outcome.Conflict(
-                  "the run is paused within a round, and some of its pushes are in: a checkpoint"
-                      + " is written between rounds; resume first"));
+                  "the run is paused within a round, and checkpoints are written only between"
+                      + " rounds; resume first"));
     } else {
       checkpoints.request(m.reply());
     }
@@ -399,7 +401,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         validations.start(last, true);
       }
       if (validations.inProgress()) {
-        return; // The last checkpoint counts the time of the last validation.
+        return; // The final checkpoint includes the final validation's time.
       }
     }
     if (!checkpoints.inProgress() && !savedLast && last != null) {

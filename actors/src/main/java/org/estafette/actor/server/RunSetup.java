@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
  * What the {@link RunActor} needs.
  *
  * @param run number of the run
- * @param factory makes the participant and the model
+ * @param factory creates the participant and the model
  * @param port for tensors
- * @param monitor follows the run
+ * @param monitor tracks the run's progress
  * @param checkpoints of the run
  * @param resume state to resume from; null for a new run
  * @param live status of the run, for display
  * @param clock the run's clock
  * @param faults the fault injection of the run
- * @param home name and folder of the run
+ * @param runContext name and folder of the run
  * @param epoch claimed for this actor; writes and messages of earlier ones are refused
  * @param result completed when the run has ended and its last checkpoint is written
  */
@@ -39,7 +39,7 @@ public record RunSetup(
     LiveRun live,
     RunClock clock,
     FaultHooks faults,
-    RunContext home,
+    RunContext runContext,
     long epoch,
     CompletableFuture<RunResult> result) {
   /** Records events of the run. */

@@ -225,7 +225,7 @@ final class ServerModel implements ModelSource {
         setup.factory().measuresTokens()
             ? Math.max(done + 1, setup.factory().steps(tokens))
             : setup.factory().steps(tokens));
-    peersChanged(); // Gives work to those that had none left.
+    peersChanged(); // Assigns work to workers that were idle.
   }
 
   @Override
@@ -238,13 +238,13 @@ final class ServerModel implements ModelSource {
     return switch (server.release(worker, request.by(), effects)) {
       case DONE ->
           new Outcome.Done(
-              name + " is released: the round that it is in is still refused, the next one counts");
+              name + " is released: its current round will still be refused, the next one counts");
       case UNKNOWN_WORKER -> unknown(name);
       case NOT_IN_QUARANTINE ->
           new Outcome.Conflict(
               name
-                  + " is not in quarantine (expected a worker that is; `estafette workers` shows"
-                  + " who)");
+                  + " is not in quarantine (expected a quarantined worker; `estafette workers`"
+                  + " lists them)");
     };
   }
 
@@ -381,7 +381,7 @@ final class ServerModel implements ModelSource {
       switch (decision) {
         case Decision.Joined j -> {
           context.getLog().info("{}", decision);
-          // A message that outlived its sender. Nobody would ever report this worker as gone.
+          // The sender left while its message was in flight; nothing else would remove it.
           unregisteredJoined |= workers.find(j.worker()) == null;
         }
         case Decision.Left l -> context.getLog().info("{}", decision);

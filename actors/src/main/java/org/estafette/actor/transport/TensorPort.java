@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class TensorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TensorPort.class);
 
-  /** Above all slots. */
+  /** Added to a worker's slot to address its evaluator; larger than any slot. */
   private static final int EVALUATOR_OFFSET = 1 << 30;
 
   private final long run;
@@ -71,21 +71,12 @@ public final class TensorPort implements AutoCloseable {
   /**
    * Opens the channel.
    *
+   * @param advertised {@code host:port} at which other nodes reach it; empty for the bound address
+   * @param activeFaults faults to apply to sent updates; null if the run allows none
    * @param payloads decodes incoming tensors
    * @param expected maximum number of received updates held at once
    * @param lost called if the channel fails
    * @throws org.estafette.channel.ChannelException if it cannot be opened; the message says why
-   */
-  public TensorPort(
-      ChannelConfig config, PayloadReader payloads, int expected, Consumer<String> lost) {
-    this(config, "", null, payloads, expected, lost);
-  }
-
-  /**
-   * Opens a channel that others reach at another address than the one it binds.
-   *
-   * @param advertised {@code host:port}; empty for the bound address
-   * @param activeFaults faults to apply to sent updates; null if the run allows none
    */
   public TensorPort(
       ChannelConfig config,
@@ -303,14 +294,14 @@ public final class TensorPort implements AutoCloseable {
       Consumer<Update> sink = sinks.get(header.destination());
       if (sink == null) {
         payload.close();
-        drop(header, "nobody here has slot " + header.destination());
+        drop(header, "this node has no participant in slot " + header.destination());
         return;
       }
       try {
         UpdateCodec.Read read = UpdateCodec.read(meta, payload);
         Update update = read.update();
         if (update.header().sender().slot() != header.sender() || update.header().run() != run) {
-          throw new IllegalStateException("its head names another sender or run than its frame");
+          throw new IllegalStateException("its sender or run differs from the frame's");
         }
         check(update, header.destination() == PeerId.SERVER.slot());
         payloads.decode(update, read.encoding(), payloadBytes);
@@ -326,7 +317,7 @@ public final class TensorPort implements AutoCloseable {
       }
     }
 
-    /** The server answers a push in the encoding in which it came. */
+    /** The server answers a push in the encoding that the push arrived in. */
     private static Update withEncoding(Update update, @Nullable Encoding encoding) {
       return encoding != null && update instanceof PseudoGradient push
           ? new PseudoGradient(
@@ -348,11 +339,11 @@ public final class TensorPort implements AutoCloseable {
       if (!fits) {
         throw new IllegalStateException(
             update.getClass().getSimpleName()
-                + " of "
+                + " from "
                 + update.header().sender()
                 + (toServer ? " to the server" : " to a worker")
-                + " (expected pushes and models of workers to servers, models of the server and"
-                + " messages of neighbours to workers)");
+                + " (expected pushes and worker models at the server, global models and neighbours'"
+                + " messages at a worker)");
       }
     }
 
@@ -364,7 +355,7 @@ public final class TensorPort implements AutoCloseable {
     @Override
     public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {
       if (reason == Refusal.NOT_AUTHENTIC || reason == Refusal.REPLAYED) {
-        return; // The channel logs these itself, but rarely: an attacker could fill the log.
+        return; // The channel logs these itself, rate-limited against floods.
       }
       String seen = detail.isEmpty() ? reason.sentence() : reason.sentence() + " (" + detail + ")";
       warn(reason.name(), "frame {} refused: {}", String.valueOf(header), seen);
@@ -382,7 +373,7 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public void peerLost(Endpoint peer, String why) {
-      LOG.info("tensor link to {} ended: {}", peer, why);
+      LOG.info("tensor link to {} closed: {}", peer, why);
     }
 
     @Override

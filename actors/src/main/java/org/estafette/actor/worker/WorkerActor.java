@@ -122,7 +122,8 @@ final class WorkerActor extends TrainingActor {
       getContext()
           .getLog()
           .warn(
-              "{}: the server does not read codec {} (it reads {}): pushes are sent uncompressed",
+              "{}: the server does not support codec {} (it supports {}): pushes are sent"
+                  + " uncompressed",
               setup.key(),
               encoder.encoding(),
               readable);
@@ -159,7 +160,7 @@ final class WorkerActor extends TrainingActor {
     return setup.factory().config().workers().timeout().toNanos() / 1e9;
   }
 
-  /** The round is completed, pushed and answered first. */
+  /** A round in progress is finished and pushed, and its answer awaited, before leaving. */
   @Override
   protected boolean submitsBeforeLeaving() {
     return participant != null && roundUnderWay;

@@ -29,7 +29,7 @@ final class AddressSourcesTest {
     assertThat(new HostPort("::1", 3)).hasToString("[::1]:3");
   }
 
-  /** A node takes no message to another spelling of its address. */
+  /** A node ignores messages addressed to another spelling of its address. */
   @ParameterizedTest
   @CsvSource({
     "::1, ::1",
@@ -44,7 +44,7 @@ final class AddressSourcesTest {
     "fe80::1%eth0, fe80::1%eth0",
     "Node-1.example.org, Node-1.example.org"
   })
-  void shouldSpellTheSameAddressAlike(String given, String spelled) {
+  void shouldCanonicalizeAddresses(String given, String spelled) {
     assertThat(new HostPort(given, 1).host()).isEqualTo(spelled);
   }
 
@@ -80,7 +80,7 @@ final class AddressSourcesTest {
         .isInstanceOf(LookupException.class)
         .hasMessageContaining(file + " does not exist yet");
     Files.writeString(file, "# none yet\n\n");
-    assertThatThrownBy(source::lookUp).hasMessageContaining("no address in it");
+    assertThatThrownBy(source::lookUp).hasMessageContaining("contains no address");
     Files.writeString(file, "# the first\n10.0.0.1:25520  # rack 3\n\n10.0.0.2:25520\n");
     assertThat(source.lookUp())
         .containsExactly(new HostPort("10.0.0.1", 25520), new HostPort("10.0.0.2", 25520));
@@ -124,7 +124,7 @@ final class AddressSourcesTest {
   }
 
   @Test
-  void shouldTryTheAddressesThatANameStandsFor() {
+  void shouldTryTheAddressesThatANameResolvesTo() {
     HostPort name = new HostPort("localhost", 25520);
     assertThat(AddressAliases.of(List.of(name), false))
         .startsWith(name)

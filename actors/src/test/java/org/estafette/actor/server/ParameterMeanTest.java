@@ -16,7 +16,7 @@ final class ParameterMeanTest {
   private final VectorPool pool = VectorPool.unbounded("mean", Precision.FLOAT32, LENGTH);
 
   @Test
-  void shouldGiveMeanAndConsensusDistanceOfTheirDefinition() {
+  void shouldMatchTheDefinitionsOfMeanAndConsensusDistance() {
     long seed = System.nanoTime();
     SplittableRandom random = new SplittableRandom(seed);
     int n = 5;
@@ -39,8 +39,8 @@ final class ParameterMeanTest {
           squares += (xi[k] - mean[k]) * (xi[k] - mean[k]) / n;
         }
       }
+      assertThat(sums.count()).isEqualTo(n);
       ParameterMean.Result result = sums.take();
-      assertThat(result.workers()).isEqualTo(n);
       assertThat(result.consensus())
           .as("seed=" + seed)
           .isCloseTo(Math.sqrt(squares), within(1e-4 * Math.sqrt(squares)));
@@ -76,7 +76,7 @@ final class ParameterMeanTest {
   }
 
   @Test
-  void shouldReleaseWhatNobodyTook() {
+  void shouldReleaseItsLeasesWhenClosed() {
     ParameterMean sums = new ParameterMean();
     assertThatThrownBy(sums::take).isInstanceOf(IllegalStateException.class);
     sums.add(pool.lease());

@@ -52,6 +52,8 @@ final class TensorPortTest {
       new TensorPort(
           ChannelSettings.own(
               ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "port"),
+          "",
+          null,
           new PayloadReader(Layout.of("x", 100), List.of()),
           8,
           lost -> {});
@@ -105,7 +107,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void shouldDropWhatTheAddresseeCannotBeSent() {
+  void shouldDropUpdatesOfTheWrongKindForTheirDestination() {
     RoundReport report = new RoundReport(1, 1, 1, 1, 0);
     send(BOB, new PseudoGradient(header(ALICE, 1), filled(1), report));
     send(PeerId.SERVER, new NeighbourShare(header(ALICE, 2), ExchangeTag.MODEL, filled(1)));
@@ -126,6 +128,8 @@ final class TensorPortTest {
         new TensorPort(
             ChannelSettings.own(
                 ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "large"),
+            "",
+            null,
             new PayloadReader(layout, List.of()),
             4,
             lost -> {})) {
@@ -144,7 +148,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void shouldReleaseWhatComesAfterItsReaderHasEnded() {
+  void shouldReleaseUpdatesThatArriveAfterTheirSinkIsClosed() {
     Queue<Update> told = new ConcurrentLinkedQueue<>();
     UpdateSink sink = new UpdateSink(told::add);
     sink.accept(new NeighbourModel(header(ALICE, 1), ExchangeTag.MODEL, filled(1)));
@@ -156,7 +160,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void anEncodedPushShouldArriveToTheBitInItsFewerBytes() {
+  void anEncodedPushShouldArriveBitForBitAndUseFewerBytes() {
     Layout layout = Layout.of("x", 10_000);
     CodecProvider codec = Methods.of(CodecProvider.class).get("8-bit");
     PushEncoder encoder =
@@ -166,6 +170,8 @@ final class TensorPortTest {
         new TensorPort(
             ChannelSettings.own(
                 ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "packed"),
+            "",
+            null,
             new PayloadReader(layout, List.of(codec)),
             4,
             lost -> {})) {
@@ -220,6 +226,8 @@ final class TensorPortTest {
     try (TensorPort five =
             new TensorPort(
                 own,
+                "",
+                null,
                 new PayloadReader(layout, Methods.of(CodecProvider.class).all()),
                 4,
                 lost -> {});

@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.actor.cli.topology.TopologyReport.Assessment;
 import org.estafette.actor.cli.topology.TopologyReport.Averaging;
-import org.estafette.actor.cli.topology.TopologyReport.Judgement;
 import org.estafette.actor.cli.topology.TopologyReport.Neighbours;
 import org.estafette.actor.cli.topology.TopologyReport.Relay;
 import org.estafette.actor.cli.topology.TopologyReport.Shape;
@@ -24,7 +24,8 @@ public final class TopologyFormatter {
     text.shape(report);
     Averaging averaging = report.averaging();
     if (averaging == null) {
-      text.lines.add("averaging: left out, eigenvalues of n=" + report.n() + " take too long");
+      text.lines.add(
+          "averaging: skipped, computing eigenvalues for n=" + report.n() + " takes too long");
     } else {
       text.averaging(averaging, report.n());
     }
@@ -53,7 +54,7 @@ public final class TopologyFormatter {
   private void averaging(Averaging a, int n) {
     lines.add("averaging with " + a.weights());
     if (a.period() > 1) {
-      fact("period", a.period(), "averagings to the exact mean");
+      fact("period", a.period(), "averaging steps to the exact mean");
     }
     eigenvalue("λ₂", a.lambda2(), "");
     eigenvalue("λ_min", a.lambdaMin(), "D² needs it above −0.3333");
@@ -87,19 +88,19 @@ public final class TopologyFormatter {
         "κ",
         f("%.3f", r.correction()),
         f(
-            "slower than SGD at the same step size: multiply it; overlapped %.3f",
+            "times slower than SGD: multiply the step size by it; overlapped %.3f",
             r.correctionOverlapped()));
     if (r.mixing() != null) {
       fact(
           "m/p",
           f("%.1f", r.mixing().ratio()),
-          f("overlapped delays forget %.4f a round over m=%d", r.mixing().p(), r.mixing().m()));
+          f("with overlap: mixing rate p=%.4f, m=%d rounds", r.mixing().p(), r.mixing().m()));
     }
   }
 
-  /** Methods with the same judgement share a line. */
-  private void advice(Map<String, Judgement> advice) {
-    Map<Judgement, List<String>> grouped = new LinkedHashMap<>();
+  /** Methods with the same assessment share a line. */
+  private void advice(Map<String, Assessment> advice) {
+    Map<Assessment, List<String>> grouped = new LinkedHashMap<>();
     advice.forEach((method, j) -> grouped.computeIfAbsent(j, k -> new ArrayList<>()).add(method));
     if (!grouped.isEmpty()) {
       lines.add("advice");

@@ -63,7 +63,7 @@ final class Speedup implements Experiment {
   @Override
   public String about() {
     return large
-        ? "What four workers are worth with the GPT of conf/shakespeare.conf; takes much longer."
+        ? "The speedup of four workers for the GPT of conf/shakespeare.conf; takes much longer."
         : "How much sooner 2, 4 and 8 workers reach a loss than the fastest of them alone, with the"
             + " defaults of every strategy.";
   }
@@ -119,11 +119,13 @@ final class Speedup implements Experiment {
 
   private Trial trial(List<SpeedupCase> cases, long seed, ExecutorService pool, Progress progress) {
     List<Future<VirtualRun>> muon = new ArrayList<>();
-    int most = cases.stream().mapToInt(SpeedupCase::workers).max().orElseThrow();
+    int maxWorkers = cases.stream().mapToInt(SpeedupCase::workers).max().orElseThrow();
     double[] lengths =
         large
             ? new double[] {0.3, 1, 2.5, 3.5}
-            : most > 4 ? new double[] {0.25, 0.5, 1, 2, 3, 6} : new double[] {0.25, 0.5, 1, 2, 4};
+            : maxWorkers > 4
+                ? new double[] {0.25, 0.5, 1, 2, 3, 6}
+                : new double[] {0.25, 0.5, 1, 2, 4};
     for (double length : lengths) {
       for (double rate : rates(length)) {
         muon.add(pool.submit(() -> alone("Muon", rate, length, seed, Map.of())));
@@ -154,7 +156,7 @@ final class Speedup implements Experiment {
     started.forEach((c, future) -> {
       VirtualRun run = VirtualRun.await(future);
       trial.runs().put(c, run);
-      progress.line(String.format(Locale.ROOT, "%s: %s, worth %.2f", c, run, trial.speedup(run)));
+      progress.line(String.format(Locale.ROOT, "%s: %s, speedup %.2f", c, run, trial.speedup(run)));
     });
     return trial;
   }
@@ -236,8 +238,8 @@ final class Speedup implements Experiment {
     }
     return new Table(
         "alone",
-        "The fastest worker alone, at its best learning rate; its shortest and longest run limit a"
-            + " worth",
+        "The fastest worker alone, at its best learning rate; speedups are not extrapolated beyond"
+            + " its shortest and longest run",
         List.of("trial", "run", "time", "loss"),
         rows);
   }
@@ -275,7 +277,8 @@ final class Speedup implements Experiment {
       Double goal = GOALS.get(c.toString());
       if (goal != null) {
         double speedup = speedups.applyAsDouble(c);
-        claims.add(Claim.of(c + ": worth at least " + goal, speedup >= goal, "%.2f", speedup));
+        claims.add(
+            Claim.of(c + ": a speedup of at least " + goal, speedup >= goal, "%.2f", speedup));
       }
     }
     SpeedupCase worst =
@@ -283,13 +286,13 @@ final class Speedup implements Experiment {
             .filter(c -> !c.name().equals(SpeedupCase.RELEASED))
             .min(Comparator.comparingDouble(speedups))
             .orElseThrow();
-    double least = speedups.applyAsDouble(worst);
+    double minSpeedup = speedups.applyAsDouble(worst);
     claims.add(
         Claim.of(
             "no strategy is slower with several workers than with the fastest alone",
-            least >= 1,
+            minSpeedup >= 1,
             "at worst %.2f (%s)",
-            least,
+            minSpeedup,
             worst));
     return claims;
   }
