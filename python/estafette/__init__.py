@@ -233,7 +233,7 @@ class Worker:
                 line = b""
             if not line:
                 self._end = "the worker has ended"
-                raise ConnectionError("the Estafette child process has ended")
+                raise ConnectionError("the Estafette worker has closed the connection")
             order = json.loads(line)
             do = order["do"]
             if do == "step":
@@ -267,7 +267,7 @@ class Worker:
         elif do == "evaluate":
             return self._evaluated(order["vector"])
         else:
-            return {"error": f"{do} is not known to this client; is it of the same release?"}
+            return {"error": f"unknown command {do}; is this client from the same release?"}
         return {}
 
     def _map(self, order: Mapping[str, Any]) -> None:
@@ -324,8 +324,8 @@ class Worker:
     def _reset(self) -> None:
         if self._optimizer is None:
             raise FloatingPointError(
-                "training gave NaN or infinity. A new process takes the place of this one; with "
-                "estafette.join(model, optimizer=optimizer) it would continue with a new state"
+                "training produced NaN or infinity. A new process will replace this one; with "
+                "estafette.join(model, optimizer=optimizer) it would reset the optimizer instead"
             )
         self._optimizer.state.clear()
 

@@ -62,5 +62,5 @@ while True:
     elif order["do"] == "end":
         break
     else:
-        answer = {"error": "this command is not known"}
+        answer = {"error": "unknown command"}
     say(answer)

@@ -220,7 +220,7 @@ public final class CheckpointStore {
     // Older checkpoints are deleted only after the new one was verified.
     Verification verification = verify(target);
     if (!verification.ok()) {
-      throw new CheckpointException("written, but does not verify:\n" + verification);
+      throw new CheckpointException("the checkpoint was written but failed verification:\n" + verification);
     }
     verified.add(target);
     deleteOld(target);

@@ -66,7 +66,7 @@ public final class FencingEpochs {
                 + nameOf(folder, newest)
                 + "; this one, "
                 + holder
-                + ", must end");
+                + ", must stop");
       }
     }
   }
@@ -183,7 +183,7 @@ public final class FencingEpochs {
     try {
       return Files.readAllLines(folder.resolve(name(epoch))).getFirst();
     } catch (IOException | NoSuchElementException e) {
-      return "whose name cannot be read";
+      return "name unknown";
     }
   }
 

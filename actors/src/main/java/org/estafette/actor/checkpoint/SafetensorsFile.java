@@ -57,7 +57,7 @@ public final class SafetensorsFile implements AutoCloseable {
       long size = channel.size();
       if (size < SafetensorsHeader.LENGTH_BYTES + 2) {
         throw new CheckpointException(
-            path + ", offset " + size + ": the file ends (expected a header of at least 10 bytes)");
+            path + ", offset " + size + ": unexpected end of file (expected a header of at least 10 bytes)");
       }
       MemorySegment bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, size, arena);
       int length = SafetensorsHeader.checkLength(path.toString(), bytes.get(LONG, 0), size);

@@ -126,7 +126,7 @@ record SafetensorsHeader(
                 + t.offset()
                 + " (expected "
                 + end
-                + (t.offset() < end ? ": it overlaps the tensor before)" : ": there is a hole)"));
+                + (t.offset() < end ? ": it overlaps the previous tensor)" : ": there is a hole)"));
       }
       end += t.bytes();
       byName.put(t.name(), t);

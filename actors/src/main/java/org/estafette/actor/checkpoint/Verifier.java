@@ -47,7 +47,7 @@ final class Verifier {
         }
       }
       if (manifest.files().stream().noneMatch(f -> WEIGHTS.contains(f.name()))) {
-        problem(Manifest.NAME, "it names no " + Checkpoint.MODEL);
+        problem(Manifest.NAME, "it does not list " + Checkpoint.MODEL);
       }
     }
     return new Verification(
@@ -71,7 +71,7 @@ final class Verifier {
             Manifest.NAME,
             "version="
                 + manifest.version()
-                + " (expected that of the folder, which is not "
+                + " does not match the folder's name (expected a folder named "
                 + name
                 + ")");
       }

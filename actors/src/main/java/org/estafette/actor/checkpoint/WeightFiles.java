@@ -112,12 +112,12 @@ public final class WeightFiles implements AutoCloseable {
     return new CheckpointException(
         String.format(
                 Locale.ROOT,
-                "%s has its weights in %s: a pickle, which can run any code when it is opened"
+                "%s has its weights in %s: a pickle, which can execute arbitrary code when loaded"
                     + " (expected %s).",
                 folder,
                 pickles.getFirst(),
                 Checkpoint.MODEL)
-            + " If you trust it, Python's transformers converts it:\n"
+            + " If you trust it, convert it with Python's transformers:\n"
             + "  python3 -c 'import sys, transformers as t; d = sys.argv[1];"
             + " t.AutoModelForCausalLM.from_pretrained(d, torch_dtype=\"auto\")"
             + ".save_pretrained(d)' '"

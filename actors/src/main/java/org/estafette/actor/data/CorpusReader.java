@@ -173,7 +173,7 @@ public final class CorpusReader {
       notices.add(
           String.format(
               Locale.ROOT,
-              "took the first %,d of %,d bytes: the limit is %,d bytes",
+              "read only the first %,d of %,d bytes: the limit is %,d bytes",
               document.size(),
               size,
               limit));

@@ -178,7 +178,7 @@ final class CorpusStream implements AutoCloseable {
   List<String> notices() {
     List<String> all = new ArrayList<>(notices);
     if (binaryFiles > 0) {
-      all.add(String.format(Locale.ROOT, "left out %,d files that are not text", binaryFiles));
+      all.add(String.format(Locale.ROOT, "skipped %,d files that are not text", binaryFiles));
     }
     if (readAsText > 0) {
       all.add(
@@ -191,12 +191,12 @@ final class CorpusStream implements AutoCloseable {
     if (maxBytes < Long.MAX_VALUE) {
       all.add(
           String.format(
-              Locale.ROOT, "took %,d of %,d bytes, limited by data.max-bytes", maxBytes, size()));
+              Locale.ROOT, "read only %,d of %,d bytes, limited by data.max-bytes", maxBytes, size()));
     }
     if (recordsWithoutText > 0) {
       all.add(
           String.format(
-              Locale.ROOT, "left out %,d records without \"%s\"", recordsWithoutText, field));
+              Locale.ROOT, "skipped %,d records without \"%s\"", recordsWithoutText, field));
     }
     return all;
   }
@@ -260,7 +260,7 @@ final class CorpusStream implements AutoCloseable {
       throws UnreadableDataException {
     if (zip != null) {
       throw new UnreadableDataException(
-          label(file), "Parquet files cannot be read within a zip: unpack it");
+          label(file), "Parquet files cannot be read from a zip; extract it first");
     }
     long before = read;
     return ParquetRecords.read(

@@ -101,7 +101,7 @@ final class DocumentSelector {
       notices.add(
           String.format(
               Locale.ROOT,
-              "took %,d bytes in %,d files, chosen by hash, and left out %,d bytes in %,d files:"
+              "read %,d bytes in %,d files, chosen by hash, and skipped %,d bytes in %,d files:"
                   + " the limit is %,d bytes",
               bytes,
               documents.size(),
@@ -110,10 +110,10 @@ final class DocumentSelector {
               maxBytes));
     }
     if (binary > 0) {
-      notices.add(String.format(Locale.ROOT, "left out %,d files that are not text", binary));
+      notices.add(String.format(Locale.ROOT, "skipped %,d files that are not text", binary));
     }
     if (tooLarge > 0) {
-      notices.add(String.format(Locale.ROOT, "left out %,d files of 2 GiB or more", tooLarge));
+      notices.add(String.format(Locale.ROOT, "skipped %,d files of 2 GiB or more", tooLarge));
     }
     return notices;
   }

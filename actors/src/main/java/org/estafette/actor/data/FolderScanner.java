@@ -84,7 +84,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   @Override
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
     if (attributes.isSymbolicLink() && links) {
-      notices.add("left out the link " + root.relativize(file) + ": it leads nowhere");
+      notices.add("skipped the link " + root.relativize(file) + ": its target does not exist");
     } else if (attributes.isRegularFile() && !isHidden(name(file))) {
       String name = root.relativize(file).toString().replace(File.separatorChar, '/');
       int size = (int) Math.min(attributes.size(), StreamReader.MAX_BYTES);

@@ -45,9 +45,7 @@ final class ParquetRecords {
       if (!columns.contains(column)) {
         throw new UnreadableDataException(
             file.toString(),
-            "there is no column \""
-                + column
-                + "\" of texts (expected one of "
+            "there is no text column \"" + column + "\" (expected one of "
                 + columns
                 + " in data.field)");
       }
@@ -77,7 +75,7 @@ final class ParquetRecords {
       cause = cause.getCause();
     }
     return cause.getMessage()
-        + "; with Python: python3 -c \"import pandas; pandas.read_parquet('"
+        + "; to convert the file with Python: python3 -c \"import pandas; pandas.read_parquet('"
         + file
         + "').to_json('data.jsonl', orient='records', lines=True)\"";
   }

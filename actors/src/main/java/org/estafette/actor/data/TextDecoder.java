@@ -97,7 +97,7 @@ final class TextDecoder {
             ? documents.getFirst().name() + " was"
             : String.format(Locale.ROOT, "%,d of %,d files were", files, documents.size()),
         charset,
-        charset.startsWith("UTF-") ? "" : "; data.encoding sets another");
+        charset.startsWith("UTF-") ? "" : "; set data.encoding if that is wrong");
   }
 
   private static Document decode(Document document, Charset charset) {

@@ -106,7 +106,7 @@ public final class TextProvider implements DatasetProvider {
         request
             .notices()
             .accept(
-                "left out " + tokens + ": data.tokenizer has to name the tokenizer that made them");
+                "skipped " + tokens + ": set data.tokenizer to the tokenizer that produced them");
       }
       try (CorpusStream corpus = corpus(request, path)) {
         long byteLimit = byteLimit(request);
@@ -201,7 +201,7 @@ public final class TextProvider implements DatasetProvider {
       now.limit(byteLimit(request));
       if (!now.identity().equals(read.identity())) {
         throw new UnreadableDataException(
-            read.path().toString(), "it changed while it was read; try again when it is complete");
+            read.path().toString(), "it changed while being read; try again when it is complete");
       }
     }
   }

@@ -75,11 +75,11 @@ final class TokenCache {
         Files.createDirectories(folder);
       } catch (IOException e) {
         throw new IOException(
-            "tokenized text cannot be kept in "
+            "cannot cache tokenized text in "
                 + folder
                 + ": "
                 + UnreadableDataException.reason(e)
-                + "; data.cache names another folder",
+                + "; set data.cache to another folder",
             e);
       }
       ReentrantLock threads =
@@ -115,7 +115,7 @@ final class TokenCache {
     try {
       FileLock lock = channel.tryLock();
       if (lock == null) {
-        notices.accept("waiting for another process that tokenizes the same text");
+        notices.accept("waiting for another process to finish tokenizing the same text");
         lock = channel.lock();
       }
       return lock;

@@ -33,7 +33,7 @@ public final class UnreadableDataException extends IOException {
 
   static String reason(IOException e) {
     return switch (e) {
-      case AccessDeniedException denied -> "access is denied to this user";
+      case AccessDeniedException denied -> "permission denied";
       case NoSuchFileException missing -> "there is no such file or folder";
       default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
     };

@@ -26,7 +26,7 @@ final class ZipScanner implements AutoCloseable {
       return new ZipScanner(path, open(path.toFile()));
     } catch (IOException e) {
       throw new UnreadableDataException(
-          path.toString(), 0, "it begins like a zip, but: " + UnreadableDataException.reason(e), e);
+          path.toString(), 0, "it is not a valid zip: " + UnreadableDataException.reason(e), e);
     }
   }
 
@@ -84,7 +84,7 @@ final class ZipScanner implements AutoCloseable {
       throw new UnreadableDataException(
           name,
           content.length,
-          "the entry ends here (expected " + size + " bytes, as the zip's directory says)",
+          "unexpected end of entry (expected " + size + " bytes, according to the zip's directory)",
           null);
     }
     return content;

@@ -59,7 +59,7 @@ public final class CrashInjection {
   /** Called when the process reaches a place. */
   public static void reached(String place) {
     if (!PLACE.isEmpty() && PLACE.equals(place) && COUNT.incrementAndGet() == TIMES) {
-      System.err.println("  halted at " + place + ", as " + PROPERTY + " says");
+      System.err.println("  halted at " + place + ", as requested by " + PROPERTY);
       Runtime.getRuntime().halt(KILLED);
     }
   }

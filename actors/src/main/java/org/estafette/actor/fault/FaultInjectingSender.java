@@ -65,7 +65,7 @@ public final class FaultInjectingSender implements FrameSender {
     void release() {
       if (handled.compareAndSet(false, true)) {
         payload.close();
-        done.done(SendOutcome.CHANNEL_CLOSED, "held back by a fault when the node ended");
+        done.done(SendOutcome.CHANNEL_CLOSED, "still delayed by a fault when the node shut down");
       }
     }
   }

@@ -75,7 +75,7 @@ final class EventFormat {
       case "serving" ->
           new HistoryEvent.Serving(at, number(o, "epoch").asLong(), number(o, "version").asLong());
       case "server_gone" -> new HistoryEvent.ServerGone(at);
-      default -> throw new IOException("fact=" + event + " (expected one of schema 1)");
+      default -> throw new IOException("fact=" + event + " (expected an event type of schema 1)");
     };
   }
 
@@ -107,7 +107,7 @@ final class EventFormat {
     try {
       return Refusal.valueOf(key.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException e) {
-      throw new IOException("reason=" + key + " (expected one of a refused push)", e);
+      throw new IOException("reason=" + key + " (expected a known refusal reason)", e);
     }
   }
 }

@@ -82,7 +82,7 @@ final class HistoryFile implements AutoCloseable {
       failure = e;
       queue.clear(); // Releases callers that wait for space.
       LOG.error(
-          "the history is no longer written to {}, training continues: {}", path, e.toString());
+          "stopped writing the history to {}; training continues: {}", path, e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -171,7 +171,7 @@ public final class HistoryRecorder implements AutoCloseable {
   @Override
   public void close() {
     synchronized (this) {
-      loseUndecided("came when the run was over");
+      loseUndecided("arrived after the run had ended");
     }
     file.close();
   }

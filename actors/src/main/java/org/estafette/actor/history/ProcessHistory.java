@@ -62,7 +62,7 @@ record ProcessHistory(
         throw new DamagedHistoryException(
             file,
             i + 1,
-            "sum=" + seen + " (expected " + sum + "): it, or a line before, was changed");
+            "sum=" + seen + " (expected " + sum + "): this line or an earlier one was changed");
       }
       if (i == 0) {
         first = line;

@@ -32,7 +32,7 @@ public final class MailboxRegistry implements Extension {
     Supplier<UpdateQueue> policy = chosen;
     if (policy == null) {
       throw new IllegalStateException(
-          "a mailbox without policy (expected MailboxRegistry.choose before its actor is spawned)");
+          "no mailbox policy is set (expected MailboxRegistry.choose before its actor is spawned)");
     }
     return policy.get();
   }

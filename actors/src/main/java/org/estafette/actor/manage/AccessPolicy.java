@@ -35,16 +35,15 @@ record AccessPolicy(
       throw new ConfigException(
           "estafette.management.user = "
               + config.user()
-              + " (expected a name without ':', which ends it in HTTP basic authentication)");
+              + " (expected a name without ':', the separator in HTTP basic authentication)");
     }
     if (security.keys().isEmpty()) {
       if (!loopback) {
         throw new ConfigException(
             "estafette.management.host = "
                 + config.host()
-                + " can be reached by others (expected a loopback address, or security.keys: TLS"
-                + " and a password); make keys with `estafette keys create --out DIR` and add --set"
-                + " security.keys=DIR, or stay with --set management.host=127.0.0.1");
+                + " is reachable from other machines (expected a loopback address, or security.keys for TLS and a password); create keys with `estafette keys create --out DIR` and add --set"
+                + " security.keys=DIR, or use --set management.host=127.0.0.1");
       }
       return new AccessPolicy(
           true,
@@ -88,7 +87,7 @@ record AccessPolicy(
       return true;
     } catch (UnknownHostException e) {
       throw new ConfigException(
-          "estafette.management.host = " + host + " is not known (expected an address)");
+          "estafette.management.host = " + host + " cannot be resolved (expected a host name or an IP address)");
     }
   }
 }

@@ -100,7 +100,7 @@ final class ControlEndpoints {
         Problem.WRITES_OFF,
         "Writes are off",
         403,
-        "estafette.management.writes = false (expected true for this); start the run with"
+        "estafette.management.writes = false (expected true for commands); start the run with"
             + " --set management.writes=true",
         call.path());
   }
@@ -110,11 +110,11 @@ final class ControlEndpoints {
     return switch (outcome) {
       case Outcome.Done d -> Responses.json(new Done(d.detail(), run.view().status().state()));
       case Outcome.Conflict c ->
-          Problem.of(Problem.CONFLICT, "The run is not in a state for it", 409, c.detail(), path);
+          Problem.of(Problem.CONFLICT, "Not allowed in the run's current state", 409, c.detail(), path);
       case Outcome.Unknown u ->
-          Problem.of(Problem.UNKNOWN, "The run has nothing of that name", 404, u.detail(), path);
+          Problem.of(Problem.UNKNOWN, "Not found in this run", 404, u.detail(), path);
       case Outcome.Invalid i ->
-          Problem.of(Problem.INVALID, "Not possible for any run", 422, i.detail(), path);
+          Problem.of(Problem.INVALID, "Invalid command", 422, i.detail(), path);
       case Outcome.Failed f -> Problem.of(500, f.detail(), path);
     };
   }

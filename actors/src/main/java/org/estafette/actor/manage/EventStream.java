@@ -110,7 +110,7 @@ final class EventStream {
     }
     if (!given.matches("[0-9]{1,18}")) {
       throw new ProblemException(
-          400, "last event id " + given + " (expected the id of an event, a whole number)");
+          400, "last event id " + given + " (expected the id of an event, an integer)");
     }
     long last = Long.parseLong(given);
     return last < next ? last : -1;

@@ -66,7 +66,7 @@ final class RequestAuthorizer {
           421,
           "Host "
               + host
-              + " (expected localhost or a loopback address, which is all that is bound)",
+              + " (expected localhost or a loopback address: the server is bound to loopback only)",
           path);
     }
     if (credentials != null && !OPEN.contains(path) && !isAuthenticated(request, credentials)) {
@@ -74,7 +74,7 @@ final class RequestAuthorizer {
               Problem.CREDENTIALS,
               "Unauthorized",
               401,
-              "no user and password, or wrong ones (expected HTTP basic authentication)",
+              "missing or wrong credentials (expected HTTP basic authentication)",
               path)
           .addHeader(
               RawHeader.create("WWW-Authenticate", "Basic realm=\"estafette\", charset=\"UTF-8\""));

@@ -130,6 +130,6 @@ final class Router {
       return Problem.of(504, "still in progress; GET /estafette/run will show the result", path);
     }
     LOG.error("{} {} failed", request.method().value(), path, cause);
-    return Problem.of(500, cause + " (the node's log has more)", path);
+    return Problem.of(500, cause + " (see the node's log for details)", path);
   }
 }

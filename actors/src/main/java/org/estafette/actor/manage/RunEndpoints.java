@@ -56,7 +56,7 @@ final class RunEndpoints {
       points = asked.matches("[0-9]{1,6}") ? Integer.parseInt(asked) : 0;
       if (points < 2 || points > MAX_POINTS) {
         throw new ProblemException(
-            400, "points=" + asked + " (expected a whole number, 2 … " + MAX_POINTS + ")");
+            400, "points=" + asked + " (expected an integer, 2 … " + MAX_POINTS + ")");
       }
     }
     return points;

@@ -56,7 +56,7 @@ final class RunMeters implements AutoCloseable {
             .register(registry);
     this.rounds =
         Timer.builder("estafette.round")
-            .description("Rounds from pull to push")
+            .description("Duration of rounds, from pull to push")
             .serviceLevelObjectives(
                 DoubleStream.of(ROUND_SECONDS)
                     .mapToObj(s -> Duration.ofMillis(Math.round(1000 * s)))
@@ -70,7 +70,7 @@ final class RunMeters implements AutoCloseable {
 
   private Counter checkpoints(String outcome) {
     return Counter.builder("estafette.checkpoints")
-        .description("Checkpoints since this node began")
+        .description("Checkpoints since this node started")
         .tag("outcome", outcome)
         .register(registry);
   }
@@ -87,26 +87,26 @@ final class RunMeters implements AutoCloseable {
           .tag("state", state.json())
           .register(registry);
     }
-    gauge("run.seconds", "Since the run began", RunStatus::seconds);
+    gauge("run.seconds", "Time since the run began", RunStatus::seconds);
     gauge(
         "run.eta.seconds",
-        "Until the budget is used up at the present throughput",
+        "Time until the budget is used up at the current throughput",
         s -> orNaN(s.etaSeconds()));
     gauge("run.warnings", "Active warnings", s -> s.warnings().size());
     counter("tokens", "Tokens trained on by all workers", RunStatus::tokens);
     gauge("tokens.budget", "Length of the run", RunStatus::budgetTokens);
     gauge("tokens.per.second", "Throughput over the last few points", RunStatus::tokensPerSecond);
     counter("local.steps", "Local steps of all workers", RunStatus::localSteps);
-    gauge("train.loss", "Mean of the latest rounds, nats", s -> orNaN(s.trainLoss()));
-    gauge("validation.loss", "Newest, nats", s -> orNaN(s.validationLoss()));
-    gauge("validation.accuracy.ratio", "Newest, 0 to 1", s -> orNaN(s.validationAccuracy()));
+    gauge("train.loss", "Mean training loss of the latest rounds, nats", s -> orNaN(s.trainLoss()));
+    gauge("validation.loss", "Latest validation loss, nats", s -> orNaN(s.validationLoss()));
+    gauge("validation.accuracy.ratio", "Latest validation accuracy, 0 to 1", s -> orNaN(s.validationAccuracy()));
     gauge(
         "learning.rate",
-        "Mean over the workers' newest rounds",
+        "Learning rate, mean over the workers' latest rounds",
         s -> orNaN(s, Telemetry::learningRate));
     gauge(
         "gradient.norm",
-        "Before clipping, in the last step of a round; mean over the workers' newest rounds",
+        "Gradient norm before clipping, in the last step of a round; mean over the workers",
         s -> orNaN(s, Telemetry::gradientNorm));
     gauge(
         "memory.bytes",
@@ -118,7 +118,7 @@ final class RunMeters implements AutoCloseable {
         s -> orNaN(s, Telemetry::processors));
     gauge(
         "gpu.memory.bytes",
-        "In use on the run's GPUs, by any program",
+        "Memory in use on the run's GPUs, by any program",
         s -> orNaN(s, Telemetry::gpuMemoryBytes));
     gauge(
         "gpu.busy.ratio",
@@ -126,13 +126,13 @@ final class RunMeters implements AutoCloseable {
         s -> orNaN(s, Telemetry::gpuBusy));
     gauge("model.version", "Updates of the global model", RunStatus::version);
     gauge("outer.gain", "K w lr/(1-beta) of the outer step", RunStatus::gain);
-    gauge("checkpoint.age.seconds", "Since the newest checkpoint was written", RunMeters::age);
+    gauge("checkpoint.age.seconds", "Time since the last checkpoint", RunMeters::age);
     gauge(
         "checkpoint.version",
         "Version of the model in the newest checkpoint",
         s -> s.checkpoint() == null ? Double.NaN : s.checkpoint().version());
-    gauge("staleness.mean", "Over all applied pushes", s -> s.staleness().mean());
-    gauge("staleness.max", "Largest of all pushes", s -> s.staleness().max());
+    gauge("staleness.mean", "Mean staleness of the applied pushes", s -> s.staleness().mean());
+    gauge("staleness.max", "Maximum staleness of the applied pushes", s -> s.staleness().max());
     gauge("workers.live", "Live workers", RunStatus::workers);
     gauge("workers.expected", "Configured number of workers", RunStatus::workersExpected);
     counter("restarts", "Workers that rejoined after being lost", RunStatus::restarts);
@@ -141,7 +141,7 @@ final class RunMeters implements AutoCloseable {
   }
 
   private void exchanges() {
-    gauge("consensus.distance", "As last measured", s -> orNaN(of(s).consensus()));
+    gauge("consensus.distance", "Consensus distance, as last measured", s -> orNaN(of(s).consensus()));
     gauge("graph.epoch", "Increases with each membership change", s -> of(s).epoch());
     counter("graph.repairs", "Graph repairs after a worker was lost", s -> of(s).repairs());
     message("fresh", s -> of(s).fresh());

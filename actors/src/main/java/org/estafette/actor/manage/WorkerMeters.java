@@ -39,7 +39,7 @@ final class WorkerMeters {
   }
 
   private void register(String worker) {
-    gauge(worker, "live", "1 while it takes part", w -> w.live() ? 1 : 0);
+    gauge(worker, "live", "1 while the worker is active", w -> w.live() ? 1 : 0);
     gauge(worker, "quarantined", "1 while its pushes are refused", w -> w.quarantined() ? 1 : 0);
     gauge(
         worker,

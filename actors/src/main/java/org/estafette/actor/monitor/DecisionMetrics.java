@@ -62,7 +62,7 @@ final class DecisionMetrics {
         q.worker(),
         Metric.Kind.QUARANTINED,
         q.refusals()
-            + " of its newest pushes could not be used, the last: "
+            + " of its recent pushes were refused, most recently: "
             + q.reason().key()
             + ", "
             + q.detail());
@@ -73,8 +73,8 @@ final class DecisionMetrics {
         at,
         r.worker(),
         Metric.Kind.RELEASED,
-        (r.by().isEmpty() ? r.goodPushes() + " good pushes in a row" : "by hand, by " + r.by())
-            + ": the next one counts again");
+        (r.by().isEmpty() ? r.goodPushes() + " good pushes in a row" : "manually, by " + r.by())
+            + "; its next push will be accepted");
   }
 
   static Metric of(double at, Decision.Outlier o) {
@@ -92,7 +92,7 @@ final class DecisionMetrics {
             + w.tokens()
             + " tokens) of round "
             + w.round()
-            + " were taken for nothing: "
+            + " were discarded: "
             + w.reason(),
         w.incarnation(),
         w.steps());

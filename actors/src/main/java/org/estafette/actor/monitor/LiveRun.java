@@ -261,8 +261,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       case ENDED -> ended;
       case STOPPING -> stopping;
       case PAUSED -> paused;
-      case WAITING -> s.workers() + " of " + identity.workers() + " workers are there";
-      case TRAINING -> s.workers() + " of " + identity.workers() + " workers take part";
+      case WAITING -> s.workers() + " of " + identity.workers() + " workers have joined";
+      case TRAINING -> s.workers() + " of " + identity.workers() + " workers are active";
     };
   }
 

@@ -108,7 +108,7 @@ final class WorkerStatistics {
     int cost = reason.lastIndexOf("local steps lost: ");
     String cause = cost < 0 ? reason : reason.substring(0, cost).strip();
     cause = cause.endsWith(";") ? cause.substring(0, cause.length() - 1) : cause;
-    return cause.isEmpty() ? "not known" : cause;
+    return cause.isEmpty() ? "unknown" : cause;
   }
 
   /** A worker from before the resume is no longer live. */

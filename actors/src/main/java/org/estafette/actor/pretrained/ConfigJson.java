@@ -41,7 +41,7 @@ final class ConfigJson {
       return defaultValue;
     }
     if (!value.isIntegralNumber() || !value.canConvertToInt() || value.intValue() < 1) {
-      throw unsupported(key, "a whole number >= 1");
+      throw unsupported(key, "an integer >= 1");
     }
     return value.intValue();
   }

@@ -35,7 +35,7 @@ public final class PretrainedProvider implements ModelProvider {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "the data's tokenizer has %,d tokens, and the model knows %,d (expected the model's"
+              "the data's tokenizer has %,d tokens, but the model's vocabulary has %,d (expected the model's"
                   + " own tokenizer: data.tokenizer)",
               tokens,
               vocabulary));
@@ -47,7 +47,7 @@ public final class PretrainedProvider implements ModelProvider {
     String config = request.get(CONFIG);
     if (config.isEmpty()) {
       throw new IllegalArgumentException(
-          "pretrained.config is empty (expected `estafette train --model DIR`, which fills it)");
+          "pretrained.config is empty (expected `estafette train --model DIR`, which sets it)");
     }
     return ModelArchitecture.parse(config);
   }

@@ -130,13 +130,13 @@ final class JoinedProcess implements AutoCloseable {
     ProcessFailure failure = process.failure(what, worked);
     boolean interrupted = process.interrupted();
     close(0);
-    return interrupted ? ProcessFailure.left(process + " was asked to end") : failure;
+    return interrupted ? ProcessFailure.left(process + " was interrupted") : failure;
   }
 
   /** Asks the process to exit. */
   void tellEnd() {
     try {
-      link.send(Map.of("do", "end", "reason", "the worker ends"));
+      link.send(Map.of("do", "end", "reason", "the worker is stopping"));
     } catch (IOException e) {
       // It is ending already.
     }

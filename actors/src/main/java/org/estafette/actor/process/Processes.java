@@ -91,7 +91,7 @@ public final class Processes implements AutoCloseable {
         index,
         i -> {
           StartingProcess process = StartingProcess.start(command, environment(i), file(i, ".out"));
-          LOG.info("{} starts for worker {} of this node", process, i);
+          LOG.info("started {} for worker {} of this node", process, i);
           return process;
         });
   }
@@ -144,7 +144,7 @@ public final class Processes implements AutoCloseable {
         process = join(index);
       }
       SharedVectors vectors = process.map(plan.layout(), plan.saved(), state(index));
-      LOG.info("{} trains for worker {} of this node", process, index);
+      LOG.info("{} is training for worker {} of this node", process, index);
       return new ProcessTrainer(process, vectors, plan, state -> saveState(index, state));
     } catch (ProcessFailure e) {
       if (process != null) {
@@ -161,7 +161,7 @@ public final class Processes implements AutoCloseable {
       Path file = file(index, ".json");
       return Files.exists(file) ? JSON.readTree(file.toFile()) : JSON.createObjectNode();
     } catch (IOException e) {
-      LOG.warn("the state of worker {}'s process is lost: {}", index, e.getMessage());
+      LOG.warn("cannot read the saved state of worker {}'s process: {}", index, e.getMessage());
       return JSON.createObjectNode();
     }
   }
@@ -173,7 +173,7 @@ public final class Processes implements AutoCloseable {
       Files.write(part, JSON.writeValueAsBytes(state));
       Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      LOG.warn("the state of worker {}'s process cannot be saved: {}", index, e.getMessage());
+      LOG.warn("cannot save the state of worker {}'s process: {}", index, e.getMessage());
     }
   }
 

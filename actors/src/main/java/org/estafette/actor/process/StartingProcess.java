@@ -61,7 +61,7 @@ final class StartingProcess {
     try {
       link = new ProcessLink(socket.accept());
     } catch (IOException e) {
-      throw process.failure("was given up", false);
+      throw process.failure("was aborted before it joined", false);
     } finally {
       closeSocket();
     }

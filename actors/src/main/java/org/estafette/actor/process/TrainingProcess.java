@@ -84,7 +84,7 @@ final class TrainingProcess {
 
   private static String describeExit(int status) {
     return switch (status) {
-      case 137 -> "was killed (signal 9: by someone, or by the system for lack of memory)";
+      case 137 -> "was killed (signal 9: by a user, or by the kernel's out-of-memory killer)";
       case 0 -> "ended before the run did";
       default ->
           status > 128 ? "was ended by signal " + (status - 128) : "ended with status " + status;

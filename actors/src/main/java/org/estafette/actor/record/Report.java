@@ -102,7 +102,7 @@ public final class Report {
     page.raw("<header><div class=brand>").raw(resource("logo.svg")).raw("Estafette</div><h1>");
     page.text(title());
     boolean ended = runs.stream().allMatch(run -> run.summary() != null);
-    page.raw(ended ? "" : " <span class='badge open'>not ended</span>").raw("</h1>");
+    page.raw(ended ? "" : " <span class='badge open'>unfinished</span>").raw("</h1>");
     RunRecord first = runs.getFirst();
     if (runs.size() == 1) {
       page.raw("<div class=sub>").raw(subtitle(first.summary())).raw("</div>");
@@ -177,7 +177,7 @@ public final class Report {
           page,
           "consensus",
           "Consensus distance",
-          "From the workers' models to their mean: √ mean ‖x̄ − xᵢ‖².",
+          "Distance of the workers' models from their mean: √ mean ‖x̄ − xᵢ‖².",
           false);
     } else if (pushed) {
       chart(
@@ -250,7 +250,7 @@ public final class Report {
   }
 
   private static String timelineText(RunRecord run) {
-    String text = "A lane for each worker, a bar for each round; a bar ends with its push.";
+    String text = "One lane per worker, one bar per round; each bar ends with a push.";
     long pushes = run.pushes().count();
     if (pushes > ReportData.MAX_BARS) {
       text +=
@@ -267,12 +267,12 @@ public final class Report {
     Map<String, ReportWorkers> statistics = ReportWorkers.of(run);
     if (!statistics.isEmpty()) {
       page.raw("<section class='card wide nowrap'><h2>Workers</h2>");
-      page.raw("<p>Staleness is mean / largest; tokens/s is while training.</p>");
+      page.raw("<p>Staleness is mean / max; tokens/s counts training time only.</p>");
       page.table(ReportWorkers.heads(), ReportWorkers.rows(statistics)).raw("</section>");
     }
     Pushes pushes = new ReportTiles(run).pushes();
-    page.raw("<section class=card><h2>Pushes</h2><p>Each is applied at most once; ");
-    page.raw("each that is not applied is counted with its reason.</p>");
+    page.raw("<section class=card><h2>Pushes</h2><p>Each push is applied at most once; ");
+    page.raw("refused pushes are counted by reason.</p>");
     List<List<String>> rows = new ArrayList<>();
     rows.add(outcome("accepted", "", pushes.accepted(), pushes.total()));
     rows.add(outcome("merged", "", pushes.merged(), pushes.total()));
@@ -288,7 +288,7 @@ public final class Report {
       // The last events are the most useful ones: why a run ended, or which worker is missing.
       page.text(
           String.format(
-              Locale.ROOT, " The last %,d; %,d earlier ones are left out.", MAX_EVENTS, omitted));
+              Locale.ROOT, " The last %,d; %,d earlier ones are omitted.", MAX_EVENTS, omitted));
     }
     page.raw("</p>");
     if (events.isEmpty()) {

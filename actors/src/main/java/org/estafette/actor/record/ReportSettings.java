@@ -33,7 +33,7 @@ final class ReportSettings {
   void write(Html page) {
     page.raw("<section class='card wide'><h2>Settings</h2><p>");
     if (runs.size() > 1) {
-      page.raw("Those in which the runs differ.</p>");
+      page.raw("Settings that differ between the runs.</p>");
       table(page, differing());
     } else {
       changed(page);
@@ -53,10 +53,10 @@ final class ReportSettings {
       return;
     }
     if (changed.isEmpty()) {
-      page.raw("None was changed.</p>");
+      page.raw("All settings have their default values.</p>");
       return;
     }
-    page.raw("Those that were changed.</p>");
+    page.raw("Settings that differ from their defaults.</p>");
     List<List<String>> rows = new ArrayList<>();
     for (boolean chosen : new boolean[] {false, true}) {
       for (ChangedSetting s : changed) {

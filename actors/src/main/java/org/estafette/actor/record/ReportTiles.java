@@ -58,7 +58,7 @@ final class ReportTiles {
         page,
         "Staleness",
         String.format(Locale.ROOT, "%.2f", staleness().mean()),
-        "mean; largest " + staleness().max());
+        "mean; max " + staleness().max());
     if (summary != null) {
       tile(page, "Gain G", gain(), "K·w·lr/(1−β)");
     }

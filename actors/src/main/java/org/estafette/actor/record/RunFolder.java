@@ -53,12 +53,12 @@ public record RunFolder(Path path) {
   public static RunFolder createAt(Path path) throws IOException {
     if (Files.exists(path)) {
       if (!Files.isDirectory(path)) {
-        throw new IOException("cannot make a run folder at " + path + ": there is a file");
+        throw new IOException("cannot create a run folder at " + path + ": a file with that name exists");
       }
       try (Stream<Path> content = Files.list(path)) {
         if (content.findAny().isPresent()) {
           throw new IOException(
-              "cannot make a run folder at "
+              "cannot create a run folder at "
                   + path
                   + ": it is not empty (to continue the run in it, resume it)");
         }

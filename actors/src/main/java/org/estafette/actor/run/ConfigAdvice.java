@@ -25,8 +25,7 @@ final class ConfigAdvice {
       notices.accept(
           String.format(
               Locale.ROOT,
-              "advice    outer.rule = %s: search inner.rate and outer.rate together; the best pair"
-                  + " of one rule is not that of another",
+              "advice    outer.rule = %s: tune inner.rate and outer.rate together; the best values differ from rule to rule",
               rule));
     }
     Partition partition = config.data().partition();
@@ -36,7 +35,7 @@ final class ConfigAdvice {
         && (partition instanceof Partition.Dirichlet || partition instanceof Partition.BySource)) {
       notices.accept(
           "advice    workers with little data count as much as those with much; outer.averaging ="
-              + " tokens weighs them by what they trained on");
+              + " tokens weights them by the number of tokens they trained on");
     }
   }
 }

@@ -102,7 +102,7 @@ final class ConfiguredGraph {
               config.strategy()
                   + " of "
                   + config.workers().count()
-                  + " workers is not started: "
+                  + " workers cannot start: "
                   + r.reason()
                   + ". Remedy: "
                   + r.remedy());

@@ -268,8 +268,7 @@ final class ConfiguredMethods {
       throw new ConfigException(
           "estafette.local-steps.schedule = "
               + config.localSteps().schedule().name()
-              + " with external training processes (expected another schedule: they take a step per"
-              + " batch)");
+              + " with external training processes (expected another schedule: these processes take one step per batch)");
     }
     int period = optimizer(config).period();
     int steps = config.localSteps().count();
@@ -323,11 +322,11 @@ final class ConfiguredMethods {
                 : config.outer().clip().active()
                     ? "outer.clip (expected none)"
                     : config.model().external()
-                        ? "model.kind = process (expected a model that workers compute)"
+                        ? "model.kind = process (expected a model that runs inside the workers)"
                         : config.privacy().differentiallyPrivate()
                                 || config.privacy().masked()
                                 || !config.privacy().personal().isEmpty()
-                            ? "the section privacy (expected its defaults)"
+                            ? "the privacy settings (expected their defaults)"
                             : null;
     if (conflict != null) {
       throw new ConfigException(

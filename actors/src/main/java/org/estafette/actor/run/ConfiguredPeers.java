@@ -129,8 +129,7 @@ final class ConfiguredPeers {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.%s.overlap = true (expected only in rounds, %s.asynchronous = false, with"
-                  + " %s = %s)",
+              "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s = %s)",
               section,
               section,
               method,
@@ -140,7 +139,7 @@ final class ConfiguredPeers {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.%s = %s averages rounds together; expected %s.asynchronous = false, or one"
+              "estafette.%s = %s needs synchronous rounds; expected %s.asynchronous = false, or one"
                   + " of %s",
               method,
               provider.methodInfo().name(),

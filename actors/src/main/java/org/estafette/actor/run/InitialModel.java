@@ -94,7 +94,7 @@ public final class InitialModel {
         throw new CheckpointException(
             String.format(
                 Locale.ROOT,
-                "%s has a model with %s (expected %s, as model.kind and its options say)",
+                "%s has a model with %s (expected %s, according to model.kind and its options)",
                 folder,
                 model.form().layout(),
                 layout));

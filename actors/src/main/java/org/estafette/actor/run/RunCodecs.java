@@ -85,10 +85,10 @@ final class RunCodecs {
     FeedbackUse use = provider.feedback();
     RunConfig.ErrorFeedback wanted = config.exchange().feedback();
     if (wanted == RunConfig.ErrorFeedback.OFF && use == FeedbackUse.NEEDED) {
-      throw invalidFeedback("off", "what it leaves out of a push would be lost for good");
+      throw invalidFeedback("off", "without error feedback, the values that this codec drops are never applied");
     }
     if (wanted == RunConfig.ErrorFeedback.ON && use == FeedbackUse.OWN) {
-      throw invalidFeedback("on", "it leaves nothing out, or remembers that itself");
+      throw invalidFeedback("on", "this codec is lossless or keeps its own residual");
     }
     return use == FeedbackUse.NEEDED || wanted == RunConfig.ErrorFeedback.ON;
   }

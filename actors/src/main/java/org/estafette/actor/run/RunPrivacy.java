@@ -55,7 +55,7 @@ final class RunPrivacy {
         !config.synchronous() || config.ownStrategy().named()
             ? "strategy = "
                 + config.source().getString("estafette.strategy")
-                + " (expected sync: whole rounds are protected)"
+                + " (expected sync: privacy applies to synchronous rounds)"
             : !config.outer().mean()
                 ? "outer.aggregation.rule = "
                     + config.outer().aggregation().name()
@@ -65,13 +65,13 @@ final class RunPrivacy {
                     : masked && !config.exchange().codec().name().equals("none")
                         ? "exchange.codec = "
                             + config.exchange().codec().name()
-                            + " (expected none: masked pushes cannot be rounded)"
+                            + " (expected none: masked pushes cannot be compressed)"
                         : masked && config.outer().byTokens()
                             ? "outer.averaging = "
                                 + config.source().getString("estafette.outer.averaging")
                                 + " (expected uniform)"
                             : masked && config.workers().count() < 2
-                                ? "workers.count = 1 (expected at least 2, to mask each other)"
+                                ? "workers.count = 1 (expected at least 2: masks are agreed between pairs of workers)"
                                 : null;
     if (conflict != null) {
       throw new ConfigException(

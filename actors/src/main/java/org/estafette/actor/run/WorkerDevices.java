@@ -47,8 +47,7 @@ final class WorkerDevices implements AutoCloseable {
           && config.precision() == ComputePrecision.BFLOAT16
           && Devices.fastestPrecision("cpu") == ComputePrecision.FLOAT32) {
         notices.accept(
-            "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this CPU"
-                + " takes float32, and with device=cpu oneDNN emulates the rounding. "
+            "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this CPU computes in float32, and with device=cpu oneDNN emulates bfloat16 rounding. "
                 + Devices.autoReason());
       }
       return devices;

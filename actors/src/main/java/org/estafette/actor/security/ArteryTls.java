@@ -97,7 +97,7 @@ public final class ArteryTls implements SSLEngineProvider {
                     + theirs
                     + " (expected at least one name of "
                     + ours
-                    + ", as all nodes of a cluster share)"));
+                    + ": all nodes of a cluster share a name)"));
       }
       return Option.apply(new SSLException("the " + who + " presented no X.509 certificate"));
     } catch (SSLPeerUnverifiedException e) {

@@ -66,8 +66,7 @@ public final class KeyFolderGenerator {
     if (!Files.exists(caKey)) {
       throw new ConfigException(
           caKey
-              + " is missing (expected the folder that `estafette keys create` made: only its"
-              + " authority certifies further nodes)");
+              + " is missing (expected the folder that `estafette keys create` made: only that one holds the authority's key, which signs new nodes' certificates)");
     }
     Map<String, String> files = new LinkedHashMap<>();
     try {
@@ -84,7 +83,7 @@ public final class KeyFolderGenerator {
       throw new ConfigException(e.text());
     }
     KeyFolderWriter.write(
-        folder, files, force, "replaces the certificate in it by a new one of the same cluster");
+        folder, files, force, "replaces its certificate with a new one for the same cluster");
   }
 
   private static CertificateAuthority authority(Path from, List<X509Certificate> authorities)
@@ -100,7 +99,7 @@ public final class KeyFolderGenerator {
         file
             + " is not the key of "
             + from.resolve(KeyFiles.CA_CERTIFICATE)
-            + " (expected the two that were made together)");
+            + " (expected a matching key and certificate)");
   }
 
   private static void node(

@@ -75,10 +75,10 @@ final class KeyInspector {
     String what = folder.resolve(file) + ": the certificate of " + c.subject();
     String remedy =
         file.equals(KeyFiles.CERTIFICATE)
-            ? "; `estafette keys add --host … --out … --force` makes another"
-            : "; `estafette keys create --force` makes a new authority";
+            ? "; `estafette keys add --host … --out … --force` issues a new one"
+            : "; `estafette keys create --force` creates a new authority";
     if (now.isBefore(c.from())) {
-      problems.add(what + " is valid from " + c.from() + " only (now " + now + ")");
+      problems.add(what + " is not valid before " + c.from() + " (now " + now + ")");
     } else if (now.isAfter(c.until())) {
       problems.add(what + " expired on " + c.until() + " (now " + now + ")" + remedy);
     } else if (now.plus(SOON).isAfter(c.until())) {
@@ -102,7 +102,7 @@ final class KeyInspector {
             folder.resolve(KeyFiles.KEY)
                 + " is not the key of "
                 + folder.resolve(KeyFiles.CERTIFICATE)
-                + " (expected the two files that were made together)");
+                + " (expected a matching key and certificate)");
       }
     }
     X509Certificate last = chain.getLast();
@@ -111,9 +111,9 @@ final class KeyInspector {
           folder.resolve(KeyFiles.CERTIFICATE)
               + " was issued by "
               + last.getIssuerX500Principal()
-              + ", of which "
+              + ", which is not in "
               + folder.resolve(KeyFiles.CA_CERTIFICATE)
-              + " holds no certificate (expected both from one `estafette keys create`)");
+              + " (expected both files from the same `estafette keys create`)");
     }
   }
 

@@ -50,9 +50,7 @@ public final class TlsProbe {
       if (keys == null) {
         return Optional.of(
             peer
-                + " speaks TLS, this node has no keys; make some for it with `estafette keys add"
-                + " --host HOST` where that cluster's keys were made, copy the folder here, and"
-                + " name it with --keys DIR or security.keys");
+                + " speaks TLS, this node has no keys; run `estafette keys add --host HOST` on the machine that created the cluster's keys, copy the new folder here, and pass it with --keys DIR or security.keys");
       }
       return mutual(keys, at, timeout)
           .map(why ->
@@ -65,7 +63,7 @@ public final class TlsProbe {
                   + ", this node's by "
                   + keys.own().getIssuerX500Principal()
                   + (theirs.getIssuerX500Principal().equals(keys.own().getIssuerX500Principal())
-                      ? "; look at `estafette keys show` on both machines"
+                      ? "; compare `estafette keys show` on both machines"
                       : "; both need the same authority: `estafette keys add` makes the folder"
                           + " for this node"));
     } catch (IOException e) {

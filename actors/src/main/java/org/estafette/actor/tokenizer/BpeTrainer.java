@@ -90,7 +90,7 @@ public final class BpeTrainer {
   public static Map<String, byte[]> train(WordCounts text, int size) {
     if (size <= BYTES + 1) {
       throw new IllegalArgumentException(
-          "size=" + size + " (expected more than 257: the bytes and the end of a document)");
+          "size=" + size + " (expected more than 257: 256 bytes and the EOS token)");
     }
     BpeTrainer trainer = new BpeTrainer(text.counts());
     while (trainer.tokens.size() < size - 1 && trainer.merge()) {}

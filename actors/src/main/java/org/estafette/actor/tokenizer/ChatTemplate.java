@@ -42,7 +42,7 @@ final class ChatTemplate {
         (Function)
             (arguments, named) -> {
               throw new IllegalArgumentException(
-                  "the model's chat template refuses this: " + arguments.getFirst());
+                  "the model's chat template rejected the conversation: " + arguments.getFirst());
             });
   }
 

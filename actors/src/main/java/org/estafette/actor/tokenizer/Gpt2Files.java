@@ -26,7 +26,7 @@ final class Gpt2Files {
     String type = new TokenizerSettings(files).text("tokenizer_class");
     if (!type.matches("|GPT2Tokenizer(Fast)?")) {
       throw new IllegalArgumentException(
-          "vocab.json and merges.txt suffice for GPT-2 only, and these belong to a "
+          "vocab.json and merges.txt are supported for GPT-2 only, but these belong to a "
               + type
               + "; "
               + HuggingFaceProvider.CONVERSION);

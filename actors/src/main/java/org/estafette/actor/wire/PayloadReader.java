@@ -104,7 +104,7 @@ public final class PayloadReader {
       }
     }
     throw new UnreadableUpdateException(
-        "payload by codec "
+        "payload encoded with codec "
             + encoding
             + " (expected one of "
             + String.join(", ", readable())

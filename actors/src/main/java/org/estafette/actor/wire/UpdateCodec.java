@@ -172,7 +172,7 @@ public final class UpdateCodec {
         default -> throw new UnreadableUpdateException("update kind=" + kind + " (expected 1 … 4)");
       };
     } catch (BufferUnderflowException e) {
-      throw new UnreadableUpdateException("update head of " + b.limit() + " bytes is cut short");
+      throw new UnreadableUpdateException("update head of " + b.limit() + " bytes is truncated");
     } catch (IllegalArgumentException e) {
       throw new UnreadableUpdateException("update head: " + e.getMessage());
     }

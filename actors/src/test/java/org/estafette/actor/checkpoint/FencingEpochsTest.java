@@ -78,7 +78,7 @@ class FencingEpochsTest {
         .isInstanceOf(FencingEpochs.SupersededException.class)
         .hasMessageContaining("epoch=1 (expected 2)")
         .hasMessageContaining("10.0.0.2:25520, process 34")
-        .hasMessageContaining("10.0.0.1:25520, process 12, must end");
+        .hasMessageContaining("10.0.0.1:25520, process 12, must stop");
   }
 
   @Test

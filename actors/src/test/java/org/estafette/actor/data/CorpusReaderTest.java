@@ -50,7 +50,7 @@ class CorpusReaderTest {
     LoadedCorpus loaded = read(file, 115);
     assertThat(loaded.corpus().size()).isEqualTo(110);
     assertThat(loaded.notices())
-        .containsExactly("took the first 110 of 1,100 bytes: the limit is 115 bytes");
+        .containsExactly("read only the first 110 of 1,100 bytes: the limit is 115 bytes");
   }
 
   @Test
@@ -70,7 +70,7 @@ class CorpusReaderTest {
         .containsExactlyInAnyOrder(
             "a:a/one.txt", "b:b/deep/three.txt", "b:b/two.txt", root + ":top.txt");
     assertThat(names(loaded)).isEqualTo(names(read(folder, ALL)));
-    assertThat(loaded.notices()).containsExactly("left out 1 files that are not text");
+    assertThat(loaded.notices()).containsExactly("skipped 1 files that are not text");
   }
 
   /** Hugging Face keeps a data set as links to files elsewhere. */
@@ -87,7 +87,7 @@ class CorpusReaderTest {
     for (Path path : List.of(data, link)) {
       LoadedCorpus loaded = read(path, ALL);
       assertThat(names(loaded)).containsExactlyInAnyOrder("a.txt", "file.txt", "folder/deep/b.txt");
-      assertThat(loaded.notices()).containsExactly("left out the link broken: it leads nowhere");
+      assertThat(loaded.notices()).containsExactly("skipped the link broken: its target does not exist");
     }
   }
 
@@ -127,7 +127,7 @@ class CorpusReaderTest {
         .containsExactlyInAnyOrder("Grüße", "Съешь же ещё этих", more);
     assertThat(loaded.notices())
         .containsExactly(
-            "2 of 3 files were converted from windows-1251; data.encoding sets another");
+            "2 of 3 files were converted from windows-1251; set data.encoding if that is wrong");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> new CorpusReader(ALL, "latin one", ReadProgress.NONE))
         .withMessageContaining("data.encoding = latin one (expected auto, or an encoding");
@@ -249,7 +249,7 @@ class CorpusReaderTest {
     assertThat(once.corpus().sources()).hasSize(5);
     assertThat(once.notices())
         .containsExactly(
-            "took 5,000 bytes in 50 files, chosen by hash, and left out 15,000 bytes in 150 files:"
+            "read 5,000 bytes in 50 files, chosen by hash, and skipped 15,000 bytes in 150 files:"
                 + " the limit is 5,000 bytes");
     // A smaller limit takes a part of what a larger one takes.
     assertThat(names(once)).containsAll(names(read(folder, 2_000)));
@@ -286,8 +286,8 @@ class CorpusReaderTest {
     Path locked = write("locked.txt", "text");
     Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("---------"));
     assumeThat(Files.isReadable(locked)).as("root may read everything").isFalse();
-    refused(locked, "locked.txt: access is denied to this user");
-    refused(folder, "locked.txt: access is denied to this user");
+    refused(locked, "locked.txt: permission denied");
+    refused(folder, "locked.txt: permission denied");
   }
 
   @Test
@@ -302,7 +302,7 @@ class CorpusReaderTest {
         .isInstanceOf(UnreadableDataException.class)
         .hasMessageContaining("cannot read data " + zip + "!");
     Files.write(zip, Arrays.copyOf(bytes, bytes.length - 30));
-    refused(zip, "it begins like a zip, but: ");
+    refused(zip, "it is not a valid zip: ");
   }
 
   @Test

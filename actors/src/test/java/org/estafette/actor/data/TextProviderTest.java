@@ -114,7 +114,7 @@ class TextProviderTest {
         .hasMessageContaining("a.jsonl: line 2: there is no text in \"text\"")
         .hasMessageContaining("[content, id] in data.field");
     assertThatThrownBy(() -> open(RESOURCES.resolve("data/zstd.parquet"), "field", "id"))
-        .hasMessageContaining("no column \"id\" of texts (expected one of [text]");
+        .hasMessageContaining("no text column \"id\" (expected one of [text]");
     Path damaged = write("b.jsonl", "{\"text\": \"a\"}\n{\"text\" \"b\"}".getBytes(UTF_8));
     assertThatThrownBy(() -> open(damaged)).hasMessageContaining("line 2 is not valid JSON");
   }
@@ -127,7 +127,7 @@ class TextProviderTest {
     }
     Path file = write("a.jsonl", lines.toString().getBytes(UTF_8));
     assertThat(all(open(file))).contains("line");
-    assertThat(notices).containsExactly("left out 2 records without \"text\"");
+    assertThat(notices).containsExactly("skipped 2 records without \"text\"");
   }
 
   /** As release 0.1.0 did: a folder of sources may have files of test data. */
@@ -142,7 +142,7 @@ class TextProviderTest {
         .isEqualTo(1600 + 20 + 5 + 3); // The end of each document, too.
     assertThat(notices)
         .containsExactly(
-            "left out 1 files that are not text",
+            "skipped 1 files that are not text",
             "read 2 files of records as plain text, because they have no \"text\" (data.field)");
     write("much.jsonl", "{\"text\": \"a\"}\n".repeat(1000).getBytes(UTF_8));
     assertThatThrownBy(() -> open(folder))
@@ -274,7 +274,7 @@ class TextProviderTest {
     Path file = write("train.bin", tokenFile(2, IntStream.range(0, 1000).toArray()));
     assertThatThrownBy(() -> open(file))
         .hasMessageContaining("the token 999 (expected below 256")
-        .hasMessageContaining("data.tokenizer has to name");
+        .hasMessageContaining("set data.tokenizer to");
     write("story.txt", "A line of text.\n".repeat(100).getBytes(UTF_8));
     open(folder);
     assertThat(notices).anyMatch(n -> n.contains("train.bin") && n.contains("data.tokenizer"));

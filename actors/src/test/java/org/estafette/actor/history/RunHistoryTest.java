@@ -159,8 +159,7 @@ class RunHistoryTest {
     }
     List<String> lines = new ArrayList<>(Files.readAllLines(file("first")));
     lines.removeLast();
-    lines.removeLast(); // "came when the run was over" is only written by a process that was not
-    // killed.
+    lines.removeLast(); // Only a process that was not killed records undecided pushes.
     Files.writeString(file("first"), String.join("\n", lines) + "\n");
     RunHistory.Verdict v = check();
     assertThat(v.violations()).isEmpty();

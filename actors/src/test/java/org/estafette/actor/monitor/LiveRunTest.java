@@ -204,7 +204,7 @@ final class LiveRunTest {
     assertThat(live.workers().getFirst().live()).isTrue();
     assertThat(live.status().warnings())
         .containsExactly(
-            "worker-2 is in quarantine: 3 of its newest pushes could not be used, the last:"
+            "worker-2 is in quarantine: 3 of its recent pushes were refused, most recently:"
                 + " not_finite, round 7 holds NaN");
     assertThat(written)
         .anyMatch(m -> m instanceof Metric.WorkerEvent e && e.kind() == Metric.Kind.QUARANTINED);
@@ -226,7 +226,7 @@ final class LiveRunTest {
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e
                 && e.kind() == Metric.Kind.RELEASED
-                && e.reason().equals("by hand, by ada: the next one counts again"));
+                && e.reason().equals("manually, by ada; its next push will be accepted"));
   }
 
   @Test
@@ -279,7 +279,7 @@ final class LiveRunTest {
   @Test
   void shouldReportTheStateWithItsReason() {
     assertThat(live.status().state()).isEqualTo(RunState.WAITING);
-    assertThat(live.status().reason()).isEqualTo("0 of 4 workers are there");
+    assertThat(live.status().reason()).isEqualTo("0 of 4 workers have joined");
     joined(monitor, 1, 0, 1);
     monitor.decided(
         2,

@@ -231,7 +231,7 @@ class ReportTest {
   void shouldSayThatARunHasNotEnded() {
     List<Metric> some = RUN.metrics().subList(0, 60);
     String page = Report.html(List.of(new RunRecord("running", RUN.config(), null, some)));
-    assertThat(page).contains("not ended", "there is no summary yet");
+    assertThat(page).contains(">unfinished<", "there is no summary yet");
     assertThat(Report.html(List.of(new RunRecord("empty", "x = {", null, List.of()))))
         .contains("none recorded", "x = {")
         .doesNotContain("data-chart=loss-tokens>");

@@ -42,7 +42,7 @@ class RunFolderTest {
         .hasMessageContaining("resume it");
     Files.writeString(folder.resolve("file"), "");
     assertThatThrownBy(() -> RunFolder.createAt(folder.resolve("file")))
-        .hasMessageContaining("there is a file");
+        .hasMessageContaining("a file with that name exists");
   }
 
   @Test

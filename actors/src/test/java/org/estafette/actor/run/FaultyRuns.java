@@ -127,7 +127,7 @@ public abstract class FaultyRuns {
             m instanceof Metric.WorkerEvent e
                 && e.kind() == Metric.Kind.NOTE
                 && e.worker().equals("worker-0")
-                && e.reason().contains("taken for nothing: the push before was refused"));
+                && e.reason().contains("were discarded: the push before was refused"));
   }
 
   @Test

@@ -138,7 +138,7 @@ final class KeyFolderTest {
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expired on " + until);
     assertThatThrownBy(() -> KeyFolder.open(keys, Instant.now().minus(Duration.ofDays(2))))
-        .hasMessageContaining("is valid from");
+        .hasMessageContaining("is not valid before");
   }
 
   @Test
@@ -160,7 +160,7 @@ final class KeyFolderTest {
     copy(other, "tls.crt");
     assertThatThrownBy(() -> KeyFolder.open(keys))
         .hasMessageContaining("tls.crt was issued by CN=Estafette cluster authority")
-        .hasMessageContaining("ca.crt holds no certificate");
+        .hasMessageContaining("which is not in " + keys.resolve("ca.crt"));
     copy(other, "ca.crt");
     KeyFolder.open(keys);
   }

@@ -49,7 +49,7 @@ class ChatTemplateTest {
       value = {
         "{% if x %}a          ^ expected one of",
         "{% endif %}          ^ unknown: endif",
-        "a {{ 'b              ^ a bracket without",
+        "a {{ 'b              ^ unclosed tag",
         "{{ x.y.z }}          ^ x is undefined",
         "{{ 'a' | shout }}    ^ unknown filter: shout",
         "{% include 'b' %}    ^ unknown: include",

@@ -127,7 +127,7 @@ class PayloadReaderTest {
     for (Encoding unknown : new Encoding[] {new Encoding("other", 1), new Encoding("8-bit", 2)}) {
       assertThatThrownBy(() -> reader.decode(arrived, unknown, bytes(sent)))
           .isInstanceOf(UnreadableUpdateException.class)
-          .hasMessageContaining("payload by codec " + unknown + " (expected one of ")
+          .hasMessageContaining("payload encoded with codec " + unknown + " (expected one of ")
           .hasMessageContaining("8-bit/1");
     }
   }

@@ -138,7 +138,7 @@ final class Lexer {
         at += operator.length();
       }
     }
-    throw error("a bracket without " + end, begin);
+    throw error("unclosed tag, expected " + end, begin);
   }
 
   private void match(Kind kind, String pattern) {

@@ -69,7 +69,7 @@ final class StatementParser {
 
   private void end() {
     if (tokens.next().kind() != Kind.END) {
-      throw tokens.error("expected the end of the bracket");
+      throw tokens.error("expected the end of the tag");
     }
   }
 
@@ -90,7 +90,7 @@ final class StatementParser {
         end();
         yield body;
       }
-      default -> throw tokens.error("unknown: " + word);
+      default -> throw tokens.error("unknown tag: " + word);
     };
   }
 

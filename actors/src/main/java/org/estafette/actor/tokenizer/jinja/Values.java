@@ -62,7 +62,7 @@ final class Values {
       case String s -> s.contains(text(one));
       case Map<?, ?> m -> m.containsKey(one);
       case Collection<?> c -> c.stream().anyMatch(element -> equal(element, one));
-      case null, default -> throw typeError("in", all);
+      case null, default -> throw typeError("a string, list or map after \"in\"", all);
     };
   }
 
@@ -106,7 +106,7 @@ final class Values {
     if (value instanceof Long n) {
       return n;
     }
-    throw typeError("a whole number", value);
+    throw typeError("an integer", value);
   }
 
   /** The elements of a list, the keys of a map, the characters of a text. */

@@ -38,7 +38,7 @@ async function give(name, refresh) {
   try {
     tell(await api.command(name));
   } catch (error) {
-    tell('Not done: ' + error.message, true);
+    tell('Failed: ' + error.message, true);
   }
   busy = false;
   for (const button of $('controls').children) button.disabled = false;

@@ -77,7 +77,7 @@ function draw() {
   showFiles(store.status);
   say($('ramp-from'), without ? 'all neighbours in step' : 'fresh');
   say($('ramp-to'), without ? 'all late' : 'staleness ' + number(view.oldest) + (view.oldest > 1 ? ' or more' : ''));
-  say($('timeline-text'), 'A lane for each worker, a bar for each round; a bar ends with its push.' + (view.lanesLeftOut > 0 ? ' ' + view.lanesLeftOut + ' more workers are not shown.' : ''));
+  say($('timeline-text'), 'One lane per worker, one bar per round; each bar ends with a push.' + (view.lanesLeftOut > 0 ? ' ' + view.lanesLeftOut + ' more workers are not shown.' : ''));
   say($('staleness-text'), 'Updates between a worker’s pull and its push; the newest ' + store.pushes.length.toLocaleString('en-US') + '.');
   if (store.topology) graph.draw(store.topology);
   store.takeBeats().forEach((id) => graph.beat(id));

@@ -15,7 +15,7 @@ const code = (text) => el('code', {}, text === '' ? '""' : text);
 
 function showChanged(changed) {
   const own = changed.filter((s) => !s.chosen).length;
-  say($('config-count'), own === 0 ? 'None was changed.' : own + (own === 1 ? ' was changed.' : ' were changed.'));
+  say($('config-count'), own === 0 ? 'All settings have their default values.' : own + (own === 1 ? ' was changed.' : ' were changed.'));
   $('changed').hidden = changed.length === 0;
   $('changed').replaceChildren(changed.length === 0 ? '' : table('Changed settings',
     [{ head: 'key' }, { head: 'value' }, { head: 'default' }],
@@ -37,7 +37,7 @@ function showAll() {
     el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'key'), el('th', { scope: 'col' }, 'value'))),
     el('tbody', {}, ...found.map((s) => el('tr', {},
       el('td', {}, el('code', {}, ...marked(s.key.replace(/^estafette\./, ''), word)), s.note ? el('p', {}, ...marked(s.note, word)) : ''),
-      el('td', {}, el('code', {}, ...marked(s.value, word))))))) : none('No setting has all of these words.'));
+      el('td', {}, el('code', {}, ...marked(s.value, word))))))) : none('No setting matches.'));
 }
 
 $('config-search').addEventListener('input', () => {

@@ -17,7 +17,7 @@ const COLUMNS = [
   { head: 'accepted', number: true },
   { head: 'merged', number: true },
   { head: 'refused', number: true },
-  { head: 'staleness', number: true, title: 'mean / largest' },
+  { head: 'staleness', number: true, title: 'mean / max' },
   { head: 'share', number: true, title: 'of all that was applied' },
   { head: 'loss', number: true, title: 'of its newest round' },
   { head: 'last push', number: true },
@@ -91,7 +91,7 @@ export function showEvents(events) {
 
 export function showHealth(health) {
   const bad = health.checks.filter((c) => !c.ok).length;
-  say($('node-text'), bad ? bad + ' of ' + health.checks.length + ' checks fail: not ready.' : 'Ready to take part.');
+  say($('node-text'), bad ? bad + ' of ' + health.checks.length + ' checks fail: not ready.' : 'Ready.');
   $('checks').replaceChildren(...health.checks.map((c) => el('li', { class: c.ok ? 'ok' : 'bad' },
-    el('b', {}, c.name), el('span', { class: 'hidden' }, c.ok ? ' holds: ' : ' fails: '), ' ', c.detail)));
+    el('b', {}, c.name), el('span', { class: 'hidden' }, c.ok ? ' passes: ' : ' fails: '), ' ', c.detail)));
 }
