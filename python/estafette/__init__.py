@@ -57,8 +57,8 @@ def join(
 
     model: a torch module, of which the parameters that need gradients take part, or a dict of
         NumPy arrays or torch tensors. They are changed in place.
-    optimizer: a torch optimizer, reset when training has given NaN or infinity. Without one the
-        process ends then, and another takes its place.
+    optimizer: a torch optimizer, reset when training produces NaN or infinity. Without one the
+        process exits instead and is replaced.
     buffers: whether the module's floating-point buffers, such as batch norm's statistics, are
         averaged like parameters.
     launch: for notebooks, which no command starts: "node --join HOST:PORT", or "train --workers 1"
@@ -66,7 +66,7 @@ def join(
     """
     path = os.environ.get("ESTAFETTE_SOCKET")
     if launch is not None:
-        return Worker(model, optimizer, buffers, *_launched(launch))
+        return Worker(model, optimizer, buffers, *_launch(launch))
     if not path:
         raise RuntimeError(
             "ESTAFETTE_SOCKET is not set: start this script with "
@@ -97,10 +97,10 @@ def load(checkpoint: Union[str, Path]) -> dict[str, Any]:
     return model
 
 
-def _launched(command: str) -> Tuple[str, Callable[[], None]]:
-    """Starts Estafette, with a process that stands in for this one.
+def _launch(command: str) -> Tuple[str, Callable[[], None]]:
+    """Starts Estafette with a placeholder process in place of this one.
 
-    Returns the socket that the worker listens at, and what ends the other process.
+    Returns the path of the worker's socket, and a function that ends the placeholder.
     """
     launcher = Path(__file__).resolve().parents[2] / "estafette"
     program = str(launcher) if launcher.is_file() else shutil.which("estafette")
@@ -109,13 +109,13 @@ def _launched(command: str) -> Tuple[str, Callable[[], None]]:
     folder = Path(tempfile.mkdtemp(prefix="estafette-"))
     pipe = folder / "pipe"
     os.mkfifo(pipe)
-    stand_in = folder / "notebook"
-    stand_in.write_text(
+    placeholder = folder / "notebook"
+    placeholder.write_text(
         f'#!/bin/sh\necho "$ESTAFETTE_SOCKET" > {pipe}; read end < {pipe}; rm -r {folder}\n'
     )
-    stand_in.chmod(0o700)
+    placeholder.chmod(0o700)
     process = subprocess.Popen(
-        [program, *shlex.split(command), "--", str(stand_in)],
+        [program, *shlex.split(command), "--", str(placeholder)],
         start_new_session=True,  # Shields it from a notebook's interrupt.
     )
     reader = os.open(pipe, os.O_RDONLY | os.O_NONBLOCK)
@@ -158,21 +158,21 @@ class Worker:
         optimizer: Any,
         buffers: bool,
         path: str,
-        ended: Optional[Callable[[], None]] = None,
+        on_end: Optional[Callable[[], None]] = None,
     ) -> None:
         self._model = model
         self._optimizer = optimizer
         self._tensors = dict(_tensors(model, buffers))
         self._vectors: list[list[_Values]] = []
         self._losses: list[Any] = []
-        self._measure: Optional[Measure] = None
-        self._kept = "{}"
+        self._evaluator: Optional[Measure] = None
+        self._saved_state = "{}"
         self._end: Optional[str] = None
-        self._ended = ended
-        self._asks = ended is not None
+        self._on_end = on_end
+        self._checks_stop = on_end is not None
         self.state = {}
-        if ended is None and threading.current_thread() is threading.main_thread():
-            # Ctrl+C in a terminal reaches all processes; the worker sees to an orderly end.
+        if on_end is None and threading.current_thread() is threading.main_thread():
+            # Ctrl+C in a terminal reaches all processes; the worker shuts down gracefully.
             signal.signal(signal.SIGINT, signal.SIG_IGN)
         self._socket = socket.socket(socket.AF_UNIX)
         self._socket.connect(path)
@@ -181,8 +181,8 @@ class Worker:
             "join": _PROTOCOL,
             "tensors": [[name, list(t.shape)] for name, t in self._tensors.items()],
         }
-        if ended is None:
-            # At this signal Python prints where every thread is; nobody else uses it.
+        if on_end is None:
+            # On this otherwise unused signal, Python dumps the stacks of all threads.
             faulthandler.register(_STACKS, file=sys.__stderr__ or 2)
             hello["stacks"] = int(_STACKS)
         else:
@@ -190,27 +190,27 @@ class Worker:
         config = _config(model)
         if config:
             hello["config"] = config
-        self._say(hello)
+        self._send(hello)
         atexit.register(self._leave)
-        self._obey()
+        self._serve()
 
     @property
     def should_stop(self) -> bool:
         """Whether the run is over. If a script never checks this, step() ends it."""
-        self._asks = True
+        self._checks_stop = True
         return self._end is not None
 
     def step(self, loss: Any, tokens: int = 1) -> None:
         """Ends a local step. At the end of a round the parameters are exchanged in place.
 
         loss: of this step, a number or a tensor with one element, which stays on its device.
-        tokens: that it was trained on, or samples; the run's length is counted in them.
+        tokens: tokens (or samples) in this step; the run's length is measured in them.
         """
         if self._end is not None:
             raise RunOver(self._end)
         self._losses.append(loss.detach() if hasattr(loss, "detach") else loss)
-        self._say({"tokens": int(tokens)})
-        self._obey()
+        self._send({"tokens": int(tokens)})
+        self._serve()
 
     def evaluate(self, function: Measure) -> Measure:
         """Registers a function that evaluates the global model at each validation.
@@ -218,13 +218,13 @@ class Worker:
         The function returns the loss on validation data, or loss and accuracy. Meanwhile the
         model holds the global parameters, in evaluation mode and without gradients.
         """
-        self._measure = function
+        self._evaluator = function
         return function
 
-    def _say(self, message: Mapping[str, Any]) -> None:
+    def _send(self, message: Mapping[str, Any]) -> None:
         self._socket.sendall(json.dumps(message, allow_nan=False).encode() + b"\n")
 
-    def _obey(self) -> None:
+    def _serve(self) -> None:
         """Executes the worker's commands until it asks for a step."""
         while self._end is None:
             try:
@@ -234,67 +234,67 @@ class Worker:
             if not line:
                 self._end = "the worker has ended"
                 raise ConnectionError("the Estafette worker has closed the connection")
-            order = json.loads(line)
-            do = order["do"]
+            command = json.loads(line)
+            do = command["do"]
             if do == "step":
-                self.learning_rate_scale = order.get("rate", 1.0)
-                self.shard = order.get("shard", 0)
-                self.shards = order.get("shards", 1)
-                self.position = order.get("at", 0)
+                self.learning_rate_scale = command.get("rate", 1.0)
+                self.shard = command.get("shard", 0)
+                self.shards = command.get("shards", 1)
+                self.position = command.get("at", 0)
                 return
             if do == "end":
-                self._end = order.get("reason", "the run is over")
-                if self._ended is not None:
-                    self._ended()
-                if not self._asks:
+                self._end = command.get("reason", "the run is over")
+                if self._on_end is not None:
+                    self._on_end()
+                if not self._checks_stop:
                     raise RunOver(str(self._end))
                 return
-            self._say(self._answer(do, order))
+            self._send(self._answer(do, command))
 
-    def _answer(self, do: str, order: Mapping[str, Any]) -> Mapping[str, Any]:
+    def _answer(self, do: str, command: Mapping[str, Any]) -> Mapping[str, Any]:
         if do == "map":
-            self._map(order)
+            self._map(command)
         elif do == "read":
-            if order.get("diverged"):
+            if command.get("diverged"):
                 self._reset()
-            self._each("read", order["vector"], *_range(order))
+            self._each("read", command["vector"], *_range(command))
         elif do == "write":
-            self._each("write", order["vector"], *_range(order))
+            self._each("write", command["vector"], *_range(command))
         elif do == "add":
-            self._each("add", order["vector"])
+            self._each("add", command["vector"])
         elif do == "losses":
             return self._report()
         elif do == "evaluate":
-            return self._evaluated(order["vector"])
+            return self._evaluate(command["vector"])
         else:
             return {"error": f"unknown command {do}; is this client from the same release?"}
         return {}
 
-    def _map(self, order: Mapping[str, Any]) -> None:
-        with open(order["file"], "r+b") as file:
+    def _map(self, command: Mapping[str, Any]) -> None:
+        with open(command["file"], "r+b") as file:
             memory = mmap.mmap(file.fileno(), 0)
         self._vectors = [
             [
                 np.frombuffer(memory, "<f4", math.prod(t.shape), start + 4 * offset).reshape(
                     t.shape
                 )
-                for t, offset in zip(self._tensors.values(), order["offsets"])
+                for t, offset in zip(self._tensors.values(), command["offsets"])
             ]
-            for start in order["vectors"]
+            for start in command["vectors"]
         ]
         if any(tensor.on_gpu for tensor in self._tensors.values()):
             # Pinned memory is copied faster. The third vector is only used to evaluate.
             address = np.frombuffer(memory, "u1").ctypes.data
-            sys.modules["torch"].cuda.cudart().cudaHostRegister(address, order["vectors"][2], 0)
-        self.state = order.get("state", {})
-        self._kept = json.dumps(self.state)
+            sys.modules["torch"].cuda.cudart().cudaHostRegister(address, command["vectors"][2], 0)
+        self.state = command.get("state", {})
+        self._saved_state = json.dumps(self.state)
 
     def _each(self, what: str, vector: int, first: int = 0, end: Optional[int] = None) -> None:
         tensors = list(self._tensors.values())[first:end]
         for tensor, values in zip(tensors, self._vectors[vector][first:end]):
             getattr(tensor, what)(values)
         if any(tensor.on_gpu for tensor in tensors):
-            sys.modules["torch"].cuda.synchronize()  # The copies above may still be under way.
+            sys.modules["torch"].cuda.synchronize()  # The copies above may still be running.
 
     def _report(self) -> Mapping[str, Any]:
         losses = [float(loss) for loss in self._losses]
@@ -302,8 +302,8 @@ class Worker:
         report: dict[str, Any] = {"losses": [x if math.isfinite(x) else None for x in losses]}
         report.update(self._telemetry())
         state = json.dumps(self.state)
-        if state != self._kept:
-            self._kept = state
+        if state != self._saved_state:
+            self._saved_state = state
             report["state"] = self.state
         return report
 
@@ -316,7 +316,7 @@ class Worker:
         gradients = [getattr(tensor.value, "grad", None) for tensor in self._tensors.values()]
         norms = [gradient.detach().norm().float() for gradient in gradients if gradient is not None]
         if norms:
-            # One number leaves the device, not one for each tensor.
+            # Copy one number off the device, not one per tensor.
             together = sys.modules["torch"].stack([norm.to(norms[0].device) for norm in norms])
             seen["norm"] = float(together.norm())
         return {name: value for name, value in seen.items() if math.isfinite(value)}
@@ -329,14 +329,14 @@ class Worker:
             )
         self._optimizer.state.clear()
 
-    def _evaluated(self, vector: int) -> Mapping[str, Any]:
-        if self._measure is None:
+    def _evaluate(self, vector: int) -> Mapping[str, Any]:
+        if self._evaluator is None:
             return {}
         own = [tensor.copy() for tensor in self._tensors.values()]
         self._each("read", vector)
         try:
             with _evaluation(self._model):
-                result = self._measure()
+                result = self._evaluator()
         except Exception:  # It is the user's function, and training can continue without it.
             traceback.print_exc()
             return {"failed": traceback.format_exc(limit=1)}
@@ -352,16 +352,16 @@ class Worker:
     def _leave(self) -> None:
         """At the end of the script: submits the steps of an unfinished round."""
         if self._end is None and not hasattr(sys, "last_value"):
-            self._asks = True
+            self._checks_stop = True
             with contextlib.suppress(OSError):
-                self._say({"last": True})
-                self._obey()
+                self._send({"last": True})
+                self._serve()
 
 
-def _range(order: Mapping[str, Any]) -> Tuple[int, Optional[int]]:
+def _range(command: Mapping[str, Any]) -> Tuple[int, Optional[int]]:
     """The tensors of a command: all, or a range, so that both sides can copy in parallel."""
-    first = order.get("first", 0)
-    return first, first + order["count"] if "count" in order else None
+    first = command.get("first", 0)
+    return first, first + command["count"] if "count" in command else None
 
 
 _Values = Any  # A float32 array of a tensor's shape, in shared memory.
@@ -370,14 +370,14 @@ _Values = Any  # A float32 array of a tensor's shape, in shared memory.
 class _Tensor:
     """A tensor that is exchanged.
 
-    The run's vectors are float32. What a tensor of lower precision cannot hold of them is kept
-    in `rest`, or the model would drift towards what it can hold.
+    The run's vectors are float32. A tensor of lower precision keeps its rounding error in
+    `residual`; otherwise small updates would be lost and the model would drift.
     """
 
     def __init__(self, value: Any) -> None:
         self.value = value
         self.shape = tuple(int(n) for n in value.shape)
-        self.rest: Any = None
+        self.residual: Any = None
         self.on_gpu = bool(getattr(value, "is_cuda", False))
 
     def read(self, values: _Values) -> None:
@@ -406,25 +406,25 @@ class _Array(_Tensor):
     def read(self, values: _Values) -> None:
         self.value[...] = values
         if self.rounds:
-            self.rest = values - self.value.astype("f4")
+            self.residual = values - self.value.astype("f4")
 
     def write(self, values: _Values) -> None:
-        values[...] = self.value.astype("f4") + self.rest if self._rounded() else self.value
+        values[...] = self.value.astype("f4") + self.residual if self._rounded() else self.value
 
     def add(self, values: _Values) -> None:
         if self._rounded():
-            self.read(self.value.astype("f4") + self.rest + values)
+            self.read(self.value.astype("f4") + self.residual + values)
         else:
             self.value += values
 
     def _rounded(self) -> bool:
-        return self.rest is not None
+        return self.residual is not None
 
     def copy(self) -> Any:
-        return self.value.copy(), self.rest
+        return self.value.copy(), self.residual
 
     def restore(self, copy: Any) -> None:
-        self.value[...], self.rest = copy
+        self.value[...], self.residual = copy
 
 
 class _TorchTensor(_Tensor):
@@ -445,14 +445,14 @@ class _TorchTensor(_Tensor):
             if self.variance:
                 self.value.clamp_(min=0)  # Outer momentum may overshoot.
             if self.rounds:
-                self.rest = wanted.to(self.value.device) - self.value.float()
+                self.residual = wanted.to(self.value.device) - self.value.float()
 
     def write(self, values: _Values) -> None:
         with self.torch.no_grad():
             self.torch.from_numpy(values).copy_(self._exact(), non_blocking=True)
 
     def _exact(self) -> Any:
-        return self.value if self.rest is None else self.value.float() + self.rest
+        return self.value if self.residual is None else self.value.float() + self.residual
 
     def add(self, values: _Values) -> None:
         with self.torch.no_grad():
@@ -460,12 +460,12 @@ class _TorchTensor(_Tensor):
             self._set(self._exact() + change)
 
     def copy(self) -> Any:
-        return self.value.detach().clone(), self.rest
+        return self.value.detach().clone(), self.residual
 
     def restore(self, copy: Any) -> None:
         with self.torch.no_grad():
             self.value.copy_(copy[0])
-        self.rest = copy[1]
+        self.residual = copy[1]
 
 
 def _tensors(model: Any, buffers: bool) -> Iterator[tuple[str, _Tensor]]:

@@ -71,7 +71,7 @@ class Worker:
     def join(self, model: Any, **options: Any) -> estafette.Worker:
         with mock.patch.dict(os.environ, ESTAFETTE_SOCKET=self.path):
             client = estafette.join(model, **options)
-        assert not client.should_stop  # Who asks is not ended by step().
+        assert not client.should_stop  # After this check, step() does not exit.
         return client
 
     def check(self) -> None:
@@ -120,7 +120,7 @@ class ClientTest(unittest.TestCase):
             client.step(0)
         self.assertEqual(over.exception.code, 0)
 
-    def test_a_half_precision_array_reports_what_it_cannot_hold(self) -> None:
+    def test_a_half_precision_array_keeps_its_rounding_residual(self) -> None:
         written: list[float] = []
 
         def exchange(worker: Worker) -> None:
@@ -139,7 +139,7 @@ class ClientTest(unittest.TestCase):
         worker.check()
         np.testing.assert_allclose(written, [1.0001, 1.0002], rtol=1e-6)
 
-    def test_other_parameters_are_measured_and_taken_back(self) -> None:
+    def test_evaluation_restores_the_local_parameters(self) -> None:
         scores: list[Any] = []
 
         def measure(worker: Worker) -> None:
@@ -161,7 +161,7 @@ class ClientTest(unittest.TestCase):
         self.assertIn("ZeroDivisionError", scores[3]["failed"])
         self.assertEqual(w.tolist(), [1, 1])
 
-    def test_a_script_that_never_asks_ends_with_the_run(self) -> None:
+    def test_a_script_that_ignores_should_stop_exits_with_the_run(self) -> None:
         worker = Worker(lambda worker: worker.ask("step"))
         with mock.patch.dict(os.environ, ESTAFETTE_SOCKET=worker.path):
             client = estafette.join({"w": np.zeros(1, "float32")})
@@ -200,7 +200,7 @@ class TorchTest(unittest.TestCase):
         self.assertFalse((model[0].weight == -1).any())
         self.assertEqual(model[1].running_var.tolist(), [0, 0, 0])
 
-    def test_bfloat16_reports_what_it_cannot_hold(self) -> None:
+    def test_bfloat16_keeps_its_rounding_residual(self) -> None:
         def exchange(worker: Worker) -> None:
             worker.vectors[IN] = 1.001
             worker.ask("read", vector=IN)
@@ -212,7 +212,7 @@ class TorchTest(unittest.TestCase):
         worker.join({"w": torch.zeros(3, dtype=torch.bfloat16)}).step(0)
         worker.check()
 
-    def test_learning_rate_and_gradient_norm_are_told(self) -> None:
+    def test_learning_rate_and_gradient_norm_are_reported(self) -> None:
         seen: list[Any] = []
 
         def round_of_one(worker: Worker) -> None:

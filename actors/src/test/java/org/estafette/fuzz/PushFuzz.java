@@ -34,7 +34,7 @@ public final class PushFuzz {
         check(x);
         return;
       }
-      // What has the lowest level in a block of the largest scale is on no grid.
+      // The lowest level in a block with the largest scale is not representable.
       if (quantizer.pack(x.address() + 8, length, again.address() + 8)) {
         quantizer.unpack(again.address() + 8, length, again.address() + 8);
         if (x.mismatch(again) >= 0) {
@@ -65,7 +65,7 @@ public final class PushFuzz {
     for (int n : new int[] {1, 2, 257, 600}) {
       byte[] seed = new byte[n];
       for (int i = 0; i < n; i++) {
-        // Every byte a scale in the middle, or a level.
+        // Each byte is valid as a mid-range scale and as a level.
         seed[i] = (byte) (100 + i % 30);
       }
       seeds.add(seed);

@@ -293,7 +293,7 @@ public final class CheckpointStore {
     }
   }
 
-  /** Renames a checkpoint that a newer server has replaced with another history, and keeps it. */
+  /** Renames and keeps a checkpoint whose version a newer server has reached with different updates. */
   public synchronized void setAside(StoredCheckpoint superseded) throws IOException {
     verified.remove(superseded.path());
     setAside(superseded.path(), "superseded-");
@@ -320,13 +320,13 @@ public final class CheckpointStore {
         Files.newDirectoryStream(folder, "{.writing-version-,.deleting-}*")) {
       for (Path leftover : leftovers) {
         String name = leftover.getFileName().toString();
-        Path doomed = name.startsWith(DELETING) ? leftover : folder.resolve(DELETING + name);
-        if (!leftover.equals(doomed)) {
+        Path trash = name.startsWith(DELETING) ? leftover : folder.resolve(DELETING + name);
+        if (!leftover.equals(trash)) {
           // Renamed first: a process that is still writing there could otherwise publish an
           // incomplete folder.
-          disk.rename(leftover, doomed);
+          disk.rename(leftover, trash);
         }
-        disk.deleteFolder(doomed);
+        disk.deleteFolder(trash);
       }
     }
     int kept = 0;
@@ -341,13 +341,13 @@ public final class CheckpointStore {
         kept++;
         continue;
       }
-      Path doomed = folder.resolve(DELETING + path.getFileName());
-      disk.deleteFolder(doomed);
-      disk.rename(path, doomed);
+      Path trash = folder.resolve(DELETING + path.getFileName());
+      disk.deleteFolder(trash);
+      disk.rename(path, trash);
       // Force the rename to disk first, or a crash could leave a checkpoint with missing files.
       disk.forceFolder(folder);
       verified.remove(path);
-      disk.deleteFolder(doomed);
+      disk.deleteFolder(trash);
     }
   }
 }

@@ -85,7 +85,7 @@ public final class FencingEpochs {
    *
    * @param checkpoints folder of the checkpoints
    * @param atLeast lowest acceptable epoch: one above that of the newest checkpoint
-   * @param holder who claims it, for messages: address and process
+   * @param holder address and process of the claiming server, for messages
    * @param run number of the run, which other processes with access to the folder need to take part
    */
   public static Claim claim(Path checkpoints, long atLeast, String holder, long run)

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * A file in the run's folder that its server and its launcher change about once a second. A standby
+ * A file in the run's folder that the server and the launcher update about once a second. A standby
  * node on another machine, once it has lost the cluster, learns from it whether the server's
  * machine has died or only the network between them is cut.
  *
@@ -51,8 +51,7 @@ public final class HeartbeatFile {
 
   /**
    * Time since the last heartbeat that this object has seen; empty if there has never been one,
-   * because the server runs a release that writes none. While the folder cannot be read, nothing is
-   * known, and the count restarts.
+   * because the server runs a release that writes none. A failed read proves nothing about the server, so it resets the timer.
    */
   public synchronized Optional<Duration> silence() {
     long now = nanoTime.getAsLong();

@@ -149,7 +149,7 @@ public final class SafetensorsFile implements AutoCloseable {
     }
   }
 
-  /** Reads a tensor that was checked. */
+  /** Reads a tensor that has passed {@link #check}. */
   void read(StoredTensor tensor, TensorSpec spec, FlatVector vector) {
     MemorySegment from = segment(tensor);
     boolean native32 =

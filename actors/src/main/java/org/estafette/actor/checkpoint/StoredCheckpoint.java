@@ -55,7 +55,7 @@ public final class StoredCheckpoint {
    * Fills a vector with the model's parameters.
    *
    * @param names maps tensor names of the layout to those in the file, as when it was written
-   * @throws CheckpointException if the model has other tensors
+   * @throws CheckpointException if its tensors do not match the layout
    */
   public void readModel(Layout layout, FlatVector parameters, UnaryOperator<String> names)
       throws IOException {

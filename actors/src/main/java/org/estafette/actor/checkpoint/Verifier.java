@@ -120,7 +120,7 @@ final class Verifier {
     String crc = Manifest.hex(crc(file));
     bytes += size;
     if (!crc.equals(entry.crc32c()) && problems.size() == before) {
-      // No tensor is damaged, so the change is before the first one.
+      // No tensor is damaged, so the damage is in the header.
       problem(entry.name(), null, 0, "crc32c=" + crc + " (expected " + entry.crc32c() + ")");
     }
   }

@@ -38,17 +38,17 @@ public final class WeightFiles implements AutoCloseable {
   /**
    * Opens all files.
    *
-   * @throws CheckpointException if there are none that can be read, or one lacks a tensor
+   * @throws CheckpointException if there are no readable weights, or a file lacks a tensor that the index lists
    */
   public static WeightFiles open(Path folder) throws IOException {
     WeightFiles all = new WeightFiles(folder);
     try {
       if (Files.exists(folder.resolve(Checkpoint.MODEL))) {
-        all.addWhole(Checkpoint.MODEL);
+        all.addSingleFile(Checkpoint.MODEL);
       } else if (Files.exists(folder.resolve(INDEX))) {
         all.addIndexed();
       } else if (Files.exists(folder.resolve(Checkpoint.ADAPTERS))) {
-        all.addWhole(Checkpoint.ADAPTERS);
+        all.addSingleFile(Checkpoint.ADAPTERS);
       } else {
         throw all.withoutWeights();
       }
@@ -65,7 +65,7 @@ public final class WeightFiles implements AutoCloseable {
     return file;
   }
 
-  private void addWhole(String name) throws IOException {
+  private void addSingleFile(String name) throws IOException {
     SafetensorsFile file = add(name);
     file.tensors().forEach(t -> byTensor.put(t.name(), file));
   }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *       line.
  *   <li>Each file in a folder becomes a document, except hidden and binary files. Its source is the
  *       first folder on its path. Links are followed.
- *   <li>A zip is treated like a folder. In the Java sources of a JDK the sources are its modules.
+ *   <li>A zip is treated like a folder. In a JDK's {@code src.zip}, each module is a source.
  *   <li>Text is converted to UTF-8 with LF line endings. A document's content decides whether it is
  *       used for training or validation.
  * </ul>

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * fly.
  */
 final class CorpusStream implements AutoCloseable {
-  /** Texts up to this size are read once, longer ones twice: first for their size and checksum. */
+  /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
 
   private final Path path;
@@ -231,7 +231,7 @@ final class CorpusStream implements AutoCloseable {
     return single ? DataFile.of(path) : DataFile.within(file.name());
   }
 
-  /** Whether records are at least half the data, so that a file without text is an error. */
+  /** Whether record files make up at least half the data; a file without the text field is then an error. */
   private boolean isMostlyRecords() {
     return 2
             * files.stream()

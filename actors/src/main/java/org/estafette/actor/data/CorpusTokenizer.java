@@ -43,11 +43,11 @@ final class CorpusTokenizer {
     CorpusTokenizer run =
         new CorpusTokenizer(corpus, new DocumentEncoder(tokenizer), progress, into);
     progress.on(0, corpus.size() + 1, 0);
-    boolean whole = validation == 1 || corpus.hasManyDocuments();
+    boolean byDocument = validation == 1 || corpus.hasManyDocuments();
     try {
       corpus.read(document -> {
         into.countDocument();
-        if (whole) {
+        if (byDocument) {
           boolean heldOut = TextSplit.isValidation(document.key(), validation);
           run.split(document, heldOut ? 0 : document.size());
         } else {

@@ -25,7 +25,7 @@ enum DataFile {
     return within(name) == TEXT && !name.toLowerCase(Locale.ROOT).endsWith(".gz");
   }
 
-  /** The format of one of many files in a folder, where .json may be anything. */
+  /** The format of a file within a folder, where .json files are read as plain text. */
   static DataFile within(String name) {
     String plain = plain(name);
     return plain.endsWith(".parquet")

@@ -23,7 +23,7 @@ final class JsonRecords {
   /** Reading fails early if this many records at the start all lack the text field. */
   private static final int MAX_WITHOUT_TEXT = 1000;
 
-  /** Most field names to list in a message: some objects have thousands. */
+  /** Maximum number of field names to list in a message: some objects have thousands. */
   private static final int MAX_NAMES = 20;
 
   private final String file;
@@ -113,7 +113,7 @@ final class JsonRecords {
     return text;
   }
 
-  /** A record or two may lack their text, but not all. */
+  /** Fails if all records so far lack the text field; it is fine if only some do. */
   private void checkTexts() throws UnreadableDataException {
     if (missing != null && recordsWithoutText == records) {
       throw missing;

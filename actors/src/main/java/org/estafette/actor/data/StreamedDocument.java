@@ -59,7 +59,7 @@ record StreamedDocument(String source, long key, long size, Pieces pieces) {
     return new StreamedDocument(source, key.value(), text.length, reader -> pieces(text, reader));
   }
 
-  /** Its beginning, up to the end of a line. */
+  /** The first {@code bytes} bytes of this document, cut at the end of a line. */
   StreamedDocument first(long bytes) {
     return new StreamedDocument(
         source,
@@ -92,7 +92,7 @@ record StreamedDocument(String source, long key, long size, Pieces pieces) {
     } catch (UnreadableDataException e) {
       throw e;
     } catch (IOException e) {
-      throw new UncheckedIOException(e); // Arrays do not fail.
+      throw new UncheckedIOException(e); // Reading from an array cannot fail.
     }
   }
 }

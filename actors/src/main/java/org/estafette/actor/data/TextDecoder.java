@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.mozilla.universalchardet.UniversalDetector;
 
 /**
- * Turns texts into UTF-8 (NFC) with line feeds, so that the same text in another form trains the
- * same model, and keys them by their contents, so that every node splits them alike whatever its
- * files are called.
+ * Normalizes texts to UTF-8 (NFC) with line feeds, so that the encoding does not affect training, and keys them by content, so that every node makes the same validation split regardless of file names.
  */
 final class TextDecoder {
   /** Selects automatic detection of the encoding. */

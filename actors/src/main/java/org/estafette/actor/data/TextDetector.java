@@ -8,8 +8,7 @@ final class TextDetector {
   private TextDetector() {}
 
   /**
-   * Position that shows that the content is not text: that of the first zero byte, which datasets
-   * use as a separator, or 0 if a tenth of the first bytes are control characters; −1 for text.
+   * Returns −1 for text. For binary content, returns the position of the first zero byte (datasets use it as a separator), or 0 if more than a tenth of the first bytes are control characters.
    */
   static int binaryAt(byte[] content) {
     for (int i = 0; i < content.length; i++) {

@@ -58,7 +58,7 @@ final class TokenFiles {
    * Maps token files.
    *
    * @param validation share for validation if there is no validation file; 1 for all
-   * @throws UnreadableDataException if one is damaged, or they differ in their widths
+   * @throws UnreadableDataException if one is damaged, or their token widths differ
    */
   static TokenCorpus read(List<Path> files, Tokenizer tokenizer, double validation)
       throws IOException {

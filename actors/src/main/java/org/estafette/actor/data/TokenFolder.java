@@ -90,7 +90,7 @@ final class TokenFolder implements AutoCloseable {
     int from = sources.computeIfAbsent(source, s -> sources.size());
     for (int i = 0; i < tokens.length; i++) {
       boolean full = training.count() - blockStart >= BLOCK;
-      // End blocks at text boundaries, unless the block gets too long.
+      // Blocks end at text boundaries, unless they would get too long.
       boolean ends = i == 0 || training.count() - blockStart >= 2 * BLOCK;
       if (blockSource != from || (full && ends)) {
         blockSource = from;

@@ -70,7 +70,7 @@ public final class FaultInjectingSender implements FrameSender {
     }
   }
 
-  /** A sender in front of that channel. */
+  /** Wraps the channel. */
   public FaultInjectingSender(
       String name, TensorChannel channel, NodeFaults activeFaults, FrameFaultListener listener) {
     this.channel = channel;
@@ -90,7 +90,7 @@ public final class FaultInjectingSender implements FrameSender {
     if (!fate.arrives()) {
       listener.lost(frame, fate.lost());
       if (fate.lost().equals(ActiveFaults.CHECKSUM)) {
-        // Chooses another bit each time, in header and payload alike.
+        // Flips a different bit each time, in the header or the payload.
         long bit = damaged.getAndIncrement() * 0x9E3779B97F4A7C15L >>> 1;
         channel.sendDamaged(to, frame, meta, payload, bytes, bit, done);
       } else {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeFaults {
   private final long node;
   private final Set<Long> known = new HashSet<>();
-  private final Map<Long, Long> met = new HashMap<>();
+  private final Map<Long, Long> expiredCounts = new HashMap<>();
   private final Map<PeerId, Double> frozen = new HashMap<>();
   private @Nullable ActiveFaults activeFaults;
 
@@ -101,8 +101,8 @@ public final class NodeFaults {
     if (w == null) {
       return 0;
     }
-    w.takeExpired(now()).forEach(o -> met.merge(o.id(), o.effectCount(), Long::sum));
-    Long past = met.remove(id);
+    w.takeExpired(now()).forEach(o -> expiredCounts.merge(o.id(), o.effectCount(), Long::sum));
+    Long past = expiredCounts.remove(id);
     return w.takeEffectCount(id) + (past == null ? 0 : past);
   }
 }

@@ -18,8 +18,7 @@ import org.estafette.history.VectorDigest;
 import org.estafette.memory.FlatVector;
 
 /**
- * Records what one process sees of a run's pushes: those that its workers send and, if the server
- * is in this process, those that arrive and what becomes of them. Thread-safe.
+ * Records the pushes that this process's workers send and, if the server is in this process, the pushes that it receives and their outcomes. Thread-safe.
  */
 public final class HistoryRecorder implements AutoCloseable {
   private static final String NOT_SENT = "not sent: ";
@@ -59,7 +58,7 @@ public final class HistoryRecorder implements AutoCloseable {
     file.add(EventFormat.write(event));
   }
 
-  /** A worker passes a message for the server to the channel. */
+  /** Records that a worker has handed a message for the server to the channel. */
   public void sent(double at, Message message) {
     if (message instanceof PseudoGradient push) {
       FlatVector delta = push.delta().vector();
@@ -84,12 +83,12 @@ public final class HistoryRecorder implements AutoCloseable {
     return bytes.array();
   }
 
-  /** A push was not sent; its vector has been released. */
+  /** Records that a push could not be sent; its vector has been released. */
   public void notSent(double at, Header push, String why) {
     append(new HistoryEvent.Lost(at, PushId.of(push), NOT_SENT + why));
   }
 
-  /** A fault duplicates a push that was sent here. */
+  /** Records that a fault duplicated a push sent by this process. */
   public void doubled(double at, Header push) {
     append(new HistoryEvent.Duplicated(at, PushId.of(push)));
   }
@@ -99,7 +98,7 @@ public final class HistoryRecorder implements AutoCloseable {
     return event instanceof HistoryEvent.Lost lost && lost.why().startsWith(NOT_SENT);
   }
 
-  /** A message has arrived in the server's mailbox. */
+  /** Records that a message has arrived in the server's mailbox. */
   public void received(double at, Message message) {
     if (message instanceof PseudoGradient push) {
       PushId name = PushId.of(push.header());
@@ -143,14 +142,13 @@ public final class HistoryRecorder implements AutoCloseable {
     undecided.computeIfPresent(name, (n, copies) -> copies == 1 ? null : copies - 1);
   }
 
-  /** A server with that epoch starts to accept pushes, from the state of that version. */
+  /** Records that a server with this epoch starts accepting pushes at this version. */
   public synchronized void serving(double at, long epoch, long version) {
     append(new HistoryEvent.Serving(at, epoch, version));
   }
 
   /**
-   * The server has stopped. All that it had not saved is lost, and so are pushes that it had not
-   * decided on.
+   * Records that the server has stopped. Its unsaved state and its undecided pushes are lost.
    */
   public synchronized void serverGone(double at) {
     last = at;

@@ -41,13 +41,13 @@ record ProcessHistory(
   static ProcessHistory read(Path file) throws IOException {
     byte[] content = Files.readAllBytes(file);
     String text = new String(content, StandardCharsets.UTF_8);
-    boolean whole = text.endsWith("\n");
+    boolean complete = text.endsWith("\n");
     List<String> lines = new ArrayList<>(text.lines().toList());
-    if (!whole && !lines.isEmpty()) {
+    if (!complete && !lines.isEmpty()) {
       lines.removeLast(); // The process was killed while it wrote this line.
     }
     if (lines.isEmpty()) {
-      return new ProcessHistory(file, "", 0, true, List.of(), false, !whole);
+      return new ProcessHistory(file, "", 0, true, List.of(), false, !complete);
     }
     List<HistoryEvent> events = new ArrayList<>();
     String sum = "";
@@ -83,7 +83,7 @@ record ProcessHistory(
         first.path("one_by_one").asBoolean(),
         List.copyOf(events),
         closed,
-        !whole);
+        !complete);
   }
 
   private static ObjectNode parse(Path file, int number, String line) throws IOException {

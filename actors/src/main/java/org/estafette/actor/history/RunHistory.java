@@ -59,9 +59,9 @@ public final class RunHistory {
    * @param pushes number of different pushes
    * @param applied pushes, including those that a restart undid
    * @param refused pushes that were answered with a refusal
-   * @param lost pushes with a known reason
-   * @param inferred received pushes whose sending is in no file
-   * @param underWay copies of pushes whose outcome cannot be known
+   * @param lost pushes that were lost for a known reason
+   * @param inferred received pushes without a Sent event in any file
+   * @param underWay copies of pushes that were still in flight, with an unknown outcome
    * @param servers number of servers that accepted pushes, one after another
    * @param violations of Estafette's guarantees
    */
@@ -154,9 +154,9 @@ public final class RunHistory {
       count(f);
       events.add(f);
     });
-    List<PushId> underWay = underWay();
+    List<PushId> inFlight = inFlight();
     boolean oneByOne = processes.stream().allMatch(ProcessHistory::oneByOne);
-    return verdict(underWay, HistoryChecker.check(events, oneByOne, underWay));
+    return verdict(inFlight, HistoryChecker.check(events, oneByOne, inFlight));
   }
 
   private Copies copiesOf(PushId name) {
@@ -182,7 +182,7 @@ public final class RunHistory {
     }
   }
 
-  /** Adds the sending of received pushes that is missing from the files. */
+  /** Adds a Sent event for each received push whose sender's file has none. */
   private void infer(Map<Sender, Long> newest, Map<Sender, Boolean> closed) {
     seen.forEach((name, copies) -> {
       Sender sender = Sender.of(name);
@@ -197,27 +197,27 @@ public final class RunHistory {
     });
   }
 
-  private List<PushId> underWay() {
+  private List<PushId> inFlight() {
     Map<Sender, Long> newestReceived = new HashMap<>();
     seen.forEach((name, copies) -> {
       if (copies.received > 0) {
         newestReceived.merge(Sender.of(name), name.sequence(), Math::max);
       }
     });
-    List<PushId> underWay = new ArrayList<>();
+    List<PushId> inFlight = new ArrayList<>();
     seen.forEach((name, copies) -> {
       boolean last = name.sequence() >= newestReceived.getOrDefault(Sender.of(name), -1L);
       // For pushes that arrived, the server's file has an outcome for every copy.
       for (int open = copies.sent - copies.ended; open > 0; open--) {
         if ((last || sessions > 1 || interrupted) && copies.sent > copies.received) {
-          underWay.add(name);
+          inFlight.add(name);
         }
       }
     });
-    return underWay;
+    return inFlight;
   }
 
-  private Verdict verdict(List<PushId> underWay, List<Violation> violations) {
+  private Verdict verdict(List<PushId> inFlight, List<Violation> violations) {
     int applied = 0;
     int refused = 0;
     int lost = 0;
@@ -235,7 +235,7 @@ public final class RunHistory {
         refused,
         lost,
         inferred,
-        underWay.size(),
+        inFlight.size(),
         sessions,
         violations);
   }

@@ -47,7 +47,7 @@ public final class UpdateMessageQueue implements MessageQueue {
   }
 
   /**
-   * Akka swallows exceptions of a mailbox: the sender would wait for ever, and the update's memory
+   * Akka swallows exceptions of a mailbox: the sender would wait forever, and the update's memory
    * would leak.
    */
   private Admission offer(Update update) {

@@ -71,7 +71,7 @@ final class EventStream {
                     .via(readers.untilShutdown())
                     .concatLazy(Source.lazySource(() -> Source.single(last())))))
         .addHeader(RawHeader.create("Cache-Control", "no-store"))
-        // Proxies that buffer answers would never pass the events on.
+        // A proxy that buffers responses would never forward the events.
         .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
   }
 

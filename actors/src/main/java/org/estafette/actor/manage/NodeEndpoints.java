@@ -13,8 +13,7 @@ import org.estafette.actor.monitor.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints of every node. On a node without the run's actor, the run's endpoints answer where
- * the run is.
+ * The endpoints of every node. On a node without the run's actor, the run's endpoints point to the node that has it.
  */
 final class NodeEndpoints {
   private static final List<String> RUN_PATHS =

@@ -92,7 +92,7 @@ final class RequestAuthorizer {
     return null;
   }
 
-  /** Takes the same time whatever is wrong: compares digests of equal length, and always both. */
+  /** Runs in constant time: always compares both user and password, as digests of equal length. */
   private static boolean isAuthenticated(HttpRequest request, Credentials expected) {
     BasicHttpCredentials given =
         request

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * events, on the thread that decides on updates, so the listener only counts.
  */
 final class RunMeters implements AutoCloseable {
-  // Micrometer allows no bucket for 0; 0.5 is equivalent, as staleness is a whole number.
+  // Micrometer allows no bucket for 0; 0.5 is equivalent, as staleness is an integer.
   private static final double[] STALENESS = {0.5, 1, 2, 4, 8, 16, 32, 64, 128, 256};
   private static final double[] ROUND_SECONDS = {0.1, 0.3, 1, 3, 10, 30, 60, 120, 300, 600};
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id number of the fault in the run, from 1
  * @param kind its name in fault plans
- * @param worker the first participant that it names; null if it names none
+ * @param worker its first target; null if it has none
  * @param phase "began", "effect", "ended" or "not-carried-out"
  * @param began when it began, in seconds of the run
  * @param ended when it ended; null while it lasts

@@ -31,7 +31,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private final Supplier<PreviousRun> previousLoader;
   private final Object previousLock = new Object();
 
-  /** Guarded by {@link #previousLock}, so that only callers who need the files wait for them. */
+  /** Guarded by {@link #previousLock}, so that reading its files blocks no other query. */
   private @Nullable PreviousRun previous;
 
   // This field and all below are guarded by this object's lock. Lock order: this, then the
@@ -95,7 +95,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
    * Replays the metrics from before a resume. Subscribers are not notified, and no warnings are
    * derived from them.
    *
-   * @param past passes the lines on, one after the other
+   * @param past feeds the earlier metrics to the given consumer, in order
    */
   public synchronized void replay(Consumer<Consumer<Metric>> past) {
     past.accept(this::store);
@@ -176,7 +176,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     epoch = fencing;
   }
 
-  /** Sets whether a node can be reached. A removed node no longer counts as unreachable. */
+  /** Sets whether a node is reachable. A removed node no longer counts as unreachable. */
   public synchronized void reachable(String node, boolean isReachable) {
     if (isReachable) {
       unreachable.remove(node);

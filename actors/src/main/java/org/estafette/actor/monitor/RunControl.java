@@ -7,10 +7,9 @@ import java.util.concurrent.CompletionStage;
 /** Commands to a running run. Every method may be called from any thread. */
 public interface RunControl {
   /**
-   * Pauses the run. Workers stop before their next local step and keep their state; updates that
-   * are already under way are still applied. Nothing times out during a pause.
+   * Pauses the run. Workers stop before their next local step and keep their state; updates that are already in flight are still applied. Nothing times out during a pause.
    *
-   * @param by who asks, for the log
+   * @param by who sent the command, for the log
    */
   CompletionStage<Outcome> pause(String by);
 
@@ -24,7 +23,7 @@ public interface RunControl {
   CompletionStage<Outcome> stop(String by);
 
   /**
-   * Releases a worker from quarantine: its next round counts again.
+   * Releases a worker from quarantine: its next round is accepted.
    *
    * @param worker its slot, "worker-3"
    */
@@ -53,19 +52,19 @@ public interface RunControl {
     /** What was done, or why not, as text. */
     String detail();
 
-    /** It was done, or had been done before. */
+    /** The command was carried out, or had already taken effect. */
     record Done(String detail) implements Outcome {}
 
-    /** The run's current state does not allow it. */
+    /** The run's current state does not allow the command. */
     record Conflict(String detail) implements Outcome {}
 
-    /** The run has nothing with that name. */
+    /** The command names something that the run does not have, such as an unknown worker. */
     record Unknown(String detail) implements Outcome {}
 
     /** The command is invalid for any run: an unknown key, a value out of range. */
     record Invalid(String detail) implements Outcome {}
 
-    /** It was attempted and failed. */
+    /** The command was attempted and failed. */
     record Failed(String detail) implements Outcome {}
   }
 }

@@ -127,8 +127,8 @@ public final class RunMonitor {
 
     /** Mean throughput including the time before a resume, if known. */
     public double wholeTokensPerSecond() {
-      double whole = wholeSeconds();
-      return trainedBefore > 0 && whole > 0 ? tokens / whole : tokensPerSecond();
+      double total = wholeSeconds();
+      return trainedBefore > 0 && total > 0 ? tokens / total : tokensPerSecond();
     }
 
     /** Seconds from the first assigned round to the newest decision. */
@@ -184,7 +184,7 @@ public final class RunMonitor {
   }
 
   /**
-   * Passes on every later line after it was logged. Call this from the thread that feeds the
+   * Subscribes to all later metrics; each is delivered after it was logged. Call this from the thread that feeds the
    * monitor.
    */
   public void follow(Consumer<Metric> subscriber) {
@@ -199,12 +199,12 @@ public final class RunMonitor {
   }
 
   /** Continues the counters of a resumed run; call this before {@link #resume}. */
-  public void restoreCounters(RunCounters tally) {
-    startsAt = tally.seconds();
-    trainedBefore = tally.trainingSeconds();
-    counts.resume(tally);
-    participants.resume(tally.restarts());
-    exchanges.resume(tally.exchanges());
+  public void restoreCounters(RunCounters saved) {
+    startsAt = saved.seconds();
+    trainedBefore = saved.trainingSeconds();
+    counts.resume(saved);
+    participants.resume(saved.restarts());
+    exchanges.resume(saved.exchanges());
     snapshot = takeSnapshot(startsAt);
   }
 
@@ -248,7 +248,7 @@ public final class RunMonitor {
   }
 
   /**
-   * Gives the cause of a departure that is about to be reported.
+   * Sets the cause of a departure that is about to be reported.
    *
    * @param orderly whether the worker left on purpose
    */
@@ -271,7 +271,7 @@ public final class RunMonitor {
     participants.present(worker);
   }
 
-  /** A decision of the server, or of a worker without one. */
+  /** Records a decision of the server or, in a run without a server, of a worker. */
   public void decided(double at, Decision decision) {
     switch (decision) {
       case Decision.Applied a -> applied(at, a);
@@ -495,7 +495,7 @@ public final class RunMonitor {
    * accepted push the model never changes, so they would diverge forever.
    */
   public String divergenceReason() {
-    // Workers that have just begun may still do better than the first.
+    // Wait for all workers: one that has just started may not diverge.
     boolean soon = lastDivergedAt - firstDivergedAt < MIN_DIVERGED_SECONDS;
     boolean others = diverged.size() < participants.live();
     return soon || others || diverged.values().stream().anyMatch(n -> n < MAX_DIVERGED_ROUNDS)

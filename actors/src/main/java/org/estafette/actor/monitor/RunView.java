@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.record.PreviousRun;
 
-/** Read access to a running run. Every method may be called from any thread. */
+/** Read access to an active run. Every method may be called from any thread. */
 public interface RunView {
   /** The run's current status. */
   RunStatus status();
@@ -23,7 +23,7 @@ public interface RunView {
   MetricsHistory history(int points);
 
   /**
-   * The run before this one, if there is one on the same data. May read files.
+   * The previous run on the same data, if there is one. May read files.
    *
    * @param points maximum number of progress points, at least 2
    */

@@ -36,8 +36,7 @@ final class TelemetryCollector {
   }
 
   /**
-   * A worker has gone. The last one's numbers stay: they belong to the end of a run, whose workers
-   * leave before it is validated.
+   * Forgets a worker that has left. The last worker's numbers are kept for the final progress point, because workers leave before the final validation.
    */
   void left(PeerId worker) {
     if (workers.size() > 1) {
@@ -64,7 +63,7 @@ final class TelemetryCollector {
     long memory = nodes.values().stream().mapToLong(n -> Math.max(0, n.memoryBytes())).sum();
     double processors =
         nodes.values().stream().mapToDouble(Usage::processors).filter(Double::isFinite).sum();
-    // Processes that share a GPU all report the whole of it.
+    // Processes that share a GPU each report its total usage, so count it once.
     Map<String, DeviceUse> gpus = new TreeMap<>();
     nodes.values().forEach(n -> n.gpus().forEach(gpu -> gpus.put(gpu.id(), gpu)));
     return rate == null && norm == null && memory == 0 && processors == 0

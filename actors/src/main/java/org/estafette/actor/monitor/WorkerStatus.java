@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Statistics of a worker: its work, its pushes' outcomes and its restarts.
  *
  * @param worker its slot, "worker-3"
- * @param key identifies the worker across restarts: a replacement has its predecessor's
+ * @param key identifies the worker across restarts: a replacement keeps the key
  * @param node address of its node, {@code host:port}
  * @param live whether it takes part now
  * @param incarnation counts the workers in that slot, from 1
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     workers, 0 … 1
  * @param loss mean training loss of its newest round, nats; null before its first
  * @param lastSeconds when its newest push was applied or refused; null before its first
- * @param restarts the ends of its earlier incarnations
+ * @param restarts one entry for each earlier incarnation
  * @param quarantined whether its pushes are refused, whatever they contain
  * @param outlier how its pushes deviate from the others', as text; null if they do not
  */
@@ -53,7 +53,7 @@ public record WorkerStatus(
     @Nullable String outlier) {
 
   /**
-   * The end of an incarnation, and the worker's return.
+   * The loss of an incarnation and the restart that followed.
    *
    * @param seconds when the end was noticed
    * @param incarnation that ended

@@ -111,7 +111,7 @@ public final class ModelArchitecture {
     };
   }
 
-  /** The type of the weights that the folder names; float32 if it names none. */
+  /** The weights' dtype according to config.json; float32 by default. */
   public String dtype() {
     ConfigJson values = new ConfigJson(json);
     return values.string("dtype", values.string("torch_dtype", "float32"));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Hugging Face model folder: {@code config.json}, weights in safetensors and the files of a
- * tokenizer. Instead of the first two it may have adapters of a model in another folder.
+ * tokenizer. Instead of configuration and weights it may hold adapters for a model in another folder.
  *
  * @param path the folder
  * @param form the architecture, from config.json
@@ -36,7 +36,7 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable AdapterCo
   }
 
   /**
-   * Reads what kind of model a folder has.
+   * Reads a folder's architecture, without the weights.
    *
    * @throws CheckpointException if it has none, or an unsupported one; the message names the
    *     unsupported feature

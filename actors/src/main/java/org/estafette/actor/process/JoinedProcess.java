@@ -12,7 +12,7 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that takes part in a run: passes on commands and answers. Used by one thread at a time.
+ * A training process that has joined a run; sends it commands and reads its answers. Used by one thread at a time.
  */
 final class JoinedProcess implements AutoCloseable {
   /** After the run's end a process may finish its own work, such as saving, for this long. */
@@ -50,7 +50,7 @@ final class JoinedProcess implements AutoCloseable {
    *
    * @param saved maps tensor names of the layout to those in checkpoints
    * @param state the last state that it reported
-   * @throws ProcessFailure if it trains other tensors than those of the layout
+   * @throws ProcessFailure if its tensors do not match the layout
    */
   SharedVectors map(Layout layout, UnaryOperator<String> saved, JsonNode state) {
     if (vectors != null && vectors.get(SharedVectors.IN).length() == layout.length()) {
@@ -134,18 +134,18 @@ final class JoinedProcess implements AutoCloseable {
   }
 
   /** Asks the process to exit. */
-  void tellEnd() {
+  void requestExit() {
     try {
       link.send(Map.of("do", "end", "reason", "the worker is stopping"));
     } catch (IOException e) {
-      // It is ending already.
+      // The process is already exiting.
     }
   }
 
   /** Asks the process to exit, and waits. */
   @Override
   public void close() {
-    tellEnd();
+    requestExit();
     close(END_SECONDS);
   }
 

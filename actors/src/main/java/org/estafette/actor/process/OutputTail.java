@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The part of a process's output that says why it ended.
+ * The part of a process's output that explains why it exited or hung.
  *
  * @param reason in one line: the exception, or where it hung; empty if it printed nothing
  * @param hung whether it has dumped its stack traces

@@ -19,7 +19,7 @@ public final class ProcessFailure extends RuntimeException {
   }
 
   /**
-   * A process is lost.
+   * The process was lost.
    *
    * @param worked whether it had completed a round
    */
@@ -37,7 +37,7 @@ public final class ProcessFailure extends RuntimeException {
     return orderly;
   }
 
-  /** Whether it had completed a round, so that it makes sense to start another. */
+  /** Whether the process had completed a round, so that restarting it is worthwhile. */
   public boolean worked() {
     return worked;
   }

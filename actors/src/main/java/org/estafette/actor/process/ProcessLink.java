@@ -112,7 +112,7 @@ final class ProcessLink implements AutoCloseable {
       channel.close();
       readable.close();
     } catch (IOException e) {
-      // Nobody reads from it any more.
+      // The connection is no longer used.
     }
   }
 }

@@ -22,8 +22,7 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and slow
- * speeds apply to it as to any other worker. Work on vectors that can wait is done while the
+ * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and slowdowns apply to it as to any other worker. Work on vectors that can wait is done while the
  * process is in a step.
  */
 final class ProcessTrainer implements LocalTrainer {
@@ -201,7 +200,7 @@ final class ProcessTrainer implements LocalTrainer {
       startPseudoGradient(into).await();
       return;
     }
-    // The process writes a part while the one before is subtracted.
+    // The process writes a part while the previous one is subtracted.
     VectorParts.@Nullable Part before = null;
     for (VectorParts.Part part : process.parts()) {
       Map<String, Integer> write = new LinkedHashMap<>(part.command());
@@ -218,7 +217,7 @@ final class ProcessTrainer implements LocalTrainer {
     }
     prepare(v, shard, shardStep);
     if (last) {
-      process.tellEnd(); // It need not wait until its push is answered.
+      process.requestExit(); // It need not wait until its push is answered.
     }
   }
 
@@ -337,7 +336,7 @@ final class ProcessTrainer implements LocalTrainer {
     }
   }
 
-  /** Work on vectors that is done during the next step, or when somebody waits for it. */
+  /** Work on vectors that is done during the next step, or when it is awaited. */
   private final class Deferred implements PendingCopy {
     private @Nullable Runnable work;
 

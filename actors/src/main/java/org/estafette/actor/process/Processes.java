@@ -54,7 +54,7 @@ public final class Processes implements AutoCloseable {
   }
 
   /**
-   * The model of the first process, for a run that begins with it.
+   * The model of the first process, which provides a new run's initial parameters.
    *
    * @param layout its tensors
    * @param parameters their values
@@ -106,7 +106,7 @@ public final class Processes implements AutoCloseable {
     String path = System.getenv("PYTHONPATH");
     String client = home.resolve("python").toAbsolutePath().toString();
     own.put("PYTHONPATH", path == null || path.isEmpty() ? client : client + ":" + path);
-    own.put("PYTHONUNBUFFERED", "1"); // Or the last lines of a killed process would be missing.
+    own.put("PYTHONUNBUFFERED", "1"); // Keeps a killed process's last lines.
     if (System.getenv("OMP_NUM_THREADS") == null) {
       int cores = Math.max(1, Runtime.getRuntime().availableProcessors() / workers);
       own.put("OMP_NUM_THREADS", Integer.toString(cores));
@@ -177,7 +177,7 @@ public final class Processes implements AutoCloseable {
     }
   }
 
-  /** Ends processes that have not joined yet; no other is started. */
+  /** Kills the processes that have not joined yet, and prevents new ones from starting. */
   public void startNoMore() {
     List<StartingProcess> left;
     synchronized (this) {

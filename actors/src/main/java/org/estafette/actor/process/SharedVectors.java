@@ -14,17 +14,16 @@ import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vectors in memory that this process shares with another. The file's name is deleted as soon as
- * the other one has mapped it, so nothing is left in /dev/shm however the two end.
+ * Vectors in memory that this process shares with another. The file is unlinked as soon as the other process has mapped it, so nothing is left in /dev/shm even if both crash.
  */
 final class SharedVectors implements AutoCloseable {
-  /** For the process to read: parameters, or what is added to them. */
+  /** Read by the process: parameters, or a delta to add to them. */
   static final int IN = 0;
 
-  /** For the process to write its parameters to. */
+  /** Written by the process: its parameters. */
   static final int OUT = 1;
 
-  /** For the process to read: parameters to evaluate. Takes memory only when used. */
+  /** Read by the process: parameters to evaluate. Takes memory only when used. */
   static final int EVALUATED = 2;
 
   private static final int COUNT = 3;
@@ -102,7 +101,7 @@ final class SharedVectors implements AutoCloseable {
     return vectors[which];
   }
 
-  /** The byte of the file at which each vector begins. */
+  /** The byte offset of each vector in the file. */
   long[] byteOffsets() {
     return new long[] {0, stride, 2 * stride};
   }
@@ -113,7 +112,7 @@ final class SharedVectors implements AutoCloseable {
     return inUse ? vectors[EVALUATED] : null;
   }
 
-  /** Deletes the file's name; the memory stays until both processes have unmapped it. */
+  /** Unlinks the file; the memory stays until both processes have unmapped it. */
   void unlink() {
     delete(file);
   }

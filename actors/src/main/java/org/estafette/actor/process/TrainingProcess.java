@@ -56,20 +56,20 @@ final class TrainingProcess {
   }
 
   /**
-   * A failure whose first line says what happened, and the others how the output ends.
+   * A failure whose message says what happened, followed by the end of the process's output.
    *
-   * @param what such as "closed its connection"; if the process has ended, its status says more
+   * @param what such as "closed its connection"; replaced by the exit status if the process has exited
    * @param worked whether it had completed a round
    */
   ProcessFailure failure(String what, boolean worked) {
     try {
-      process.waitFor(2, TimeUnit.SECONDS); // A closed socket is noticed before the end.
+      process.waitFor(2, TimeUnit.SECONDS); // The socket closes before the process exits.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     String how = process.isAlive() ? what : describeExit(process.exitValue());
     OutputTail tail = OutputTail.of(output, outputOffset);
-    // What a killed process printed last has nothing to do with its end.
+    // The last output of a killed process does not explain why it died.
     boolean explained = process.isAlive() ? tail.hung() : process.exitValue() == 1;
     return ProcessFailure.lost(
         this

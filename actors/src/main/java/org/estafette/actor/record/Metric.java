@@ -94,7 +94,7 @@ public sealed interface Metric {
           null);
     }
 
-    /** This point with the validation of another. */
+    /** A copy of this point with the validation results and sample of {@code other}. */
     public ProgressPoint validatedAs(ProgressPoint other) {
       return new ProgressPoint(
           seconds,
@@ -224,7 +224,7 @@ public sealed interface Metric {
    * @param seconds when it happened
    * @param id number of the fault in the run, from 1
    * @param kind its name in fault plans
-   * @param worker the first participant that it names, "server" or a worker; null if it names none
+   * @param worker its first target, "server" or a worker; null if it has none
    * @param phase "began", "effect", "ended" or "not-carried-out"
    * @param reason what the fault does or did, as text
    * @param met how many messages, rounds or writes it has affected
@@ -241,17 +241,17 @@ public sealed interface Metric {
 
   /** Events of a run. */
   enum RunKind {
-    /** A user paused it. */
+    /** A user paused the run. */
     PAUSED,
-    /** It was resumed. */
+    /** The run was resumed. */
     RESUMED,
     /** A checkpoint was written. */
     CHECKPOINT,
     /** A checkpoint could not be written. */
     CHECKPOINT_FAILED,
-    /** Keys of its configuration were changed. */
+    /** Configuration keys were changed. */
     CHANGED,
-    /** It accepts no more updates. */
+    /** The run is stopping and accepts no more updates. */
     STOPPING,
     /** A node joined, left or became unreachable. */
     MEMBER,
@@ -267,7 +267,7 @@ public sealed interface Metric {
 
   /** Outcomes of a push. */
   enum Outcome {
-    /** Applied by itself. */
+    /** Applied on its own. */
     ACCEPTED,
     /** Applied together with others. */
     MERGED,
@@ -283,21 +283,21 @@ public sealed interface Metric {
 
   /** Events of a worker. */
   enum Kind {
-    /** It takes part from now on. */
+    /** The worker joined the run. */
     JOINED,
-    /** It left on purpose. */
+    /** The worker left gracefully. */
     LEFT,
-    /** It was killed or disconnected. */
+    /** The worker was killed or disconnected. */
     LOST,
-    /** It was started again after a loss. */
+    /** The worker was restarted after being lost. */
     RESTARTED,
-    /** Its pushes are refused from now on, whatever they contain. */
+    /** The worker was quarantined: all its pushes are refused. */
     QUARANTINED,
-    /** Its pushes are accepted again. */
+    /** The worker was released from quarantine. */
     RELEASED,
-    /** Its pushes deviate from the others'; they are still applied. */
+    /** The worker was marked as an outlier; its pushes are still applied. */
     OUTLIER,
-    /** Its pushes no longer deviate. */
+    /** The worker is no longer an outlier. */
     ORDINARY,
     /** Any other event. */
     NOTE;

@@ -27,7 +27,7 @@ public final class NumberFormats {
     return String.format(Locale.ROOT, "%." + decimals + "f %s", scaled, units[unit]);
   }
 
-  /** The same for whole numbers. */
+  /** Formats an integer like {@link #count(double)}. */
   public static String count(long value) {
     return count((double) value);
   }
@@ -60,14 +60,14 @@ public final class NumberFormats {
     if (seconds < 59.95) {
       return String.format(Locale.ROOT, "%.1f s", seconds);
     }
-    long whole = Math.round(seconds);
-    if (whole < 3600) {
-      return String.format(Locale.ROOT, "%d min %02d s", whole / 60, whole % 60);
+    long rounded = Math.round(seconds);
+    if (rounded < 3600) {
+      return String.format(Locale.ROOT, "%d min %02d s", rounded / 60, rounded % 60);
     }
-    if (whole < 48 * 3600) {
-      return String.format(Locale.ROOT, "%d h %02d min", whole / 3600, whole / 60 % 60);
+    if (rounded < 48 * 3600) {
+      return String.format(Locale.ROOT, "%d h %02d min", rounded / 3600, rounded / 60 % 60);
     }
-    return String.format(Locale.ROOT, "%d d %d h", whole / 86_400, whole / 3600 % 24);
+    return String.format(Locale.ROOT, "%d d %d h", rounded / 86_400, rounded / 3600 % 24);
   }
 
   /** Bytes in GiB. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param events marks on the timeline: lane (−1 for a fault, which is drawn across all), time,
  *     kind, reason
  * @param staleness histogram of the applied pushes
- * @param previous the run before, to be drawn behind a single run; null if there is none
+ * @param previous the previous run, drawn as a baseline for a single run; null if there is none
  */
 record ReportData(
     List<Curves> runs,
@@ -81,7 +81,7 @@ record ReportData(
   /**
    * The data of one run with its timeline, or only the curves of several runs.
    *
-   * @param previous the run before a single run
+   * @param previous the baseline for a single run
    */
   static ReportData of(List<RunRecord> runs, PreviousRun previous) {
     List<Curves> curves = runs.stream().map(ReportData::curves).toList();
@@ -231,9 +231,9 @@ record ReportData(
     if (values.length == 0) {
       return List.of();
     }
-    long most = Arrays.stream(values).max().orElse(0);
-    long width = most / MAX_BINS + 1;
-    long[] counts = new long[(int) (most / width) + 1];
+    long max = Arrays.stream(values).max().orElse(0);
+    long width = max / MAX_BINS + 1;
+    long[] counts = new long[(int) (max / width) + 1];
     for (long value : values) {
       counts[(int) (Math.max(0, value) / width)]++;
     }

@@ -18,8 +18,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 
 /**
- * The report's settings: those that were changed, with the others folded away, or those in which
- * several runs differ.
+ * The report's settings table: the changed settings of one run (the rest are collapsed), or the settings that differ between several runs.
  */
 final class ReportSettings {
   private static final String NONE = "<span class=none>–</span>";

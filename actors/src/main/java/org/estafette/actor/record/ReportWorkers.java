@@ -20,10 +20,10 @@ final class ReportWorkers {
   private ReportWorkers() {}
 
   static Map<String, ReportWorkers> of(RunRecord run) {
-    Map<String, ReportWorkers> tallies = new TreeMap<>(NaturalOrder.INSTANCE);
-    run.events().forEach(e -> tallies.computeIfAbsent(e.worker(), w -> new ReportWorkers()));
-    run.pushes().forEach(p -> tallies.computeIfAbsent(p.worker(), w -> new ReportWorkers()).add(p));
-    return tallies;
+    Map<String, ReportWorkers> byWorker = new TreeMap<>(NaturalOrder.INSTANCE);
+    run.events().forEach(e -> byWorker.computeIfAbsent(e.worker(), w -> new ReportWorkers()));
+    run.pushes().forEach(p -> byWorker.computeIfAbsent(p.worker(), w -> new ReportWorkers()).add(p));
+    return byWorker;
   }
 
   static List<String> heads() {
@@ -41,10 +41,10 @@ final class ReportWorkers {
         "#tokens/s");
   }
 
-  static List<List<String>> rows(Map<String, ReportWorkers> tallies) {
-    long all = tallies.values().stream().mapToLong(t -> t.tokens).sum();
+  static List<List<String>> rows(Map<String, ReportWorkers> byWorker) {
+    long all = byWorker.values().stream().mapToLong(t -> t.tokens).sum();
     List<List<String>> rows = new ArrayList<>();
-    tallies.forEach((worker, tally) -> rows.add(tally.row(worker, all)));
+    byWorker.forEach((worker, statistics) -> rows.add(statistics.row(worker, all)));
     return rows;
   }
 

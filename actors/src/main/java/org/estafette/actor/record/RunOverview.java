@@ -58,13 +58,13 @@ public record RunOverview(
 
   /** Whether a run is running or how it ended. */
   public enum State {
-    /** It is running on this machine. */
+    /** The run is active on this machine. */
     RUNNING,
-    /** It has used up its tokens. */
+    /** The run has used up its token budget. */
     FINISHED,
-    /** A user stopped it. */
+    /** A user stopped the run. */
     STOPPED,
-    /** It has no summary: it was interrupted, or is running on another machine. */
+    /** The run has no summary: it was interrupted, or is running on another machine. */
     UNFINISHED;
 
     /** Its name in JSON. */

@@ -109,7 +109,7 @@ final class ConfiguredGraph {
     }
   }
 
-  /** What the graph means for averaging, as text for users. */
+  /** Describes the graph for users, with its spectral gap or relay delay. */
   static String describe(RunConfig config) {
     if (ConfiguredPeers.provider(config).graphNeeds() instanceof GraphRequirements.OwnGraph own) {
       return own.kind()

@@ -32,7 +32,7 @@ import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the algorithms of a run with a server from its configuration. */
+/** Creates the algorithms of a run with a server from its configuration. */
 final class ConfiguredMethods {
   /** Fraction of a round that an exchange must take for {@code overlap = auto} to overlap it. */
   private static final double OVERLAP_THRESHOLD = 0.1;
@@ -71,20 +71,20 @@ final class ConfiguredMethods {
         MethodKind.OUTER.key(),
         o.rule().name(),
         () -> {
-          OuterOptimizer made = rule.create(request);
-          OuterOptimizer whole =
+          OuterOptimizer plain = rule.create(request);
+          OuterOptimizer aggregated =
               o.mean() || config.synchronous()
-                  ? made
+                  ? plain
                   : new RobustBuffer(
                       rule.stepOfBuffer().orElseThrow().create(request),
-                      aggregation(config, made.period()),
-                      made.period(),
+                      aggregation(config, plain.period()),
+                      plain.period(),
                       length,
                       precision);
           return o.average() == 0
-              ? whole
+              ? aggregated
               : new AveragingOuter(
-                  whole, o.average(), AveragingOuter.Start.RAMP, length, precision);
+                  aggregated, o.average(), AveragingOuter.Start.RAMP, length, precision);
         });
   }
 
@@ -107,15 +107,15 @@ final class ConfiguredMethods {
   /**
    * The configured aggregation rule.
    *
-   * @param pushes that are aggregated at a time
+   * @param pushes number of pushes that are aggregated at a time
    * @throws ConfigException if the rule needs more pushes than that
    */
   private static Aggregation aggregation(RunConfig config, int pushes) {
     MethodChoice rule = config.outer().aggregation();
-    Aggregation made =
+    Aggregation aggregation =
         MethodKind.AGGREGATION.make(
             rule, provider -> provider.create(MethodKind.AGGREGATION.values(rule, provider)));
-    if (!config.outer().mean() && pushes < made.least()) {
+    if (!config.outer().mean() && pushes < aggregation.least()) {
       throw new ConfigException(
           "estafette.outer.aggregation.rule = "
               + rule.name()
@@ -123,10 +123,10 @@ final class ConfiguredMethods {
               + (config.synchronous() ? "workers.count = " : "outer.period = ")
               + pushes
               + "; expected at least "
-              + made.least()
+              + aggregation.least()
               + " pushes (krum: 2·byzantine + 3), or another rule");
     }
-    return made;
+    return aggregation;
   }
 
   private static GuardPlan guard(RunConfig config) {
@@ -258,10 +258,10 @@ final class ConfiguredMethods {
   }
 
   /**
-   * Checks that workers can take their rounds' steps as planned.
+   * Checks that the local-step schedule and the inner optimizer can be used as configured.
    *
    * @param inProcesses whether external processes take the steps
-   * @throws ConfigException if they cannot, or would never change some parameters
+   * @throws ConfigException if they cannot, or if some parameters would never be updated
    */
   static void checkRounds(RunConfig config, boolean inProcesses) {
     if (inProcesses && localSteps(config).updates() > 0) {

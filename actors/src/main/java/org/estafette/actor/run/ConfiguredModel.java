@@ -164,7 +164,7 @@ final class ConfiguredModel {
     recompute = true;
   }
 
-  /** The content of config.json for transformers; empty if it does not know the model. */
+  /** The content of config.json; empty if transformers does not support the model. */
   private Map<String, Object> transformersConfig() {
     RunConfig.ModelChoice m = config.model();
     if (m.external()) {

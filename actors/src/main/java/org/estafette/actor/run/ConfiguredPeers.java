@@ -22,7 +22,7 @@ import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.advice.GraphRequirements;
 
-/** Makes the parts of a worker without a server from the configuration. */
+/** Creates the parts of a worker without a server from the configuration. */
 final class ConfiguredPeers {
   private static final double RETRY_SECONDS = 3;
 

@@ -21,7 +21,7 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the servers of a run whose workers are in several regions, each with a server of its own. A
+ * Creates the servers of a run whose workers are in several regions, each with a server of its own. A
  * regional server applies the {@code outer} settings to its workers' pushes.
  */
 public final class ConfiguredRegions {
@@ -50,7 +50,7 @@ public final class ConfiguredRegions {
 
   /** The global server. It owns {@code parameters} from now on. */
   public Server globalServer(long run, Float32Vector parameters) {
-    int least = config.localSteps().count() * regions.pushes();
+    int minSteps = config.localSteps().count() * regions.pushes();
     long[] sizes = {1};
     ServerPlan plan =
         new ServerPlan(
@@ -58,7 +58,7 @@ public final class ConfiguredRegions {
             1,
             new StalenessPolicy.Constant(),
             0,
-            new RegionServer.Steps(factory.budget(), regions.count(), least),
+            new RegionServer.Steps(factory.budget(), regions.count(), minSteps),
             GraceWindow.NONE,
             new ShardChoice.Own(),
             sizes,

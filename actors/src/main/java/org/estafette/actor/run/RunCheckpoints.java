@@ -108,7 +108,7 @@ public final class RunCheckpoints {
         : store.write(builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters)).build());
   }
 
-  /** The run's counters at that checkpoint; null if an earlier release wrote it. */
+  /** The run's counters at that checkpoint; null if it predates saved counters. */
   public @Nullable RunCounters counters(StoredCheckpoint checkpoint) throws IOException {
     return checkpoint.files().contains(COUNTERS)
         ? JSON.readValue(checkpoint.file(COUNTERS), RunCounters.class)
@@ -116,10 +116,9 @@ public final class RunCheckpoints {
   }
 
   /**
-   * Claims the next epoch, above those of all earlier servers and checkpoints. After that this
-   * object writes only until somebody claims a later one.
+   * Claims the next epoch, above those of all earlier servers and checkpoints. This object can then write until another server claims a later epoch.
    *
-   * @param holder who claims it, for log messages
+   * @param holder name of the claiming server, for log messages
    * @param number of the run
    */
   public FencingEpochs.Claim claim(String holder, long number) throws IOException {
@@ -135,10 +134,10 @@ public final class RunCheckpoints {
     return claim;
   }
 
-  /** Adds a check that must pass, besides the claim, before anything on disk is changed. */
-  public void guard(WriteGuard also) {
-    extraGuard = also;
-    store.guard(also);
+  /** Adds a check before each change on disk, so that tests can crash or stall a write. */
+  public void guard(WriteGuard guard) {
+    extraGuard = guard;
+    store.guard(guard);
   }
 
   private @Nullable Path findExisting(ServerState state) throws IOException {
@@ -150,8 +149,7 @@ public final class RunCheckpoints {
     Object digests = newest.attributes().get(DIGESTS);
     boolean formerServer = epoch instanceof Number n && n.longValue() != state.epoch();
     if (formerServer && digests != null && !digests.equals(VectorDigests.of(state.vectors()))) {
-      // The previous server's last pushes were lost with it, so this version now has other
-      // contents.
+      // The previous server's last pushes were lost with it, so this version now has different contents.
       store.setAside(newest);
       return null;
     }

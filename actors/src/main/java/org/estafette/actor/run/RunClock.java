@@ -4,7 +4,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Seconds of a run, or of a worker's part in it. The clock stops while the run is paused, so pauses
+ * Measures the seconds of a run, or of one worker's participation. The clock stops while the run is paused, so pauses
  * do not count in what is measured with it: round durations, throughput, expected arrivals, grace
  * windows. Thread-safe.
  */
@@ -14,7 +14,7 @@ public final class RunClock implements DoubleSupplier {
   private long stoppedAt;
   private boolean stopped;
 
-  /** Starts at that many seconds. */
+  /** Starts the clock at {@code seconds}. */
   public RunClock(double seconds) {
     this(seconds, System::nanoTime);
   }
@@ -36,7 +36,7 @@ public final class RunClock implements DoubleSupplier {
     }
   }
 
-  /** Continues; returns the seconds for which the clock was stopped. */
+  /** Restarts the clock; returns the seconds for which the clock was stopped. */
   public synchronized double start() {
     if (!stopped) {
       return 0;

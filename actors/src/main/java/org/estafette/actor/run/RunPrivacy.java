@@ -83,9 +83,9 @@ final class RunPrivacy {
   }
 
   /**
-   * The tensors that stay with each worker.
+   * The personal tensors, which each worker trains but never shares.
    *
-   * @throws ConfigException if there is none of that name, or none would be left
+   * @throws ConfigException if a prefix matches no tensor, or no shared tensor would be left
    */
   static List<TensorSpec> personal(RunConfig config, Layout layout) {
     List<String> names = config.privacy().personal();

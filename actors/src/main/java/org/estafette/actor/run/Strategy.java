@@ -10,12 +10,12 @@ import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.Float32Vector;
 
 /**
- * Makes the server and the workers of a run: the way to bring your own strategy. {@code
+ * Creates the server and the workers of a run; implement it for a custom strategy. {@code
  * estafette.strategy} names a public class with a public constructor without parameters; each node
  * creates one instance. The same strategy runs in a cluster ({@code estafette train}) and in
  * virtual time ({@code estafette simulate}).
  *
- * <p>A side that is not overridden is that of {@code strategy = "async"}. The two sides exchange
+ * <p>A method that is not overridden behaves like {@code strategy = "async"}. The two sides exchange
  * {@link org.estafette.algorithm.Pull}, {@link org.estafette.algorithm.PseudoGradient} and {@link
  * org.estafette.algorithm.GlobalModel}: a worker pulls, gets a model with an assignment, pushes the
  * result, and gets the next model as the answer. Most custom workers wrap {@link LocalSgdWorker},
@@ -33,7 +33,7 @@ public interface Strategy {
   }
 
   /**
-   * What a server is made from.
+   * The inputs for creating a server.
    *
    * @param plan the run's budget, staleness policy, local steps and shards as configured
    * @param parameters the initial parameters
@@ -49,7 +49,7 @@ public interface Strategy {
       Map<String, String> options) {}
 
   /**
-   * What a worker is made from.
+   * The inputs for creating a worker.
    *
    * @param run the run's number
    * @param patience timeout in seconds after which a worker without an answer asks again; infinite

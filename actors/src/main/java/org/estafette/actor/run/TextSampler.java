@@ -38,7 +38,7 @@ public final class TextSampler {
     // A byte-level model continues past the end of a document.
     Set<Integer> stops = tokenizer.files().isEmpty() ? Set.of() : tokenizer.stops();
     StringBuilder text = new StringBuilder();
-    // Gives whole characters only: the last one may lack some bytes.
+    // Emits only complete characters: the last one may still lack some bytes.
     TokenStream stream = new TokenStream(tokenizer, before);
     new Generator(model, trainer.parameters())
         .generate(

@@ -14,7 +14,7 @@ import org.estafette.kernel.GemmProviders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's devices. They are assigned to workers in turn, by the worker's index. Each is opened on
+ * A node's devices. They are assigned to workers round-robin, by the worker's index. Each is opened on
  * first use and shared by its workers.
  */
 final class WorkerDevices implements AutoCloseable {

@@ -152,7 +152,7 @@ public final class BpeTrainer {
     return true;
   }
 
-  /** Pairs that were queued may have become rarer since, never more frequent. */
+  /** Queued counts may be stale, but only too high, so such pairs are queued again. */
   private @Nullable Pair mostFrequent() {
     Pair best = queue.poll();
     while (best != null && best.count() != counts.getOrDefault(best.key(), 0L)) {

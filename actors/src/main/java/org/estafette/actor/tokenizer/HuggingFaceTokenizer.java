@@ -63,7 +63,7 @@ final class HuggingFaceTokenizer implements Tokenizer {
     this.words = json.splitsAtSpaces() ? verifiedWordCache() : null;
   }
 
-  /** Null if the library has to see whole texts. */
+  /** The word cache; null if texts cannot be encoded word by word. */
   @Nullable WordCache words() {
     return words;
   }
@@ -131,7 +131,7 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return cleansUp ? cleanedUp(text) : text;
   }
 
-  /** As Python's transformers does where a folder asks for it. */
+  /** Applies {@code clean_up_tokenization_spaces} as Python's transformers does. */
   private static String cleanedUp(String text) {
     return text.replace(" .", ".")
         .replace(" ?", "?")

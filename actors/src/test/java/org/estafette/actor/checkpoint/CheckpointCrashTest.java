@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CheckpointCrashTest {
   @TempDir Path folder;
 
-  /** Not an Exception: nothing in the store may catch it and tidy up. */
+  /** Not an Exception: nothing in the store may catch it and clean up. */
   private static final class Crash extends Error {
     private static final long serialVersionUID = 1;
   }
@@ -110,7 +110,7 @@ class CheckpointCrashTest {
   }
 
   @Test
-  void shouldNoticeIfForcingWereLeftOut() throws IOException {
+  void shouldDetectAMissingFsync() throws IOException {
     int[] torn = {0};
     crashEverywhere(
         "careless",

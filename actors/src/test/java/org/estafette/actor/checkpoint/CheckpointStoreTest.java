@@ -29,7 +29,7 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void shouldGiveBackWhatWasWritten() throws IOException {
+  void shouldReadBackWhatWasWritten() throws IOException {
     Path path = store.write(checkpoint(123));
 
     assertThat(path.getFileName()).hasToString("version-00000123");
@@ -46,7 +46,7 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void shouldNameTensorsAsTransformersWantsThem() throws IOException {
+  void shouldNameTensorsAsTransformersExpects() throws IOException {
     Path path = store.write(checkpoint(1));
     try (SafetensorsFile model = SafetensorsFile.open(path.resolve("model.safetensors"))) {
       assertThat(model.tensors())
@@ -220,7 +220,7 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void shouldRefuseFileNamesThatLeadElsewhere() {
+  void shouldRefuseFileNamesOutsideTheFolder() {
     for (String name :
         List.of("../x", "a/b", "", ".hidden", "manifest.json", "model.safetensors", "ü")) {
       assertThatThrownBy(() -> Checkpoint.builder("r", 1).file(name, new byte[0]))
@@ -252,7 +252,7 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void aCheckpointShouldOpenUnderTheNameThatAPersonGaveIt() throws IOException {
+  void aRenamedCheckpointShouldOpen() throws IOException {
     Path written = new CheckpointStore(folder, 3).write(checkpoint(7));
     Path best = Files.move(written, folder.resolve("best"));
     assertWhole(CheckpointStore.open(best));

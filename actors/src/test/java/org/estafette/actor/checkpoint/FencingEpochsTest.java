@@ -48,7 +48,7 @@ class FencingEpochsTest {
   }
 
   @Test
-  void shouldGiveNoEpochTwiceHoweverManyClaimAtATime() throws Exception {
+  void shouldGiveConcurrentClaimsDistinctEpochs() throws Exception {
     int claimers = 16;
     Set<Long> epochs = new ConcurrentSkipListSet<>();
     CountDownLatch go = new CountDownLatch(1);
@@ -82,7 +82,7 @@ class FencingEpochsTest {
   }
 
   @Test
-  void shouldLetASupersededServerWriteNothing() throws IOException {
+  void shouldRefuseWritesOfASupersededServer() throws IOException {
     CheckpointStore store = new CheckpointStore(folder, 3);
     store.guard(WriteGuard.of(FencingEpochs.claim(folder, 1, "former", 9)));
     store.write(checkpoint(1));
@@ -149,7 +149,7 @@ class FencingEpochsTest {
   }
 
   @Test
-  void shouldGiveTheNameOfASupersededCheckpointToTheSuccessors() throws IOException {
+  void shouldLetASuccessorReuseTheNameOfASupersededCheckpoint() throws IOException {
     CheckpointStore store = new CheckpointStore(folder, 3);
     store.write(checkpoint(4));
     store.setAside(store.latest().checkpoint());

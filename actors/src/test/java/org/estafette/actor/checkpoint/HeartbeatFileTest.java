@@ -12,9 +12,9 @@ final class HeartbeatFileTest {
   private long now = 5_000_000_000L;
 
   @Test
-  void silenceShouldLastUntilTheNextSign(@TempDir Path checkpoints) throws Exception {
+  void silenceShouldLastUntilTheNextHeartbeat(@TempDir Path checkpoints) throws Exception {
     HeartbeatFile sign = new HeartbeatFile(checkpoints, () -> now);
-    assertThat(sign.silence()).as("a server of a release without signs").isEmpty();
+    assertThat(sign.silence()).as("a server of a release without heartbeats").isEmpty();
     FencingEpochs.Claim claim = FencingEpochs.claim(checkpoints, 1, "10.0.0.7:25520, process 3", 9);
     assertThat(sign.silence()).isEmpty();
     claim.alive();

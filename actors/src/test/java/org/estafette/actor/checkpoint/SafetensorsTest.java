@@ -121,7 +121,7 @@ class SafetensorsTest {
   }
 
   @Test
-  void shouldSurviveRandomBytesInTheHeaderWithAClearRefusalOrASoundFile() throws IOException {
+  void shouldReadOrClearlyRefuseARandomlyDamagedHeader() throws IOException {
     byte[] whole = Files.readAllBytes(write(writer(random(Precision.FLOAT32, 3))));
     int header = (int) ByteBuffer.wrap(whole).order(ByteOrder.LITTLE_ENDIAN).getLong(0) + 8;
     long seed = Long.getLong("estafette.seed", 42L);
@@ -195,7 +195,7 @@ class SafetensorsTest {
   }
 
   @Test
-  void shouldReadHalvesAndWhatIsNotAligned() throws IOException {
+  void shouldReadHalfPrecisionAndUnalignedTensors() throws IOException {
     String header =
         "{\"a\":{\"dtype\":\"BF16\",\"shape\":[1],\"data_offsets\":[0,2]},"
             + "\"b\":{\"dtype\":\"F32\",\"shape\":[1],\"data_offsets\":[2,6]},"

@@ -7,11 +7,11 @@ import java.util.function.UnaryOperator;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
-/** Writes models into files as small as a test wants them. */
+/** Writes models with a small file size limit, so that they are sharded. */
 public final class SavedFolders {
   private SavedFolders() {}
 
-  /** Writes a folder whose files have at most {@code most} bytes of weights. */
+  /** Writes a folder whose files have at most {@code maxBytes} bytes of weights. */
   public static void write(
       Path folder,
       Layout layout,
@@ -19,9 +19,9 @@ public final class SavedFolders {
       UnaryOperator<String> names,
       Map<String, Object> config,
       String dtype,
-      long most)
+      long maxBytes)
       throws IOException {
     new ModelExport(layout, parameters, names, config, Map.of())
-        .write(folder, new WeightWriter(Dtype.valueOf(dtype), most));
+        .write(folder, new WeightWriter(Dtype.valueOf(dtype), maxBytes));
   }
 }

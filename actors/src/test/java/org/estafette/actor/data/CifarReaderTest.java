@@ -34,7 +34,7 @@ class CifarReaderTest {
   }
 
   @Test
-  void shouldReadTheTrainingFilesInTheirOrderAndTheTestFileApart() throws IOException {
+  void shouldReadTrainingFilesInOrderAndTheTestFileSeparately() throws IOException {
     file("data_batch_2.bin", 7);
     file("data_batch_1.bin", 3, 4);
     file("test_batch.bin", 9);
@@ -52,7 +52,7 @@ class CifarReaderTest {
   }
 
   @Test
-  void shouldSayWhatAFolderWithoutTheFilesLacks() throws IOException {
+  void shouldNameTheMissingFiles() throws IOException {
     file("data_batch_1.bin", 3);
     assertThatThrownBy(() -> new CifarReader(ReadProgress.NONE).read(folder))
         .isInstanceOf(UnreadableDataException.class)
@@ -74,7 +74,7 @@ class CifarReaderTest {
 
   /** The real files, if available: -Destafette.cifar10=FOLDER, or ../shared/data. */
   @Test
-  void theRealImagesShouldBeTenEqualClassesOfAboutMeanZeroAndDeviationOne() throws IOException {
+  void theRealImagesShouldBeNormalizedAndFormTenEqualClasses() throws IOException {
     Path root = Path.of(System.getProperty("estafette.root", ".."));
     Path real =
         Path.of(

@@ -144,7 +144,7 @@ class CorpusReaderTest {
 
   /** Otherwise a node would train on what the coordinator validates with. */
   @Test
-  void shouldSplitTheSameTextsAlikeWhateverTheirFilesAreCalled() throws IOException {
+  void shouldSplitTextsIndependentlyOfFileNames() throws IOException {
     for (int i = 0; i < 200; i++) {
       write("books/Köln/" + i + ".txt", "text " + i);
       write("buecher/Ko\u0308ln/band " + (i * 7) % 200 + ".txt", "text " + i);
@@ -156,7 +156,7 @@ class CorpusReaderTest {
 
   /** macOS and some editors write an accent after its letter. */
   @Test
-  void accentsWrittenApartShouldChangeNothing() throws IOException {
+  void decomposedAccentsShouldChangeNothing() throws IOException {
     for (int i = 0; i < 200; i++) {
       String text = "Straßencafé für Köche, Tisch " + i + "\n";
       write("one/Menü " + i + ".txt", text);
@@ -325,7 +325,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldTakeUmlautsForTextAndControlCharactersForBinary() {
+  void shouldTreatUmlautsAsTextAndControlCharactersAsBinary() {
     assertThat(TextDetector.binaryAt("Größe\tund\r\nÄnderung".getBytes(StandardCharsets.UTF_8)))
         .isNegative();
     assertThat(TextDetector.binaryAt("Größe".getBytes(StandardCharsets.ISO_8859_1))).isNegative();

@@ -101,7 +101,7 @@ class TextProviderTest {
 
   /** Without a data path, training should start at once. */
   @Test
-  void shouldReadAPartOfTheJdkIfNothingIsNamed() {
+  void shouldReadPartOfTheJdkSourcesByDefault() {
     Dataset dataset = open(Path.of(""));
     assertThat(dataset.shardTokens(0)).isBetween(25L << 20, 32L << 20);
     assertThat(notices).isEmpty();

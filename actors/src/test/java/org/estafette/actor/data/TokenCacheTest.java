@@ -39,7 +39,7 @@ class TokenCacheTest {
   }
 
   @Test
-  void shouldLeaveNothingOfAFailureAndRemoveWhatACrashLeft() throws IOException {
+  void shouldRemovePartialEntriesAfterAFailureOrCrash() throws IOException {
     assertThatThrownBy(() ->
             cache()
                 .get(
@@ -70,7 +70,7 @@ class TokenCacheTest {
   }
 
   @Test
-  void shouldKeepTokensAndTheBlocksTheyCameIn() throws IOException {
+  void shouldStoreTokensAndTheirBlocks() throws IOException {
     TokenCorpus corpus = cache().get("a", this::make);
     int[] tokens = new int[10_000];
     corpus.training().copy(0, tokens.length, tokens, 0);

@@ -22,7 +22,7 @@ import org.estafette.memory.Lease;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Histories of several processes that are killed, torn, tampered with, or whole. */
+/** Histories of several processes that are killed, torn, tampered with, or intact. */
 class RunHistoryTest {
   private static final RoundReport REPORT = new RoundReport(1, 1, 1, 0, 0);
 
@@ -76,7 +76,7 @@ class RunHistoryTest {
   }
 
   @Test
-  void sendersAndServerShouldBeJoinedByNames() throws IOException {
+  void sendersAndServerShouldBeJoinedByPushId() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one");
         HistoryRecorder two = process("two")) {
@@ -117,7 +117,7 @@ class RunHistoryTest {
   }
 
   @Test
-  void aPushThatNeverCameShouldBeMissedOnceANewerOneHasCome() throws IOException {
+  void aPushShouldCountAsMissingOnceANewerOneHasArrived() throws IOException {
     try (HistoryRecorder server = process("run");
         HistoryRecorder one = process("one")) {
       server.serving(0, 1, 0);
@@ -126,7 +126,7 @@ class RunHistoryTest {
       }
       applies(server, push(0, 1), 1);
       applies(server, push(0, 3), 2);
-      one.sent(4, push(0, 4)); // Under way at the end.
+      one.sent(4, push(0, 4)); // Still in flight at the end.
       server.serverGone(3);
     }
     RunHistory.Verdict v = check();
@@ -193,7 +193,7 @@ class RunHistoryTest {
   }
 
   @Test
-  void aHistoryThatWasChangedShouldNotBeBelieved() throws IOException {
+  void aModifiedHistoryShouldBeRejected() throws IOException {
     aWholeHistory();
     Path file = file("run");
     String whole = Files.readString(file);

@@ -212,7 +212,7 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldMergeByThePolicysPeriodAndKnowItsPlace() {
+  void shouldMergeByThePolicysPeriodAndTrackTheCounter() {
     ActorRef<Command> actor = held(new DelayedNesterovQueue(QueueOptions.of(100, 4)));
     queue(actor).advancedTo(2);
     for (int i = 1; i <= 3; i++) {
@@ -224,7 +224,7 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldUseTheUsersOwnPolicyAndOutliveItsFaults() {
+  void shouldUseACustomPolicyAndSurviveItsExceptions() {
     ActorRef<Command> actor = held(new NewestFirst());
     actor.tell(new Push(push(0, 1)));
     actor.tell(new Push(push(0, 13)));
@@ -235,7 +235,7 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldLoseNothingOfManySendersAtOnce() throws Exception {
+  void shouldLoseNoUpdateWithConcurrentSenders() throws Exception {
     ActorRef<Command> actor = spawn(new FifoQueue(QueueOptions.of(100_000, 1)));
     int senders = 8;
     int each = 500;
@@ -261,7 +261,7 @@ final class UpdateMailboxTest {
   }
 
   @Test
-  void shouldReleaseWhatAnEndedActorDidNotSee() {
+  void shouldReleaseTheUnreadUpdatesOfAStoppedActor() {
     ActorRef<Command> actor = held(new FifoQueue(QueueOptions.of(100_000, 1)));
     for (int i = 1; i <= 10; i++) {
       actor.tell(new Push(push(0, i)));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Akka Management's own routes behind authorization, and a node without the run. */
 final class ClusterRoutesTest {
   @Test
-  void shouldListMembersAndBeReadyOnceAllChecksHold() throws Exception {
+  void shouldListMembersAndBeReadyOnceAllChecksPass() throws Exception {
     try (FakeNode node = FakeNode.withRun(new FakeRun(), false)) {
       await().atMost(Duration.ofSeconds(30)).until(() -> node.get("/ready").statusCode() == 200);
       JsonNode members = Json.LINES.readTree(node.get("/cluster/members").body());

@@ -56,7 +56,7 @@ final class EventsTest {
   }
 
   @Test
-  void shouldSendOnlyWhatIsNewToAReaderThatComesFromAnotherRun() throws Exception {
+  void shouldSendOnlyNewEventsToAReaderFromAnotherRun() throws Exception {
     FakeRun run = new FakeRun();
     try (FakeNode node = FakeNode.withRun(run, false);
         BufferedReader events = open(node, "/estafette/events", "5000")) {

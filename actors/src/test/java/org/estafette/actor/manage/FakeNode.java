@@ -27,7 +27,7 @@ public final class FakeNode implements AutoCloseable {
   final HttpClient client = HttpClient.newHttpClient();
   final Health health;
 
-  /** A node's health that a test decides on. */
+  /** Health checks that the test controls. */
   static final class Health implements NodeHealth {
     volatile boolean model = true;
 
@@ -128,7 +128,7 @@ public final class FakeNode implements AutoCloseable {
     return URI.create(management.url() + one(path));
   }
 
-  /** A path of that form: what is in braces may be anything. */
+  /** A concrete path for a pattern, with its placeholders filled in. */
   static String one(String template) {
     return template.replaceAll("\\{[a-z]+}", "x");
   }
@@ -152,7 +152,7 @@ public final class FakeNode implements AutoCloseable {
     return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
-  /** Ends the management, while readers are still there. */
+  /** Stops the management server while clients are still connected. */
   void end() {
     management.close();
   }

@@ -70,7 +70,7 @@ final class MetricsTest {
   }
 
   @Test
-  void aRefusedPushShouldNotCountAsARoundOfNoTime() throws Exception {
+  void aRefusedPushShouldNotCountAsAZeroLengthRound() throws Exception {
     withServer.publish(
         new Metric.PushRecord(
             5, "worker-0", 1, 0, 0, 0, Double.NaN, 0, 0, Metric.Outcome.REFUSED, "duplicate"));
@@ -91,7 +91,7 @@ final class MetricsTest {
 
   /** Both ways: nothing undocumented is served, nothing documented is missing. */
   @Test
-  void shouldServeWhatThePageLists() throws Exception {
+  void shouldServeExactlyTheDocumentedMetrics() throws Exception {
     FakeRun withoutServer = new FakeRun();
     withoutServer.withServer = false;
     withoutServer.fault();
@@ -146,7 +146,7 @@ final class MetricsTest {
   }
 
   @Test
-  void shouldSpeakTheFormatThatIsAskedFor() throws Exception {
+  void shouldServeTheRequestedFormat() throws Exception {
     assertThat(node.get("/metrics").headers().firstValue("Content-Type"))
         .hasValueSatisfying(t -> assertThat(t).startsWith("text/plain; version=0.0.4"));
     HttpResponse<String> open =

@@ -40,7 +40,7 @@ final class OpenApiTest {
   @TempDir Path folder;
 
   @Test
-  void shouldParseWithoutAMessage() throws Exception {
+  void shouldParseWithoutWarnings() throws Exception {
     SwaggerParseResult parsed =
         new OpenAPIV3Parser()
             .readContents(Json.LINES.writeValueAsString(new OpenApiChecker().document));
@@ -62,7 +62,7 @@ final class OpenApiTest {
           .fieldNames()
           .forEachRemaining(
               p -> described.operations(p).forEach(method -> documented.add(method + " " + p)));
-      // Files and Akka's routes are in no table of ours.
+      // Files and Akka's routes are not in the endpoint table.
       documented.removeIf(
           o -> o.contains("/cluster/") || o.matches("GET /(ready|alive|estafette/)"));
       assertThat(table).isEqualTo(documented);

@@ -25,7 +25,7 @@ final class ReleasedHttpTest {
   private JsonNode now;
 
   @Test
-  void everythingThatWasAnsweredShouldStillBe() throws IOException {
+  void allReleasedOperationsShouldStillBeServed() throws IOException {
     ObjectMapper json = new ObjectMapper();
     then =
         json.readTree(

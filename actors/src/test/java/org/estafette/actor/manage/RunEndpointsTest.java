@@ -122,7 +122,7 @@ final class RunEndpointsTest {
   }
 
   @Test
-  void shouldForbidPagesToTakeAnythingFromElsewhere() throws Exception {
+  void shouldSendAContentSecurityPolicy() throws Exception {
     assertThat(node.get("/estafette/run").headers().firstValue("Content-Security-Policy"))
         .hasValueSatisfying(csp -> assertThat(csp).startsWith("default-src 'self';"));
   }

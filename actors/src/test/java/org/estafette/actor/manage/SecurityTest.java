@@ -29,7 +29,7 @@ final class SecurityTest {
   @TempDir Path folder;
 
   @Test
-  void shouldAnswerNothingWithoutThePasswordAndChangeNothing() throws Exception {
+  void shouldRefuseRequestsWithoutThePassword() throws Exception {
     FakeRun run = new FakeRun();
     Path password = Files.writeString(folder.resolve("password"), "correct horse\n");
     try (FakeNode node =
@@ -112,7 +112,7 @@ final class SecurityTest {
   }
 
   @Test
-  void shouldRefuseAUserThatBasicAuthenticationCannotName() {
+  void shouldRefuseAUserNameThatIsInvalidInBasicAuthentication() {
     RunConfig.Management config =
         new RunConfig.Management(true, "127.0.0.1", OptionalInt.of(0), false, "a:b", "");
     assertThatThrownBy(() -> Management.check(config, FakeNode.NO_KEYS))
@@ -133,7 +133,7 @@ final class SecurityTest {
   }
 
   @Test
-  void shouldRefuseAPortThatIsTakenAndAvoidOneThatNobodyAskedFor() throws Exception {
+  void shouldRefuseAConfiguredPortInUseButFallBackFromTheDefault() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThatThrownBy(() ->
               FakeNode.of(

@@ -99,7 +99,7 @@ final class LiveRunTest {
   }
 
   @RepeatedTest(20)
-  void shouldNeitherLoseNorDoubleAnEventForFollowersThatComeAndGo() throws Exception {
+  void shouldDeliverEachEventOnceToResubscribingListeners() throws Exception {
     int events = 4000; // No more than are stored, so that no subscriber can miss any.
     CountDownLatch begin = new CountDownLatch(3);
     Thread writer =
@@ -171,7 +171,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldKeepABoundedHistoryThatForgetsNoValidation() {
+  void shouldKeepAllValidationsInABoundedHistory() {
     for (int i = 0; i < 100_000; i++) {
       live.accept(point(i, i % 1000 == 500 ? (Double) (double) i : null));
       live.accept(push(i, "worker-0", 1, 1));
@@ -219,7 +219,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldSayWhoLetAWorkerOutOfQuarantine() {
+  void shouldSayWhoReleasedAWorker() {
     joined(monitor, 1, 2, 1);
     monitor.decided(9, new Decision.Released(PeerId.worker(2), 0, "ada"));
     assertThat(written)
@@ -300,7 +300,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldWarnOfWhatSomebodyShouldLookAt() {
+  void shouldWarnOfProblemsThatNeedAttention() {
     assertThat(live.status().warnings()).isEmpty();
     monitor.event(1, Metric.RunKind.CHECKPOINT_FAILED, "no space left");
     live.reachable("10.0.0.7:2551", false);

@@ -27,7 +27,7 @@ final class RunMonitorTest {
   }
 
   @Test
-  void shouldAddUpTheStepsOfRoundsThatWereGivenUp() {
+  void shouldSumTheStepsOfDiscardedRounds() {
     RunMonitor monitor = monitor();
     giveUp(monitor, 12, 1536);
     giveUp(monitor, 3, 384);
@@ -35,7 +35,7 @@ final class RunMonitorTest {
   }
 
   @Test
-  void shouldContinueAddingUpInAResumedRun() throws Exception {
+  void shouldContinueTheCountsInAResumedRun() throws Exception {
     RunMonitor first = monitor();
     giveUp(first, 12, 1536);
     JsonMapper json = JsonMapper.builder().build();

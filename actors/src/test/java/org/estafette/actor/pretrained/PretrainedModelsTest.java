@@ -72,7 +72,7 @@ public class PretrainedModelsTest {
   }
 
   @Test
-  void storiesShouldGoOnWithTheLikeliestTokensOfTheReference() throws IOException {
+  void storiesShouldMatchTheReferenceWithGreedyDecoding() throws IOException {
     ModelFolder folder = ModelFolder.open(folder("stories260K"));
     int[] expected =
         Arrays.stream(

@@ -24,8 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Folders that we write, read by a program that shares nothing with us but the format: numpy finds
- * the same logits in them.
+ * Checks exported folders with an independent numpy implementation, which must compute the same logits.
  */
 class SavedFolderTest {
   private static final String LLAMA =
@@ -54,7 +53,7 @@ class SavedFolderTest {
         "qwen3    | BF16 | LLAMA 'head_dim': 8, 'rope_parameters': {'rope_type': 'default',"
             + " 'rope_theta': 90.0}",
       })
-  void shouldHaveTheLogitsThatNumpyFinds(String type, String dtype, String rest)
+  void shouldMatchTheLogitsOfNumpy(String type, String dtype, String rest)
       throws IOException, InterruptedException {
     String config =
         ("{'model_type': '" + type + "', " + rest.replace("LLAMA ", LLAMA) + "}")

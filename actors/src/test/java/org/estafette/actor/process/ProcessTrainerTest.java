@@ -72,7 +72,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
-  void shouldTrainInTheProcessAndTakeItsParametersBack() {
+  void shouldTrainInTheProcessAndReadItsParameters() {
     try (Processes processes = processes(Python.example("protocol.py"));
         LocalTrainer trainer = processes.newTrainer(0, plan(LINE, 60))) {
       Float32Vector delta = Float32Vector.allocate(LINE.length());
@@ -113,7 +113,7 @@ final class ProcessTrainerTest {
             if (!leaving.arrived() || rebased[0]) {
               return false;
             }
-            // As the answer to the first push comes, after one step.
+            // The answer to the first push arrives after one step.
             try (var coming = trainer.bring(base)) {
               coming.await();
             }
@@ -146,7 +146,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
-  void shouldMeasureOtherParametersWithoutTouchingTheRound() {
+  void shouldEvaluateOtherParametersWithoutAffectingTheRound() {
     try (Processes processes = processes(Python.example("protocol.py"));
         LocalTrainer trainer = processes.newTrainer(0, plan(LINE, 60))) {
       trainer.load(line(2, 0));
@@ -187,7 +187,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
-  void shouldRefuseWhatIsNotTheProtocol() throws IOException {
+  void shouldRefuseProtocolViolations() throws IOException {
     List<String> babbling = script("print('hello', file=lines, flush=True); time.sleep(60)\n");
     try (Processes processes = processes(babbling)) {
       assertThatThrownBy(() -> processes.newTrainer(0, plan(Layout.of("w", 4), 60)))
@@ -220,7 +220,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
-  void shouldGiveUpAProcessThatHangs() throws IOException {
+  void shouldKillAProcessThatHangs() throws IOException {
     List<String> hanging =
         script(
             """

@@ -30,7 +30,7 @@ final class PreviousRunTest {
   }
 
   @Test
-  void shouldBeTheNewestThatHadEndedAndHadTheSameData() throws IOException {
+  void shouldPickTheNewestFinishedRunOnTheSameData() throws IOException {
     run("old", "a.txt", 10, 20);
     run("newer", "a.txt", 30, 40);
     run("of-other-data", "b.txt", 50, 60);

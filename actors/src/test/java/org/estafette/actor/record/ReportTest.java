@@ -24,7 +24,7 @@ class ReportTest {
   @TempDir Path folder;
 
   @Test
-  void shouldWriteAPageThatNeedsNothingElse() throws IOException {
+  void shouldWriteASelfContainedPage() throws IOException {
     RunFolder run = RunFolder.createAt(folder.resolve("run"));
     run.writeConfig(RUN.config());
     run.writeSummary(RUN.summary());
@@ -117,7 +117,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldHandTheScriptAllPushesAndPoints() throws IOException {
+  void shouldEmbedAllPushesAndPoints() throws IOException {
     JsonNode data = data(Report.html(List.of(RUN)));
     assertThat(data.at("/pushes").size()).isEqualTo((int) RUN.pushes().count());
     assertThat(data.at("/workers").toString())
@@ -163,7 +163,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldDropWhatAResumedRunDidAgain() throws IOException {
+  void shouldDropPointsThatAResumedRunRepeated() throws IOException {
     List<Metric> metrics = new ArrayList<>();
     for (long tokens : new long[] {10, 20, 30, 40, 25, 35}) {
       metrics.add(
@@ -252,7 +252,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldShowWhatWasDoneToTheRun() {
+  void shouldShowRunEvents() {
     List<Metric> metrics =
         List.of(
             new Metric.RunEvent(1, Metric.RunKind.PAUSED, "paused by <ada>"),
@@ -268,7 +268,7 @@ class ReportTest {
   }
 
   @Test
-  void shouldRefuseToCompareNothing() {
+  void shouldRefuseAnEmptyListOfRuns() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Report.html(List.of()))
         .withMessage("runs=0 (expected at least one)");
@@ -297,7 +297,7 @@ class ReportTest {
     "-200000, -200 k",
     "NaN, –",
   })
-  void shouldWriteCountsForPeople(double value, String text) {
+  void shouldFormatCounts(double value, String text) {
     assertThat(NumberFormats.count(value)).isEqualTo(text);
   }
 
@@ -311,7 +311,7 @@ class ReportTest {
     "200000, 2 d 7 h",
     "NaN, –",
   })
-  void shouldWriteDurationsForPeople(double value, String text) {
+  void shouldFormatDurations(double value, String text) {
     assertThat(NumberFormats.duration(value)).isEqualTo(text);
   }
 

@@ -21,7 +21,7 @@ class RunFolderTest {
   @TempDir Path folder;
 
   @Test
-  void shouldNameTheFolderAfterRunAndTimeAndNeverTakeOneTwice() throws IOException {
+  void shouldGiveEachRunAUniqueTimestampedFolder() throws IOException {
     Path runs = folder.resolve("runs");
     RunFolder first = RunFolder.create(runs, "my run/#1", BEGAN);
     RunFolder second = RunFolder.create(runs, "my run/#1", BEGAN);
@@ -68,7 +68,7 @@ class RunFolderTest {
   }
 
   @Test
-  void shouldWriteTheSummaryWithAllItsNames() throws IOException {
+  void shouldWriteAllFieldsOfTheSummary() throws IOException {
     RunFolder run = RunFolder.createAt(folder.resolve("run"));
     run.writeSummary(summary());
     JsonNode json = new ObjectMapper().readTree(run.summary().toFile());

@@ -32,7 +32,7 @@ class ConfigAdviceTest {
   }
 
   @Test
-  void shouldAdviseToWeighSharesOfDifferentSizes() {
+  void shouldAdviseWeightingByTokensForUnequalShards() {
     assertThat(advice("data.partition", "dirichlet"))
         .singleElement()
         .asString()

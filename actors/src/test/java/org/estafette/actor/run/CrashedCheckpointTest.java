@@ -28,7 +28,7 @@ final class CrashedCheckpointTest {
 
   @TempDir Path dir;
 
-  /** Not an exception: nothing may catch it and tidy up. */
+  /** Not an exception: nothing may catch it and clean up. */
   private static final class Crash extends Error {
     private static final long serialVersionUID = 1;
   }
@@ -57,7 +57,7 @@ final class CrashedCheckpointTest {
   }
 
   @Test
-  void shouldEndAlikeWhereverTheSecondCheckpointWasCutShort() throws Exception {
+  void shouldReachTheSameResultWhereverTheSecondCheckpointCrashes() throws Exception {
     try (RunFactory factory =
         TinyRuns.factory(
             TinyRuns.text(dir),

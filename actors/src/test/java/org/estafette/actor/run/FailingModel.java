@@ -7,7 +7,7 @@ import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
 
-/** A tiny GPT that cannot be made on threads whose name begins with the option {@code name}. */
+/** A tiny GPT that cannot be created on threads whose name begins with the option {@code name}. */
 public final class FailingModel implements ModelProvider {
   @Override
   public Model create(Device device, Dataset dataset, int batch, Map<String, String> options) {

@@ -39,7 +39,7 @@ public abstract class FaultyRuns {
     }
   }
 
-  /** Runs it to its end with two workers. */
+  /** Runs to completion with two workers. */
   protected abstract Ended run(RunFactory factory) throws Exception;
 
   private Ended run(String faults, String... settings) throws Exception {
@@ -48,7 +48,7 @@ public abstract class FaultyRuns {
       "faults.enabled", "true",
       "faults.plan", '"' + plan.toString() + '"',
       "workers.timeout", "100ms",
-      // Virtual steps as short as real ones are.
+      // Makes virtual steps as short as real ones.
       "workers.step-seconds", "0.002",
       "strategy", "async"
     };
@@ -71,7 +71,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldCountEachRoundOnceWhereMessagesAreLostDoubledHeldBackAndDamaged() throws Exception {
+  void shouldCountEachRoundOnceWhenMessagesAreLostDuplicatedDelayedAndDamaged() throws Exception {
     Ended ended =
         run(
             """
@@ -99,7 +99,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldCountEachRoundOnceWhereWorkersContinueWhileTheirPushesTravel() throws Exception {
+  void shouldCountEachRoundOnceWithOverlappedExchanges() throws Exception {
     Ended ended =
         run(
             """
@@ -131,7 +131,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldContinueWithAnotherWorkerWhereOneIsKilledAtAVersion() throws Exception {
+  void shouldReplaceAWorkerThatIsKilledAtAVersion() throws Exception {
     Ended ended = run("list = [{ kind = kill, who = worker-1, at-version = 5, downtime = 20ms }]");
     assertThat(ended.faults("began"))
         .singleElement()
@@ -163,7 +163,7 @@ public abstract class FaultyRuns {
   }
 
   @Test
-  void shouldContinueWhereOneWorkerIsFrozenAndOneIsSlowAndAPartitionHeals() throws Exception {
+  void shouldSurviveAFrozenWorkerASlowWorkerAndAPartition() throws Exception {
     Ended ended =
         run(
             """

@@ -23,7 +23,7 @@ final class MemoryNeedTest {
   }
 
   @Test
-  void aModelThatNoMachineHoldsShouldBeRefusedBeforeAnythingIsAllocated(@TempDir Path dir)
+  void anOversizedModelShouldBeRefusedBeforeAllocating(@TempDir Path dir)
       throws Exception {
     try (RunFactory factory =
         TinyRuns.factory(

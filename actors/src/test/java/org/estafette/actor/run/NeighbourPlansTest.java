@@ -98,7 +98,7 @@ final class NeighbourPlansTest {
   }
 
   @Test
-  void shouldWeighARepairedGraphAnewWhereTheEdgeWeightHasBecomeTooLarge() {
+  void shouldReweightARepairedGraphIfTheEdgeWeightIsTooLarge() {
     RunConfig config =
         ConfigReader.read(
             null,
@@ -128,7 +128,7 @@ final class NeighbourPlansTest {
   }
 
   @Test
-  void shouldSayWhatTheGraphDoesToAveraging() throws Exception {
+  void shouldDescribeTheGraphsMixingProperties() throws Exception {
     assertThat(open("workers.count", "4", "strategy", "relay", "topology.kind", "chain"))
         .contains("relay model, chain")
         .anyMatch(line -> line.contains("up to 2 rounds old"));
@@ -144,7 +144,7 @@ final class NeighbourPlansTest {
   }
 
   @Test
-  void shouldWarnOfWhatWorksOnlyWithCare() throws Exception {
+  void shouldWarnOfRiskyCombinations() throws Exception {
     assertThat(
             open(
                 "workers.count",
@@ -184,7 +184,7 @@ final class NeighbourPlansTest {
   }
 
   @Test
-  void shouldSayNothingOfKeysThatAreAtTheirDefaultOrDoSomething() throws Exception {
+  void shouldNotWarnOfDefaultOrEffectiveKeys() throws Exception {
     assertThat(
             open(
                 "strategy", "gossip",

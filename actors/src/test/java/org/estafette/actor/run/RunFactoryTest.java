@@ -235,7 +235,7 @@ final class RunFactoryTest {
     "fedbuff, 0.5, 0.5",
     "buffered-nesterov, 0.7, 7"
   })
-  void shouldKnowTheGainOfFourWorkers(String rule, String rate, double gain) throws Exception {
+  void shouldComputeTheGainOfFourWorkers(String rule, String rate, double gain) throws Exception {
     try (RunFactory factory =
         with(
             "workers.count",

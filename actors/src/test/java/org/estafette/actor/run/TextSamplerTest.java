@@ -23,7 +23,7 @@ final class TextSamplerTest {
     return delta;
   }
 
-  /** Trains two rounds, and has the model write between them or not. */
+  /** Trains two rounds, optionally sampling text in between. */
   private static Float32Vector trained(RunFactory factory, boolean sampled) {
     try (DeviceTrainer trainer = factory.newTrainer()) {
       trainer.load(factory.initialParameters());
@@ -40,7 +40,7 @@ final class TextSamplerTest {
   }
 
   @Test
-  void shouldChangeNoBitOfTheTraining() throws Exception {
+  void shouldNotAffectTraining() throws Exception {
     try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir))) {
       Float32Vector with = trained(factory, true);
       Float32Vector without = trained(factory, false);
@@ -49,7 +49,7 @@ final class TextSamplerTest {
   }
 
   @Test
-  void shouldWriteNothingWithAModelThatKnowsNoText() throws Exception {
+  void shouldSampleNothingFromANonLanguageModel() throws Exception {
     try (RunFactory factory =
             RunFactory.open(
                 org.estafette.actor.config.ConfigReader.read(

@@ -54,7 +54,7 @@ final class KeyFolderTest {
   }
 
   @Test
-  void shouldMakeAFolderThatOpens() throws Exception {
+  void shouldCreateAUsableFolder() throws Exception {
     KeyFolder folder = KeyFolder.open(keys);
     assertThat(folder.warnings()).isEmpty();
     assertThat(folder.certificate().names())
@@ -70,7 +70,7 @@ final class KeyFolderTest {
   }
 
   @Test
-  void shouldLetNobodyElseReadAnything() throws Exception {
+  void shouldMakeFilesReadableOnlyByTheOwner() throws Exception {
     assertThat(permissions(keys)).isEqualTo("rwx------");
     assertThat(permissions(keys.resolve("ca"))).isEqualTo("rwx------");
     for (String file :

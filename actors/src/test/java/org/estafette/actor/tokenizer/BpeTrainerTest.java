@@ -15,7 +15,7 @@ import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.junit.jupiter.api.Test;
 
 class BpeTrainerTest {
-  /** The example of the paper, with a word's end at its beginning. */
+  /** The paper's example, with the word boundary marked at the start instead of the end. */
   @Test
   void shouldMergeTheMostFrequentPairFirst() throws IOException {
     WordCounts words = new WordCounts();
@@ -28,7 +28,7 @@ class BpeTrainerTest {
   }
 
   @Test
-  void shouldMakeATokenizerThatKeepsEveryText() {
+  void shouldTrainALosslessTokenizer() {
     WordCounts words = new WordCounts();
     words.add("Once upon a time, there was a time. ".repeat(20));
     Tokenizer tokenizer = Tokenizers.of(BpeTrainer.train(words, 300));

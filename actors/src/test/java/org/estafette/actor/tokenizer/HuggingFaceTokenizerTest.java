@@ -73,7 +73,7 @@ class HuggingFaceTokenizerTest {
   }
 
   @Test
-  void shouldKnowWhereDocumentsBeginAndEnd() throws IOException {
+  void shouldFindTheBosAndEosTokens() throws IOException {
     Tokenizer llama = open("stories260K");
     assertThat(llama.beginning()).containsExactly(1);
     // It has add_eos_token=false: documents were separated by their beginnings alone.
@@ -100,7 +100,7 @@ class HuggingFaceTokenizerTest {
   }
 
   @Test
-  void shouldContinueATextWithoutMarkingABeginning() throws IOException {
+  void shouldEncodeAContinuationWithoutAStartMarker() throws IOException {
     Tokenizer tokenizer = open("mistral");
     String text = "grabbed\ngrabbed";
     assertThat(

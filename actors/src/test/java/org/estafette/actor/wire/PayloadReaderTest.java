@@ -88,7 +88,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void anEncodedAnswerShouldReportWhatItIsTheDifferenceTo() throws Exception {
+  void anEncodedAnswerShouldNameItsBaseVersion() throws Exception {
     Float32Vector difference = Float32Vector.allocate(LENGTH);
     difference.fill(0.5);
     EncodedVector.Payload payload = encoder("8-bit").encodeAnswer(difference, 0, 43, 42);
@@ -133,7 +133,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void whatNoCodecWritesShouldBeRefusedWithTheReason() {
+  void anInvalidPayloadShouldBeRefusedWithTheReason() {
     PseudoGradient sent = encoded("8-bit");
     PseudoGradient arrived = push(arrived(sent));
     Encoding codec = new Encoding("8-bit", 1);
@@ -157,7 +157,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void whatWorkersSendToEachOtherShouldNotBeEncoded() {
+  void peerUpdatesShouldNotBeEncoded() {
     PseudoGradient sent = encoded("8-bit");
     NeighbourModel model = new NeighbourModel(HEADER, ExchangeTag.MODEL, arrived(sent));
     assertThatThrownBy(() -> reader.decode(model, null, bytes(sent)))
@@ -166,7 +166,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void behindTheFrontOfAShareThereShouldBeZeros() throws Exception {
+  void aPartialShareShouldBePaddedWithZeros() throws Exception {
     Float32Vector arrived = Float32Vector.allocate(LENGTH);
     arrived.fill(5);
     NeighbourShare share =

@@ -27,7 +27,7 @@ import org.estafette.memory.Lease;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Heads of updates are what nodes of the first release write and read. */
+/** Update heads are compatible with nodes of the first release. */
 final class ReleasedHeadsTest {
   private static final Lease PAYLOAD = Lease.unpooled(Float32Vector.allocate(4));
 
@@ -35,7 +35,7 @@ final class ReleasedHeadsTest {
     return Files.readAllLines(Path.of("src/test/resources/released/d8cf15c/update-heads.hex"));
   }
 
-  /** What the release had written as the line of that name. */
+  /** The head that the release wrote, by its name in the fixture. */
   private static Update named(String name) {
     Header push = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
     Header model = new Header(Long.MAX_VALUE, PeerId.SERVER, 0, Long.MIN_VALUE, 5, 42, 9);

@@ -71,7 +71,7 @@ final class UpdateCodecTest {
 
   /** The last field, which older releases ignore. */
   @Test
-  void aWorkerThatPullsShouldBeToldWhichOfItsPushesTheParametersHave() throws Exception {
+  void aWelcomeShouldNameTheWorkersLastAppliedPush() throws Exception {
     Header header = new Header(1, PeerId.SERVER, 0, 2, 3, 4, 5);
     Update update = new GlobalModel(header, PAYLOAD, 11, new Outcome.Welcome(3, 70), null);
     byte[] head = UpdateCodec.write(update);
@@ -102,7 +102,7 @@ final class UpdateCodecTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void shouldReadOrRefuseWhateverIsDamaged(Update update) {
+  void shouldReadOrRefuseDamagedHeads(Update update) {
     long first = Long.getLong("estafette.seed", 20261120L);
     byte[] head = UpdateCodec.write(update);
     int refused = 0;

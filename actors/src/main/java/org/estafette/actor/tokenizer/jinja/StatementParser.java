@@ -82,7 +82,7 @@ final class StatementParser {
       case "macro" -> macro();
       case "break" -> jump(Flow.BREAK);
       case "continue" -> jump(Flow.CONTINUE);
-      // Marks what a model is trained to say.
+      // Marks the assistant's text for training; it does not affect rendering.
       case "generation" -> {
         end();
         Statement body = block(Set.of("endgeneration"));

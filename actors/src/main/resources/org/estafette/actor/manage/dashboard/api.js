@@ -1,6 +1,6 @@
 // The server's endpoints, relative to the page.
 
-/** An answer that is an error; the server explains it as a problem document. */
+/** An error response, which the server describes in a problem document. */
 export class Problem extends Error {
   constructor(status, title, detail) {
     super(detail || title || 'HTTP status ' + status);
@@ -31,7 +31,7 @@ export const settings = () => json('settings');
 export const previous = () => json('previous?points=400');
 export const config = async () => (await ask('config')).text();
 
-/** Not ready is an answer too, with status 503 and the same body. */
+/** A node that is not ready answers with status 503 and the same body. */
 export async function health() {
   const response = await fetch('health', { cache: 'no-store', headers: { Accept: 'application/json' }, signal: AbortSignal.timeout(15000) });
   const body = await response.json();
@@ -45,7 +45,7 @@ export async function command(name) {
     method: 'POST',
     headers: { 'Content-Type': 'application/json', Accept: 'application/json' },
     body: '{}',
-    signal: AbortSignal.timeout(120000), // A checkpoint of a large model takes its time.
+    signal: AbortSignal.timeout(120000), // A checkpoint of a large model can take a while.
   });
   const body = await response.json();
   return body.detail || 'done';

@@ -8,7 +8,7 @@ const { uPlot } = window;
 export const css = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 const font = () => '12px ' + getComputedStyle(document.body).fontFamily;
 
-// Steps of a time axis as on a clock.
+// Clock-like steps of the time axis.
 const CLOCK_STEPS = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 21600, 43200, 86400, 172800, 432000, 864000, 8640000];
 
 export const axis = (extra) => ({
@@ -20,7 +20,7 @@ export const timeAxis = () => axis({ values: (u, vs) => vs.map(clock), incrs: CL
 const tokenAxis = () => axis({ values: (u, vs) => vs.map(tick), space: 64, size: 32 });
 const valueAxis = (format) => axis({ values: (u, vs) => vs.map((v) => (v == null ? '' : format(v))), size: 56 });
 
-// Ticks of a logarithmic axis that spans less than a few decades: even in the logarithm, and short.
+// Ticks of a logarithmic axis that spans less than a few decades: evenly spaced, with short labels.
 const logTicks = (u, i, lo, hi) => [...new Set(Array.from({ length: 8 }, (_, k) => +(lo * (hi / lo) ** (k / 7)).toPrecision(2)))].filter((v) => v >= lo && v <= hi);
 
 // Between two measurements the legend shows the one before.
@@ -163,7 +163,7 @@ const curve = (store, view, name, label, format, ticks = tick) => new Chart(
   WAITING,
 );
 
-/** Everything else that is measured along the way. */
+/** The charts of all other metrics. */
 export const curves = (store, view) => [
   curve(store, view, 'learningRate', 'learning rate', small, small),
   curve(store, view, 'gradientNorm', 'norm', number),
@@ -188,7 +188,7 @@ export function bins(pushes) {
   return result;
 }
 
-/** How stale pushes were. */
+/** The staleness histogram. */
 export function stalenessChart(store) {
   let shown = [];
   const label = (i) => (shown[i] == null ? '' : shown[i].from === shown[i].to ? String(shown[i].from) : shown[i].from + '–' + shown[i].to);

@@ -1,4 +1,4 @@
-// Numbers for people, the same as in reports and in the terminal.
+// Formats numbers in the same way as in reports and in the terminal.
 
 const finite = (v) => typeof v === 'number' && Number.isFinite(v);
 

@@ -13,7 +13,7 @@ import { Store } from './store.js';
 import { showEvents, showHealth, showPushes, showRestarts, showWorkers } from './tables.js';
 import { timelineChart } from './timeline.js';
 
-// Twice a second is as often as one can read.
+// More than two updates per second would be unreadable.
 const DRAW_MS = 500;
 
 const store = new Store();
@@ -24,7 +24,7 @@ const staleness = stalenessChart(store);
 const timeline = timelineChart(store, view);
 const graph = new Graph();
 
-// The same object or number again needs no second drawing.
+// Skips redrawing if the object or number has not changed.
 const seen = new Map();
 const fresh = (name, ...values) => {
   const before = seen.get(name);

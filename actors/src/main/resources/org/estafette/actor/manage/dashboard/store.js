@@ -112,7 +112,7 @@ export class Store {
     }
   }
 
-  /** A live event; one that the history had already is skipped. */
+  /** Adds a live event, unless the history already contains it. */
   hear(id, metric) {
     if (id != null) {
       if (id <= this.lastId) return;

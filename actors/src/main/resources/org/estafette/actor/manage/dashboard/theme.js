@@ -8,7 +8,7 @@
     try {
       return localStorage.getItem('estafette-theme') || 'auto';
     } catch {
-      return 'auto'; // Storage may be forbidden.
+      return 'auto'; // Storage may be disabled.
     }
   };
   let choice = read();
@@ -26,7 +26,7 @@
         try {
           localStorage.setItem('estafette-theme', choice);
         } catch {
-          // Then it lasts as long as the page.
+          // The choice then lasts until the page is closed.
         }
         apply();
       });

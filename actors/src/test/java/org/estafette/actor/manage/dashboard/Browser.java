@@ -75,7 +75,7 @@ public final class Browser implements AutoCloseable {
     return new Browser(new ChromeDriver(service, options));
   }
 
-  /** Opens a page at that size, light or dark as the system of a visitor may have it. */
+  /** Opens a page at that size, with a light or dark system theme. */
   public void open(String url, int width, int height, boolean dark) {
     size(width, height);
     driver.executeCdpCommand(
@@ -164,7 +164,7 @@ public final class Browser implements AutoCloseable {
     for (LogEntry entry : driver.manage().logs().get(LogType.PERFORMANCE)) {
       JsonNode message = json.readTree(entry.getMessage()).path("message");
       String url = message.at("/params/request/url").asText();
-      // The browser's own first page (chrome:, chrome-untrusted:) is none of ours.
+      // The browser's own first page (chrome:, chrome-untrusted:) is ignored.
       if (message.path("method").asText().equals("Network.requestWillBeSent")
           && !message.at("/params/documentURL").asText().startsWith("chrome")) {
         urls.add(url);

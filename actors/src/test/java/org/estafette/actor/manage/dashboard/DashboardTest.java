@@ -150,7 +150,7 @@ class DashboardTest {
   }
 
   @Test
-  void shouldDrawTheLastRunAsFarAsThisOneHasCome() {
+  void shouldDrawThePreviousRunUpToTheCurrentProgress() {
     open();
     browser.await("!document.getElementById('loss-before').hidden");
     assertThat(browser.text("#loss-text")).contains("shakespeare-of-yesterday", "ended at 1.9");
@@ -272,7 +272,7 @@ class DashboardTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void shouldBeReadableInLightAndInTheDark(boolean dark) {
+  void shouldBeReadableInBothThemes(boolean dark) {
     run.warn("something to look at");
     run.withWrites();
     open(1280, dark);
@@ -284,7 +284,7 @@ class DashboardTest {
   }
 
   @Test
-  void shouldKeepTheColoursThatWereChosen() {
+  void shouldRememberTheChosenTheme() {
     open(1280, false);
     browser.click("input[name=theme][value=dark]");
     String dark = "document.documentElement.dataset.theme === 'dark'";

@@ -65,7 +65,7 @@ final class ScriptedServer implements AutoCloseable {
     return "http://127.0.0.1:" + port() + "/estafette/";
   }
 
-  /** Commands that came, in order. */
+  /** The commands received, in order. */
   List<String> commands() {
     return commands;
   }
@@ -211,9 +211,9 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /**
-   * Ends as a node does: readers of events get the run's last status, and then nobody answers.
+   * Shuts down like a node: event stream clients get the final status, then the server stops.
    *
-   * @param last what still happens to the run, without an event
+   * @param last a last change to the run, which emits no event
    */
   void end(Runnable last) throws InterruptedException {
     synchronized (run) {

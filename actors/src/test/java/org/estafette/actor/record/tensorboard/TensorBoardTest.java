@@ -58,7 +58,7 @@ class TensorBoardTest {
   }
 
   @Test
-  void shouldMakeChecksumsOfPublishedVectors() {
+  void shouldMatchPublishedChecksums() {
     // RFC 3720, B.4, through the masking of TensorFlow's record format.
     assertThat(unmask(TfRecord.masked(new byte[32], 32))).isEqualTo(0x8a9136aa);
     assertThat(unmask(TfRecord.masked(HexFormat.of().parseHex("ff".repeat(32)), 32)))
@@ -68,7 +68,7 @@ class TensorBoardTest {
   }
 
   @Test
-  void shouldBeginAsEveryEventFileBegins() {
+  void shouldStartWithTheVersionEvent() {
     ByteBuffer frame = TfRecord.frame(EventMessage.version(1.7e9));
     byte[] begin = new byte[13];
     frame.get(begin);
@@ -167,12 +167,12 @@ class TensorBoardTest {
   }
 
   @Test
-  void shouldGiveUpOnceAndLetTheRunContinue() throws IOException {
+  void shouldReportAWriteFailureOnceAndContinue() throws IOException {
     RunFolder folder = RunFolder.createAt(temporary.resolve("run"));
     List<String> told = new ArrayList<>();
     List<Metric> others = new ArrayList<>();
     TensorBoard board = TensorBoard.open(true, folder, () -> 1e9, told::add);
-    board.close(); // As good as a disk that is full.
+    board.close(); // Writes now fail, as on a full disk.
     var sink = board.after(others::add);
     sink.accept(point(5, 300, null, null));
     sink.accept(point(6, 400, null, null));
