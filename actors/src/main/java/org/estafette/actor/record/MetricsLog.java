@@ -103,7 +103,9 @@ public final class MetricsLog implements AutoCloseable {
    * @throws IOException if it cannot be read, or a line other than the last is damaged
    */
   public static void read(Path file, Consumer<Metric> into) throws IOException {
-    try (BufferedReader reader = Files.newBufferedReader(file)) {
+    // Files.newBufferedReader would throw if the last line ends in the middle of a character.
+    try (BufferedReader reader =
+        new BufferedReader(new InputStreamReader(Files.newInputStream(file), UTF_8))) {
       String line = reader.readLine();
       for (long number = 1; line != null; number++) {
         String next = reader.readLine();

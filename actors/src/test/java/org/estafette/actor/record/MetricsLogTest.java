@@ -88,6 +88,15 @@ class MetricsLogTest {
   }
 
   @Test
+  void shouldSkipALastLineThatIsTornWithinACharacter() throws IOException {
+    append(progress(1, 2.5), new Metric.RunEvent(2, Metric.RunKind.NOTE, "語"));
+    String text = Files.readString(file);
+    int character = text.indexOf('語'); // All before it are ASCII, one byte each.
+    Files.write(file, Arrays.copyOf(Files.readAllBytes(file), character + 1));
+    assertThat(MetricsLog.read(file)).containsExactly(progress(1, 2.5));
+  }
+
+  @Test
   void shouldCutATornLastLineOffBeforeAppending() throws IOException {
     append(progress(1, 2.5));
     Files.writeString(
