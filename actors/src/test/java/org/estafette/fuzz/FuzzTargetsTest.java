@@ -8,7 +8,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Runs each fuzz target on its seeds and a few hundred mutations. {@code dev/fuzz TARGET} searches longer, guided by coverage; what it finds becomes a seed.
+ * Runs each fuzz target on its seeds and a few hundred mutations. {@code dev/fuzz TARGET} searches
+ * longer, guided by coverage; what it finds becomes a seed.
  */
 class FuzzTargetsTest {
   private static final int INPUTS = 500;

@@ -220,7 +220,8 @@ public final class CheckpointStore {
     // Older checkpoints are deleted only after the new one was verified.
     Verification verification = verify(target);
     if (!verification.ok()) {
-      throw new CheckpointException("the checkpoint was written but failed verification:\n" + verification);
+      throw new CheckpointException(
+          "the checkpoint was written but failed verification:\n" + verification);
     }
     verified.add(target);
     deleteOld(target);
@@ -293,7 +294,9 @@ public final class CheckpointStore {
     }
   }
 
-  /** Renames and keeps a checkpoint whose version a newer server has reached with different updates. */
+  /**
+   * Renames and keeps a checkpoint whose version a newer server has reached with different updates.
+   */
   public synchronized void setAside(StoredCheckpoint superseded) throws IOException {
     verified.remove(superseded.path());
     setAside(superseded.path(), "superseded-");

@@ -36,13 +36,14 @@ public final class SafetensorsFile implements AutoCloseable {
   private final Path path;
   private final Arena arena;
   private final MemorySegment bytes;
-  private final SafetensorsHeader header;
+  private final Map<String, StoredTensor> tensors;
 
-  private SafetensorsFile(Path path, Arena arena, MemorySegment bytes, SafetensorsHeader header) {
+  private SafetensorsFile(
+      Path path, Arena arena, MemorySegment bytes, Map<String, StoredTensor> tensors) {
     this.path = path;
     this.arena = arena;
     this.bytes = bytes;
-    this.header = header;
+    this.tensors = tensors;
   }
 
   /**
@@ -57,7 +58,10 @@ public final class SafetensorsFile implements AutoCloseable {
       long size = channel.size();
       if (size < SafetensorsHeader.LENGTH_BYTES + 2) {
         throw new CheckpointException(
-            path + ", offset " + size + ": unexpected end of file (expected a header of at least 10 bytes)");
+            path
+                + ", offset "
+                + size
+                + ": unexpected end of file (expected a header of at least 10 bytes)");
       }
       MemorySegment bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, size, arena);
       int length = SafetensorsHeader.checkLength(path.toString(), bytes.get(LONG, 0), size);
@@ -73,17 +77,12 @@ public final class SafetensorsFile implements AutoCloseable {
 
   /** The tensors, ordered by offset. */
   public List<StoredTensor> tensors() {
-    return List.copyOf(header.tensors().values());
-  }
-
-  /** The entries of {@code __metadata__}. */
-  public Map<String, String> metadata() {
-    return header.metadata();
+    return List.copyOf(tensors.values());
   }
 
   /** The tensor with that name; null if there is none. */
   public @Nullable StoredTensor find(String name) {
-    return header.tensors().get(name);
+    return tensors.get(name);
   }
 
   /**
@@ -95,7 +94,7 @@ public final class SafetensorsFile implements AutoCloseable {
     StoredTensor tensor = find(name);
     if (tensor == null) {
       throw new CheckpointException(
-          path + ": no tensor " + name + " (expected one of " + header.tensors().keySet() + ")");
+          path + ": no tensor " + name + " (expected one of " + tensors.keySet() + ")");
     }
     return tensor;
   }

@@ -14,7 +14,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,13 +23,8 @@ import java.util.Map;
  * The header of a safetensors file: its length (8 bytes, little endian), then JSON with each
  * tensor's type, shape and position. The data follows directly; the tensors cover it without gaps
  * or overlaps.
- *
- * @param tensors by name, ordered by offset
- * @param metadata the entries of {@code __metadata__}
- * @param dataStart offset of the data in the file
  */
-record SafetensorsHeader(
-    Map<String, StoredTensor> tensors, Map<String, String> metadata, long dataStart) {
+final class SafetensorsHeader {
   static final int LENGTH_BYTES = 8;
 
   /** Longer headers are rejected before memory is allocated for them. */
@@ -44,16 +38,13 @@ record SafetensorsHeader(
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .build();
 
-  SafetensorsHeader {
-    tensors = Collections.unmodifiableMap(new LinkedHashMap<>(tensors));
-    metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
-  }
+  private SafetensorsHeader() {}
 
   /**
    * Places the tensors one after another and encodes the header.
    *
-   * @return the first {@code dataStart} bytes of the file. Their number is a multiple of 8, so that
-   *     8-byte elements, which must come first, are aligned in memory
+   * @return the bytes that precede the data. Their number is a multiple of 8, so that 8-byte
+   *     elements, which must come first, are aligned in memory
    */
   static byte[] encode(List<StoredTensor> tensorsFromZero, Map<String, String> metadata) {
     ObjectNode root = JSON.createObjectNode();
@@ -97,19 +88,22 @@ record SafetensorsHeader(
     return (int) headerBytes;
   }
 
-  /** Parses and validates the JSON part of the header; the file has {@code fileBytes} bytes. */
-  static SafetensorsHeader parse(String file, byte[] json, long fileBytes)
+  /**
+   * Parses and validates the JSON part of the header; the file has {@code fileBytes} bytes.
+   *
+   * @return the tensors by name, ordered by offset
+   */
+  static Map<String, StoredTensor> parse(String file, byte[] json, long fileBytes)
       throws CheckpointException {
     if (json[0] != '{') {
       throw new CheckpointException(
           file + ", offset 8: the header begins with byte " + json[0] + " (expected '{')");
     }
-    Map<String, String> metadata = new LinkedHashMap<>();
     List<StoredTensor> tensors = new ArrayList<>();
     long start = (long) LENGTH_BYTES + json.length;
     for (Map.Entry<String, JsonNode> entry : object(file, json).properties()) {
       if (entry.getKey().equals(METADATA)) {
-        metadata.putAll(metadata(file, entry.getValue()));
+        checkMetadata(file, entry.getValue());
       } else {
         tensors.add(tensor(file, entry.getKey(), entry.getValue(), start, fileBytes));
       }
@@ -142,7 +136,7 @@ record SafetensorsHeader(
               + end
               + ")");
     }
-    return new SafetensorsHeader(byName, metadata, start);
+    return byName;
   }
 
   private static ObjectNode object(String file, byte[] json) throws CheckpointException {
@@ -167,9 +161,7 @@ record SafetensorsHeader(
     }
   }
 
-  private static Map<String, String> metadata(String file, JsonNode node)
-      throws CheckpointException {
-    Map<String, String> metadata = new LinkedHashMap<>();
+  private static void checkMetadata(String file, JsonNode node) throws CheckpointException {
     if (!node.isObject()) {
       throw new CheckpointException(where(file, METADATA) + ": " + kind(node, "an object"));
     }
@@ -178,9 +170,7 @@ record SafetensorsHeader(
         throw new CheckpointException(
             where(file, METADATA + "." + entry.getKey()) + ": " + kind(entry.getValue(), "text"));
       }
-      metadata.put(entry.getKey(), entry.getValue().textValue());
     }
-    return metadata;
   }
 
   private static StoredTensor tensor(

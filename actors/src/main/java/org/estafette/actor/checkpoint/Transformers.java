@@ -2,26 +2,18 @@ package org.estafette.actor.checkpoint;
 
 import java.util.function.UnaryOperator;
 
-/**
- * Tensor names with which Python's {@code GPT2LMHeadModel.from_pretrained} can load a checkpoint.
- */
+/** Tensor names with which Python's transformers can load a checkpoint. */
 public final class Transformers {
   private Transformers() {}
 
   /**
-   * Maps tensor names. The layout uses GPT-2's own ({@code wte.weight}, {@code
-   * h.0.attn.c_attn.weight} …); transformers expects all except the head's below {@code
-   * transformer.}, and rejects a file that mixes both forms.
-   */
-  public static UnaryOperator<String> gpt2Names() {
-    return name -> name.startsWith("lm_head.") ? name : "transformer." + name;
-  }
-
-  /**
-   * Maps tensor names of any model that transformers knows. Names of the Llama family are
-   * unchanged; all others are treated as GPT-2's.
+   * Maps the tensor names of a layout to those that transformers expects. Names of the Llama family
+   * and of the head are unchanged. All others are GPT-2's ({@code wte.weight}, {@code
+   * h.0.attn.c_attn.weight} …) and get the prefix {@code transformer.}: {@code GPT2LMHeadModel}
+   * rejects a file that mixes both forms.
    */
   public static UnaryOperator<String> names() {
-    return name -> name.startsWith("model.") ? name : gpt2Names().apply(name);
+    return name ->
+        name.startsWith("model.") || name.startsWith("lm_head.") ? name : "transformer." + name;
   }
 }

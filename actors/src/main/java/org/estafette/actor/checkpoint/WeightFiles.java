@@ -38,7 +38,8 @@ public final class WeightFiles implements AutoCloseable {
   /**
    * Opens all files.
    *
-   * @throws CheckpointException if there are no readable weights, or a file lacks a tensor that the index lists
+   * @throws CheckpointException if there are no readable weights, or a file lacks a tensor that the
+   *     index lists
    */
   public static WeightFiles open(Path folder) throws IOException {
     WeightFiles all = new WeightFiles(folder);

@@ -48,14 +48,6 @@ public final class CorpusReader {
    * @param maxBytes maximum amount of text, above 0
    * @param encoding of files that are not Unicode; "auto" to recognise it
    * @param progress receives the progress of reading
-   */
-  public CorpusReader(long maxBytes, String encoding, ReadProgress progress) {
-    this(maxBytes, encoding, progress, Set.of());
-  }
-
-  /**
-   * A reader that skips some folders.
-   *
    * @param excluded absolute paths of the folders to skip
    */
   CorpusReader(long maxBytes, String encoding, ReadProgress progress, Set<Path> excluded) {
@@ -67,7 +59,7 @@ public final class CorpusReader {
    * leaves bytes unconverted, ignores links, reads the hidden files of a zip, and splits documents
    * by name.
    */
-  public static CorpusReader ofFirstRelease(long maxBytes, ReadProgress progress) {
+  static CorpusReader ofFirstRelease(long maxBytes, ReadProgress progress) {
     return new CorpusReader(maxBytes, progress, null, Set.of());
   }
 
@@ -97,7 +89,7 @@ public final class CorpusReader {
    *
    * @throws UnreadableDataException if that fails or there is no text
    */
-  public LoadedCorpus read(Path path) throws UnreadableDataException {
+  LoadedCorpus read(Path path) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
       FolderScanner folder = FolderScanner.of(path, decoder != null, excluded);
       return read(path, folder.candidates(), folder.notices());
@@ -131,7 +123,7 @@ public final class CorpusReader {
     List<String> notices = new ArrayList<>(found);
     notices.addAll(selection.notices(maxBytes));
     List<Document> documents = decoded(selection.documents(), notices);
-    return new LoadedCorpus(new Corpus(documents), path.toString(), notices);
+    return new LoadedCorpus(new Corpus(documents), notices);
   }
 
   private List<Document> decoded(List<Document> documents, List<String> notices) {
@@ -179,7 +171,7 @@ public final class CorpusReader {
               limit));
     }
     progress.on(document.size(), document.size(), 1);
-    return new LoadedCorpus(new Corpus(List.of(document)), file, notices);
+    return new LoadedCorpus(new Corpus(List.of(document)), notices);
   }
 
   static UnreadableDataException notText(Path path, int binaryAt) {

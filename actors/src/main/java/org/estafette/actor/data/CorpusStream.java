@@ -191,7 +191,10 @@ final class CorpusStream implements AutoCloseable {
     if (maxBytes < Long.MAX_VALUE) {
       all.add(
           String.format(
-              Locale.ROOT, "read only %,d of %,d bytes, limited by data.max-bytes", maxBytes, size()));
+              Locale.ROOT,
+              "read only %,d of %,d bytes, limited by data.max-bytes",
+              maxBytes,
+              size()));
     }
     if (recordsWithoutText > 0) {
       all.add(
@@ -231,7 +234,10 @@ final class CorpusStream implements AutoCloseable {
     return single ? DataFile.of(path) : DataFile.within(file.name());
   }
 
-  /** Whether record files make up at least half the data; a file without the text field is then an error. */
+  /**
+   * Whether record files make up at least half the data; a file without the text field is then an
+   * error.
+   */
   private boolean isMostlyRecords() {
     return 2
             * files.stream()

@@ -45,7 +45,9 @@ final class ParquetRecords {
       if (!columns.contains(column)) {
         throw new UnreadableDataException(
             file.toString(),
-            "there is no text column \"" + column + "\" (expected one of "
+            "there is no text column \""
+                + column
+                + "\" (expected one of "
                 + columns
                 + " in data.field)");
       }

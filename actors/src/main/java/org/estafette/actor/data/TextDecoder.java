@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.mozilla.universalchardet.UniversalDetector;
 
 /**
- * Normalizes texts to UTF-8 (NFC) with line feeds, so that the encoding does not affect training, and keys them by content, so that every node makes the same validation split regardless of file names.
+ * Normalizes texts to UTF-8 (NFC) with line feeds, so that the encoding does not affect training,
+ * and keys them by content, so that every node makes the same validation split regardless of file
+ * names.
  */
 final class TextDecoder {
   /** Selects automatic detection of the encoding. */

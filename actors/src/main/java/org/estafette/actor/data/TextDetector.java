@@ -8,7 +8,8 @@ final class TextDetector {
   private TextDetector() {}
 
   /**
-   * Returns −1 for text. For binary content, returns the position of the first zero byte (datasets use it as a separator), or 0 if more than a tenth of the first bytes are control characters.
+   * Returns −1 for text. For binary content, returns the position of the first zero byte (datasets
+   * use it as a separator), or 0 if more than a tenth of the first bytes are control characters.
    */
   static int binaryAt(byte[] content) {
     for (int i = 0; i < content.length; i++) {

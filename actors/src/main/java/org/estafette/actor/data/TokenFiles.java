@@ -73,7 +73,11 @@ final class TokenFiles {
       if (tokens.width() != width) {
         throw new UnreadableDataException(
             tokens.file().toString(),
-            "it has " + tokens.width() + " bytes per token (expected " + width + ", as in the other files)");
+            "it has "
+                + tokens.width()
+                + " bytes per token (expected "
+                + width
+                + ", as in the other files)");
       }
     }
     List<MemorySegment> train = memory(training);
@@ -121,7 +125,11 @@ final class TokenFiles {
       throw new UnreadableDataException(
           file.toString(),
           all.byteSize(),
-          "unexpected end of file (expected " + count + " tokens of " + width + " bytes, according to its header)",
+          "unexpected end of file (expected "
+              + count
+              + " tokens of "
+              + width
+              + " bytes, according to its header)",
           null);
     }
     return new Tokens(file, all.asSlice(HEADER), width);
@@ -157,7 +165,8 @@ final class TokenFiles {
               + largest
               + " (expected below "
               + tokenizer.vocabulary()
-              + ", the size of the vocabulary): set data.tokenizer to the tokenizer that produced the data, such as GPT-2's");
+              + ", the size of the vocabulary): set data.tokenizer to the tokenizer that produced"
+              + " the data, such as GPT-2's");
     }
     double bytes = tokenizer.decode(sample).getBytes(StandardCharsets.UTF_8).length;
     return Math.round(bytes / Math.max(1, sample.length) * tokens.length());

@@ -27,7 +27,8 @@ public final class CrashInjection {
   public static final String RECEIVED = "received";
 
   /**
-   * A push has been applied, but its worker has not been answered and no other node has the new version.
+   * A push has been applied, but its worker has not been answered and no other node has the new
+   * version.
    */
   public static final String APPLIED = "applied";
 

@@ -81,8 +81,7 @@ final class HistoryFile implements AutoCloseable {
     } catch (IOException e) {
       failure = e;
       queue.clear(); // Releases callers that wait for space.
-      LOG.error(
-          "stopped writing the history to {}; training continues: {}", path, e.toString());
+      LOG.error("stopped writing the history to {}; training continues: {}", path, e.toString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

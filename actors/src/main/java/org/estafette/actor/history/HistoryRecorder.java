@@ -18,7 +18,8 @@ import org.estafette.history.VectorDigest;
 import org.estafette.memory.FlatVector;
 
 /**
- * Records the pushes that this process's workers send and, if the server is in this process, the pushes that it receives and their outcomes. Thread-safe.
+ * Records the pushes that this process's workers send and, if the server is in this process, the
+ * pushes that it receives and their outcomes. Thread-safe.
  */
 public final class HistoryRecorder implements AutoCloseable {
   private static final String NOT_SENT = "not sent: ";
@@ -147,9 +148,7 @@ public final class HistoryRecorder implements AutoCloseable {
     append(new HistoryEvent.Serving(at, epoch, version));
   }
 
-  /**
-   * Records that the server has stopped. Its unsaved state and its undecided pushes are lost.
-   */
+  /** Records that the server has stopped. Its unsaved state and its undecided pushes are lost. */
   public synchronized void serverGone(double at) {
     last = at;
     loseUndecided("gone with the server");

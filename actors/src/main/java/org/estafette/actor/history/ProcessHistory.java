@@ -14,23 +14,13 @@ import org.estafette.history.HistoryEvent;
 /**
  * The history of one process.
  *
- * @param file that was read
- * @param process its name
- * @param run number of the run
  * @param oneByOne whether each push increases the version by one
  * @param events in the order in which they were written
  * @param closed whether the process closed the file; if not, it was killed or is still running, and
  *     its last events may be missing
  * @param torn whether an incomplete last line was omitted
  */
-record ProcessHistory(
-    Path file,
-    String process,
-    long run,
-    boolean oneByOne,
-    List<HistoryEvent> events,
-    boolean closed,
-    boolean torn) {
+record ProcessHistory(boolean oneByOne, List<HistoryEvent> events, boolean closed, boolean torn) {
 
   /**
    * Reads a file.
@@ -47,7 +37,7 @@ record ProcessHistory(
       lines.removeLast(); // The process was killed while it wrote this line.
     }
     if (lines.isEmpty()) {
-      return new ProcessHistory(file, "", 0, true, List.of(), false, !complete);
+      return new ProcessHistory(true, List.of(), false, !complete);
     }
     List<HistoryEvent> events = new ArrayList<>();
     String sum = "";
@@ -77,13 +67,7 @@ record ProcessHistory(
       }
     }
     return new ProcessHistory(
-        file,
-        first.path("process").asText(),
-        first.path("run").asLong(),
-        first.path("one_by_one").asBoolean(),
-        List.copyOf(events),
-        closed,
-        !complete);
+        first.path("one_by_one").asBoolean(), List.copyOf(events), closed, !complete);
   }
 
   private static ObjectNode parse(Path file, int number, String line) throws IOException {

@@ -42,8 +42,9 @@ record AccessPolicy(
         throw new ConfigException(
             "estafette.management.host = "
                 + config.host()
-                + " is reachable from other machines (expected a loopback address, or security.keys for TLS and a password); create keys with `estafette keys create --out DIR` and add --set"
-                + " security.keys=DIR, or use --set management.host=127.0.0.1");
+                + " is reachable from other machines (expected a loopback address, or security.keys"
+                + " for TLS and a password); create keys with `estafette keys create --out DIR` and"
+                + " add --set security.keys=DIR, or use --set management.host=127.0.0.1");
       }
       return new AccessPolicy(
           true,
@@ -87,7 +88,9 @@ record AccessPolicy(
       return true;
     } catch (UnknownHostException e) {
       throw new ConfigException(
-          "estafette.management.host = " + host + " cannot be resolved (expected a host name or an IP address)");
+          "estafette.management.host = "
+              + host
+              + " cannot be resolved (expected a host name or an IP address)");
     }
   }
 }

@@ -110,7 +110,8 @@ final class ControlEndpoints {
     return switch (outcome) {
       case Outcome.Done d -> Responses.json(new Done(d.detail(), run.view().status().state()));
       case Outcome.Conflict c ->
-          Problem.of(Problem.CONFLICT, "Not allowed in the run's current state", 409, c.detail(), path);
+          Problem.of(
+              Problem.CONFLICT, "Not allowed in the run's current state", 409, c.detail(), path);
       case Outcome.Unknown u ->
           Problem.of(Problem.UNKNOWN, "Not found in this run", 404, u.detail(), path);
       case Outcome.Invalid i ->

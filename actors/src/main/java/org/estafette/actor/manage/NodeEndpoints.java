@@ -13,7 +13,8 @@ import org.estafette.actor.monitor.NodeHealth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints of every node. On a node without the run's actor, the run's endpoints point to the node that has it.
+ * The endpoints of every node. On a node without the run's actor, the run's endpoints point to the
+ * node that has it.
  */
 final class NodeEndpoints {
   private static final List<String> RUN_PATHS =

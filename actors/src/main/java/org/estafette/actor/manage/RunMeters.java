@@ -99,7 +99,10 @@ final class RunMeters implements AutoCloseable {
     counter("local.steps", "Local steps of all workers", RunStatus::localSteps);
     gauge("train.loss", "Mean training loss of the latest rounds, nats", s -> orNaN(s.trainLoss()));
     gauge("validation.loss", "Latest validation loss, nats", s -> orNaN(s.validationLoss()));
-    gauge("validation.accuracy.ratio", "Latest validation accuracy, 0 to 1", s -> orNaN(s.validationAccuracy()));
+    gauge(
+        "validation.accuracy.ratio",
+        "Latest validation accuracy, 0 to 1",
+        s -> orNaN(s.validationAccuracy()));
     gauge(
         "learning.rate",
         "Learning rate, mean over the workers' latest rounds",
@@ -141,7 +144,10 @@ final class RunMeters implements AutoCloseable {
   }
 
   private void exchanges() {
-    gauge("consensus.distance", "Consensus distance, as last measured", s -> orNaN(of(s).consensus()));
+    gauge(
+        "consensus.distance",
+        "Consensus distance, as last measured",
+        s -> orNaN(of(s).consensus()));
     gauge("graph.epoch", "Increases with each membership change", s -> of(s).epoch());
     counter("graph.repairs", "Graph repairs after a worker was lost", s -> of(s).repairs());
     message("fresh", s -> of(s).fresh());

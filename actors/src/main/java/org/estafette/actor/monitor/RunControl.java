@@ -7,7 +7,8 @@ import java.util.concurrent.CompletionStage;
 /** Commands to a running run. Every method may be called from any thread. */
 public interface RunControl {
   /**
-   * Pauses the run. Workers stop before their next local step and keep their state; updates that are already in flight are still applied. Nothing times out during a pause.
+   * Pauses the run. Workers stop before their next local step and keep their state; updates that
+   * are already in flight are still applied. Nothing times out during a pause.
    *
    * @param by who sent the command, for the log
    */

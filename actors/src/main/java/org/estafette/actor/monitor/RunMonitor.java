@@ -73,7 +73,6 @@ public final class RunMonitor {
 
   private long pushBytes;
   private long answerBytes;
-  private boolean finished;
   private double startsAt;
   private double trainedBefore;
   private double beganAt = Double.NaN;
@@ -114,7 +113,6 @@ public final class RunMonitor {
       Pushes pushes,
       Staleness staleness,
       @Nullable Exchanges exchanges,
-      boolean finished,
       double trainedBefore,
       @Nullable DiscardedWork wasted,
       @Nullable Telemetry telemetry,
@@ -184,8 +182,8 @@ public final class RunMonitor {
   }
 
   /**
-   * Subscribes to all later metrics; each is delivered after it was logged. Call this from the thread that feeds the
-   * monitor.
+   * Subscribes to all later metrics; each is delivered after it was logged. Call this from the
+   * thread that feeds the monitor.
    */
   public void follow(Consumer<Metric> subscriber) {
     subscribers.add(subscriber);
@@ -292,10 +290,7 @@ public final class RunMonitor {
           write(left);
         }
       }
-      case Decision.Finished f -> {
-        finished = true;
-        point(at);
-      }
+      case Decision.Finished f -> point(at);
       case Decision.Assigned a -> beginIfFirst(at);
       case Decision.Mixed m -> mixed(at, m);
       case Decision.Rewired r -> {
@@ -466,7 +461,6 @@ public final class RunMonitor {
         counts.pushes().with(bytesPerToken()),
         counts.staleness(),
         exchanges.exchanges(),
-        finished,
         trainedBefore,
         counts.wasted(),
         telemetry.now(),

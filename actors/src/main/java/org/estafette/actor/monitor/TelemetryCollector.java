@@ -36,7 +36,8 @@ final class TelemetryCollector {
   }
 
   /**
-   * Forgets a worker that has left. The last worker's numbers are kept for the final progress point, because workers leave before the final validation.
+   * Forgets a worker that has left. The last worker's numbers are kept for the final progress
+   * point, because workers leave before the final validation.
    */
   void left(PeerId worker) {
     if (workers.size() > 1) {

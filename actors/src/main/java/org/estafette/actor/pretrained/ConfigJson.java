@@ -103,14 +103,14 @@ final class ConfigJson {
 
   void expectAbsent(String key, String why) {
     if (has(key)) {
-      throw new UnknownModelException(
+      throw new IllegalArgumentException(
           String.format(Locale.ROOT, "it has %s (expected none: %s)", key, why));
     }
   }
 
-  UnknownModelException unsupported(String key, String expected) {
+  IllegalArgumentException unsupported(String key, String expected) {
     String seen = root.path(key).isMissingNode() ? "missing" : root.path(key).toString();
-    return new UnknownModelException(
+    return new IllegalArgumentException(
         String.format(Locale.ROOT, "%s=%s (expected %s)", key, seen, expected));
   }
 }

@@ -40,7 +40,7 @@ final class LlamaReader {
   }
 
   /**
-   * @throws UnknownModelException if the model is not of this family
+   * @throws IllegalArgumentException if the model is not of this family
    */
   static LlamaReader of(ConfigJson config) {
     String type = config.string("model_type", "");

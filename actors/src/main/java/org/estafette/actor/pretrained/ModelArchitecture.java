@@ -34,19 +34,19 @@ public final class ModelArchitecture {
   /**
    * Reads the text of a {@code config.json}.
    *
-   * @throws UnknownModelException if the model is not supported; the message says why
+   * @throws IllegalArgumentException if the model is not supported; the message says why
    */
   public static ModelArchitecture parse(String text) {
     try {
       return of(JSON.readTree(text));
     } catch (JsonProcessingException e) {
-      throw new UnknownModelException("it is not valid JSON: " + e.getOriginalMessage());
+      throw new IllegalArgumentException("it is not valid JSON: " + e.getOriginalMessage());
     }
   }
 
   private static ModelArchitecture of(JsonNode node) {
     if (!(node instanceof ObjectNode json)) {
-      throw new UnknownModelException("it is not a JSON object");
+      throw new IllegalArgumentException("it is not a JSON object");
     }
     ConfigJson config = new ConfigJson(json);
     config.expectAbsent("quantization_config", "weights in float32, float16 or bfloat16");

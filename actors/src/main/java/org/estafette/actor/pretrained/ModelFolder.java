@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A Hugging Face model folder: {@code config.json}, weights in safetensors and the files of a
- * tokenizer. Instead of configuration and weights it may hold adapters for a model in another folder.
+ * tokenizer. Instead of configuration and weights it may hold adapters for a model in another
+ * folder.
  *
  * @param path the folder
  * @param form the architecture, from config.json

@@ -35,8 +35,8 @@ public final class PretrainedProvider implements ModelProvider {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "the data's tokenizer has %,d tokens, but the model's vocabulary has %,d (expected the model's"
-                  + " own tokenizer: data.tokenizer)",
+              "the data's tokenizer has %,d tokens, but the model's vocabulary has %,d (expected"
+                  + " the model's own tokenizer: data.tokenizer)",
               tokens,
               vocabulary));
     }

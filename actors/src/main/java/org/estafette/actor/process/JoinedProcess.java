@@ -12,7 +12,8 @@ import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A training process that has joined a run; sends it commands and reads its answers. Used by one thread at a time.
+ * A training process that has joined a run; sends it commands and reads its answers. Used by one
+ * thread at a time.
  */
 final class JoinedProcess implements AutoCloseable {
   /** After the run's end a process may finish its own work, such as saving, for this long. */

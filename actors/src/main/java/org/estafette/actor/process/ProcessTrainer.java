@@ -22,7 +22,8 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and slowdowns apply to it as to any other worker. Work on vectors that can wait is done while the
+ * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and
+ * slowdowns apply to it as to any other worker. Work on vectors that can wait is done while the
  * process is in a step.
  */
 final class ProcessTrainer implements LocalTrainer {

@@ -14,7 +14,8 @@ import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Vectors in memory that this process shares with another. The file is unlinked as soon as the other process has mapped it, so nothing is left in /dev/shm even if both crash.
+ * Vectors in memory that this process shares with another. The file is unlinked as soon as the
+ * other process has mapped it, so nothing is left in /dev/shm even if both crash.
  */
 final class SharedVectors implements AutoCloseable {
   /** Read by the process: parameters, or a delta to add to them. */

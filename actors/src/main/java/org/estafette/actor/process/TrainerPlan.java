@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param highestRate of the schedule
  * @param shards training shards of the run
  * @param preparation processes pseudo-gradients; null for none
- * @param timeout seconds that a worker waits for an answer; a process's steps may take a multiple of it
+ * @param timeout seconds that a worker waits for an answer; a process's steps may take a multiple
+ *     of it
  * @param trained receives each round's steps and tokens
  */
 public record TrainerPlan(

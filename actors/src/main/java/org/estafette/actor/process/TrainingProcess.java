@@ -58,7 +58,8 @@ final class TrainingProcess {
   /**
    * A failure whose message says what happened, followed by the end of the process's output.
    *
-   * @param what such as "closed its connection"; replaced by the exit status if the process has exited
+   * @param what such as "closed its connection"; replaced by the exit status if the process has
+   *     exited
    * @param worked whether it had completed a round
    */
   ProcessFailure failure(String what, boolean worked) {

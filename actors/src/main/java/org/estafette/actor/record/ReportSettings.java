@@ -18,7 +18,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 
 /**
- * The report's settings table: the changed settings of one run (the rest are collapsed), or the settings that differ between several runs.
+ * The report's settings table: the changed settings of one run (the rest are collapsed), or the
+ * settings that differ between several runs.
  */
 final class ReportSettings {
   private static final String NONE = "<span class=none>–</span>";

@@ -22,7 +22,8 @@ final class ReportWorkers {
   static Map<String, ReportWorkers> of(RunRecord run) {
     Map<String, ReportWorkers> byWorker = new TreeMap<>(NaturalOrder.INSTANCE);
     run.events().forEach(e -> byWorker.computeIfAbsent(e.worker(), w -> new ReportWorkers()));
-    run.pushes().forEach(p -> byWorker.computeIfAbsent(p.worker(), w -> new ReportWorkers()).add(p));
+    run.pushes()
+        .forEach(p -> byWorker.computeIfAbsent(p.worker(), w -> new ReportWorkers()).add(p));
     return byWorker;
   }
 

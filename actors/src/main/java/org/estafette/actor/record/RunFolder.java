@@ -53,7 +53,8 @@ public record RunFolder(Path path) {
   public static RunFolder createAt(Path path) throws IOException {
     if (Files.exists(path)) {
       if (!Files.isDirectory(path)) {
-        throw new IOException("cannot create a run folder at " + path + ": a file with that name exists");
+        throw new IOException(
+            "cannot create a run folder at " + path + ": a file with that name exists");
       }
       try (Stream<Path> content = Files.list(path)) {
         if (content.findAny().isPresent()) {

@@ -25,7 +25,8 @@ final class ConfigAdvice {
       notices.accept(
           String.format(
               Locale.ROOT,
-              "advice    outer.rule = %s: tune inner.rate and outer.rate together; the best values differ from rule to rule",
+              "advice    outer.rule = %s: tune inner.rate and outer.rate together; the best values"
+                  + " differ from rule to rule",
               rule));
     }
     Partition partition = config.data().partition();

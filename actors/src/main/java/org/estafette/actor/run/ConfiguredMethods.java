@@ -268,7 +268,8 @@ final class ConfiguredMethods {
       throw new ConfigException(
           "estafette.local-steps.schedule = "
               + config.localSteps().schedule().name()
-              + " with external training processes (expected another schedule: these processes take one step per batch)");
+              + " with external training processes (expected another schedule: these processes take"
+              + " one step per batch)");
     }
     int period = optimizer(config).period();
     int steps = config.localSteps().count();
@@ -314,20 +315,7 @@ final class ConfiguredMethods {
   }
 
   private static void checkStages(RunConfig config) {
-    String conflict =
-        !config.synchronous() || config.ownStrategy().named()
-            ? "strategy = " + config.source().getString("estafette.strategy") + " (expected sync)"
-            : !config.exchange().codec().name().equals("none")
-                ? "exchange.codec = " + config.exchange().codec().name() + " (expected none)"
-                : config.outer().clip().active()
-                    ? "outer.clip (expected none)"
-                    : config.model().external()
-                        ? "model.kind = process (expected a model that runs inside the workers)"
-                        : config.privacy().differentiallyPrivate()
-                                || config.privacy().masked()
-                                || !config.privacy().personal().isEmpty()
-                            ? "the privacy settings (expected their defaults)"
-                            : null;
+    String conflict = conflictWithStages(config);
     if (conflict != null) {
       throw new ConfigException(
           String.format(
@@ -337,6 +325,27 @@ final class ConfiguredMethods {
               config.inner().optimizer().name(),
               conflict));
     }
+  }
+
+  /** The first setting that rules out rounds with several stages; null if there is none. */
+  private static @Nullable String conflictWithStages(RunConfig config) {
+    if (!config.synchronous() || config.ownStrategy().named()) {
+      return "strategy = " + config.source().getString("estafette.strategy") + " (expected sync)";
+    }
+    if (!config.exchange().codec().name().equals("none")) {
+      return "exchange.codec = " + config.exchange().codec().name() + " (expected none)";
+    }
+    if (config.outer().clip().active()) {
+      return "outer.clip (expected none)";
+    }
+    if (config.model().external()) {
+      return "model.kind = process (expected a model that runs inside the workers)";
+    }
+    RunConfig.Privacy privacy = config.privacy();
+    if (privacy.differentiallyPrivate() || privacy.masked() || !privacy.personal().isEmpty()) {
+      return "the privacy settings (expected their defaults)";
+    }
+    return null;
   }
 
   /**

@@ -129,7 +129,8 @@ final class ConfiguredPeers {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s = %s)",
+              "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s ="
+                  + " %s)",
               section,
               section,
               method,

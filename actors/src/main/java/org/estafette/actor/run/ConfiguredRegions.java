@@ -21,8 +21,8 @@ import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the servers of a run whose workers are in several regions, each with a server of its own. A
- * regional server applies the {@code outer} settings to its workers' pushes.
+ * Creates the servers of a run whose workers are in several regions, each with a server of its own.
+ * A regional server applies the {@code outer} settings to its workers' pushes.
  */
 public final class ConfiguredRegions {
   private final RunFactory factory;

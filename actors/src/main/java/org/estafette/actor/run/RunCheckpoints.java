@@ -116,7 +116,8 @@ public final class RunCheckpoints {
   }
 
   /**
-   * Claims the next epoch, above those of all earlier servers and checkpoints. This object can then write until another server claims a later epoch.
+   * Claims the next epoch, above those of all earlier servers and checkpoints. This object can then
+   * write until another server claims a later epoch.
    *
    * @param holder name of the claiming server, for log messages
    * @param number of the run
@@ -149,7 +150,8 @@ public final class RunCheckpoints {
     Object digests = newest.attributes().get(DIGESTS);
     boolean formerServer = epoch instanceof Number n && n.longValue() != state.epoch();
     if (formerServer && digests != null && !digests.equals(VectorDigests.of(state.vectors()))) {
-      // The previous server's last pushes were lost with it, so this version now has different contents.
+      // The previous server's last pushes were lost with it, so this version now has different
+      // contents.
       store.setAside(newest);
       return null;
     }

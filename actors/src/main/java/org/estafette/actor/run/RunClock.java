@@ -4,9 +4,9 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Measures the seconds of a run, or of one worker's participation. The clock stops while the run is paused, so pauses
- * do not count in what is measured with it: round durations, throughput, expected arrivals, grace
- * windows. Thread-safe.
+ * Measures the seconds of a run, or of one worker's participation. The clock stops while the run is
+ * paused, so pauses do not count in what is measured with it: round durations, throughput, expected
+ * arrivals, grace windows. Thread-safe.
  */
 public final class RunClock implements DoubleSupplier {
   private final LongSupplier nanos;

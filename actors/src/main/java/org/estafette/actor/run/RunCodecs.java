@@ -85,7 +85,8 @@ final class RunCodecs {
     FeedbackUse use = provider.feedback();
     RunConfig.ErrorFeedback wanted = config.exchange().feedback();
     if (wanted == RunConfig.ErrorFeedback.OFF && use == FeedbackUse.NEEDED) {
-      throw invalidFeedback("off", "without error feedback, the values that this codec drops are never applied");
+      throw invalidFeedback(
+          "off", "without error feedback, the values that this codec drops are never applied");
     }
     if (wanted == RunConfig.ErrorFeedback.ON && use == FeedbackUse.OWN) {
       throw invalidFeedback("on", "this codec is lossless or keeps its own residual");

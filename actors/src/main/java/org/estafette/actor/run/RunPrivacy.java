@@ -8,6 +8,7 @@ import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
 /** A run's privacy settings: differential privacy, secure aggregation and personal tensors. */
 final class RunPrivacy {
@@ -51,28 +52,7 @@ final class RunPrivacy {
               p.delta(),
               PrivacyAccountant.leastEpsilon(p.delta())));
     }
-    String conflict =
-        !config.synchronous() || config.ownStrategy().named()
-            ? "strategy = "
-                + config.source().getString("estafette.strategy")
-                + " (expected sync: privacy applies to synchronous rounds)"
-            : !config.outer().mean()
-                ? "outer.aggregation.rule = "
-                    + config.outer().aggregation().name()
-                    + " (expected mean)"
-                : config.outer().clip().active()
-                    ? "outer.clip (expected none: privacy.clip takes its place)"
-                    : masked && !config.exchange().codec().name().equals("none")
-                        ? "exchange.codec = "
-                            + config.exchange().codec().name()
-                            + " (expected none: masked pushes cannot be compressed)"
-                        : masked && config.outer().byTokens()
-                            ? "outer.averaging = "
-                                + config.source().getString("estafette.outer.averaging")
-                                + " (expected uniform)"
-                            : masked && config.workers().count() < 2
-                                ? "workers.count = 1 (expected at least 2: masks are agreed between pairs of workers)"
-                                : null;
+    String conflict = conflict(config, masked);
     if (conflict != null) {
       throw new ConfigException(
           "estafette.privacy."
@@ -80,6 +60,35 @@ final class RunPrivacy {
               + " is incompatible with "
               + conflict);
     }
+  }
+
+  /** The first setting that would break the guarantee; null if there is none. */
+  private static @Nullable String conflict(RunConfig config, boolean masked) {
+    if (!config.synchronous() || config.ownStrategy().named()) {
+      return "strategy = "
+          + config.source().getString("estafette.strategy")
+          + " (expected sync: privacy applies to synchronous rounds)";
+    }
+    if (!config.outer().mean()) {
+      return "outer.aggregation.rule = " + config.outer().aggregation().name() + " (expected mean)";
+    }
+    if (config.outer().clip().active()) {
+      return "outer.clip (expected none: privacy.clip takes its place)";
+    }
+    if (masked && !config.exchange().codec().name().equals("none")) {
+      return "exchange.codec = "
+          + config.exchange().codec().name()
+          + " (expected none: masked pushes cannot be compressed)";
+    }
+    if (masked && config.outer().byTokens()) {
+      return "outer.averaging = "
+          + config.source().getString("estafette.outer.averaging")
+          + " (expected uniform)";
+    }
+    if (masked && config.workers().count() < 2) {
+      return "workers.count = 1 (expected at least 2: masks are agreed between pairs of workers)";
+    }
+    return null;
   }
 
   /**

@@ -15,11 +15,12 @@ import org.estafette.memory.Float32Vector;
  * creates one instance. The same strategy runs in a cluster ({@code estafette train}) and in
  * virtual time ({@code estafette simulate}).
  *
- * <p>A method that is not overridden behaves like {@code strategy = "async"}. The two sides exchange
- * {@link org.estafette.algorithm.Pull}, {@link org.estafette.algorithm.PseudoGradient} and {@link
- * org.estafette.algorithm.GlobalModel}: a worker pulls, gets a model with an assignment, pushes the
- * result, and gets the next model as the answer. Most custom workers wrap {@link LocalSgdWorker},
- * which handles lost answers, epochs and incarnations, and change only its input and output.
+ * <p>A method that is not overridden behaves like {@code strategy = "async"}. The two sides
+ * exchange {@link org.estafette.algorithm.Pull}, {@link org.estafette.algorithm.PseudoGradient} and
+ * {@link org.estafette.algorithm.GlobalModel}: a worker pulls, gets a model with an assignment,
+ * pushes the result, and gets the next model as the answer. Most custom workers wrap {@link
+ * LocalSgdWorker}, which handles lost answers, epochs and incarnations, and change only its input
+ * and output.
  */
 public interface Strategy {
   /** The server. It owns {@code parts.parameters()} from then on. */

@@ -14,8 +14,8 @@ import org.estafette.kernel.GemmProviders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's devices. They are assigned to workers round-robin, by the worker's index. Each is opened on
- * first use and shared by its workers.
+ * A node's devices. They are assigned to workers round-robin, by the worker's index. Each is opened
+ * on first use and shared by its workers.
  */
 final class WorkerDevices implements AutoCloseable {
   private final List<String> names;
@@ -47,7 +47,8 @@ final class WorkerDevices implements AutoCloseable {
           && config.precision() == ComputePrecision.BFLOAT16
           && Devices.fastestPrecision("cpu") == ComputePrecision.FLOAT32) {
         notices.accept(
-            "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this CPU computes in float32, and with device=cpu oneDNN emulates bfloat16 rounding. "
+            "compute.precision=bfloat16 needs a GPU, or oneDNN with AVX512-BF16 or AMX: this CPU"
+                + " computes in float32, and with device=cpu oneDNN emulates bfloat16 rounding. "
                 + Devices.autoReason());
       }
       return devices;

@@ -66,7 +66,8 @@ public final class KeyFolderGenerator {
     if (!Files.exists(caKey)) {
       throw new ConfigException(
           caKey
-              + " is missing (expected the folder that `estafette keys create` made: only that one holds the authority's key, which signs new nodes' certificates)");
+              + " is missing (expected the folder that `estafette keys create` made: only that one"
+              + " holds the authority's key, which signs new nodes' certificates)");
     }
     Map<String, String> files = new LinkedHashMap<>();
     try {

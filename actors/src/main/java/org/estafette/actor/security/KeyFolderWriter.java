@@ -114,7 +114,8 @@ final class KeyFolderWriter {
   /** Replaces each file atomically; other files in the folder are kept. */
   private static void replace(Path staging, Path target, Set<String> names) throws IOException {
     if (!Files.isDirectory(target)) {
-      throw new ConfigException(target + " is not a folder (expected a folder, or a path that does not exist yet)");
+      throw new ConfigException(
+          target + " is not a folder (expected a folder, or a path that does not exist yet)");
     }
     Files.setPosixFilePermissions(target, PosixFilePermissions.fromString("rwx------"));
     for (String name : names) {

@@ -50,7 +50,9 @@ public final class TlsProbe {
       if (keys == null) {
         return Optional.of(
             peer
-                + " speaks TLS, this node has no keys; run `estafette keys add --host HOST` on the machine that created the cluster's keys, copy the new folder here, and pass it with --keys DIR or security.keys");
+                + " speaks TLS, this node has no keys; run `estafette keys add --host HOST` on the"
+                + " machine that created the cluster's keys, copy the new folder here, and pass it"
+                + " with --keys DIR or security.keys");
       }
       return mutual(keys, at, timeout)
           .map(why ->

@@ -35,7 +35,7 @@
     : axis({ values: (u, vs) => vs.map(count), space: 60, size: 32 });
   const yAxis = (format) => axis({ values: (u, vs) => vs.map((v) => (v == null ? '' : format(v))), size: 58 });
 
-  // Ticks of a logarithmic axis that spans less than a few decades: evenly spaced, with short labels.
+  // Ticks of a logarithmic axis that spans less than a few decades: evenly spaced and short.
   const logTicks = (u, i, lo, hi) => [...new Set(Array.from({ length: 8 }, (_, k) => +(lo * (hi / lo) ** (k / 7)).toPrecision(2)))]
     .filter((v) => v >= lo && v <= hi);
 

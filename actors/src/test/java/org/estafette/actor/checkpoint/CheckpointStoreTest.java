@@ -8,6 +8,7 @@ import static org.estafette.actor.checkpoint.Fixtures.checkpoint;
 import static org.estafette.actor.checkpoint.Fixtures.vector;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -52,9 +53,11 @@ class CheckpointStoreTest {
       assertThat(model.tensors())
           .extracting(StoredTensor::name)
           .containsExactly("transformer.wte.weight", "transformer.h.0.ln_1.bias");
-      assertThat(model.metadata()).containsEntry("format", "pt");
     }
-    assertThat(Transformers.gpt2Names().apply("lm_head.weight")).isEqualTo("lm_head.weight");
+    assertThat(path.resolve("model.safetensors"))
+        .content(StandardCharsets.ISO_8859_1)
+        .contains("\"__metadata__\":{\"format\":\"pt\"}");
+    assertThat(Transformers.names().apply("lm_head.weight")).isEqualTo("lm_head.weight");
   }
 
   @Test

@@ -28,7 +28,7 @@ final class Fixtures {
 
   static Checkpoint checkpoint(long version) {
     return Checkpoint.builder("run-1", version)
-        .model(LAYOUT, vector(version), Transformers.gpt2Names())
+        .model(LAYOUT, vector(version), Transformers.names())
         .modelConfig(Map.of("model_type", "gpt2", "n_embd", 4))
         .vector("momentum", LAYOUT, vector(version + 0.5))
         .file("effective.conf", ("version = " + version).getBytes())
@@ -40,7 +40,7 @@ final class Fixtures {
   static void assertWhole(StoredCheckpoint stored) throws IOException {
     long version = stored.version();
     Float32Vector read = Float32Vector.allocate(LAYOUT.length());
-    stored.readModel(LAYOUT, read, Transformers.gpt2Names());
+    stored.readModel(LAYOUT, read, Transformers.names());
     assertSame(read, vector(version));
     stored.readVector("momentum", LAYOUT, read);
     assertSame(read, vector(version + 0.5));

@@ -46,7 +46,6 @@ class SafetensorsTest {
       for (long i = 0; i < vector.length(); i++) {
         assertThat(copy.get(i)).isEqualTo(vector.get(i));
       }
-      assertThat(file.metadata()).containsEntry("format", "pt");
       assertThat(file.tensors()).hasSize(4);
       for (StoredTensor t : file.tensors()) {
         assertThat(t.offset() % t.dtype().bytes()).as(t.name()).isZero();

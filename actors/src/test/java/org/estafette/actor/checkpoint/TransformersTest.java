@@ -53,7 +53,7 @@ class TransformersTest {
     Layout layout = gpt.layout();
     Checkpoint checkpoint =
         Checkpoint.builder("run", 1)
-            .model(layout, Float32Vector.allocate(layout.length()), Transformers.gpt2Names())
+            .model(layout, Float32Vector.allocate(layout.length()), Transformers.names())
             .modelConfig(gpt.forTransformers())
             .build();
     Path path = new CheckpointStore(folder, 1).write(checkpoint);

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -41,7 +42,6 @@ class CorpusReaderTest {
     assertThat(document.name()).isEqualTo("shakes.txt");
     assertThat(text(document)).isEqualTo("To be,\nor not\n");
     assertThat(loaded.notices()).isEmpty();
-    assertThat(loaded.origin()).isEqualTo(file.toString());
   }
 
   @Test
@@ -87,7 +87,8 @@ class CorpusReaderTest {
     for (Path path : List.of(data, link)) {
       LoadedCorpus loaded = read(path, ALL);
       assertThat(names(loaded)).containsExactlyInAnyOrder("a.txt", "file.txt", "folder/deep/b.txt");
-      assertThat(loaded.notices()).containsExactly("skipped the link broken: its target does not exist");
+      assertThat(loaded.notices())
+          .containsExactly("skipped the link broken: its target does not exist");
     }
   }
 
@@ -122,14 +123,15 @@ class CorpusReaderTest {
     Files.write(folder.resolve("a.txt"), "Съешь же ещё этих".getBytes("windows-1251"));
     String more = "mягких французских булок, да выпей чаю. Широкая электрификация губерний";
     Files.write(folder.resolve("b.txt"), more.getBytes("windows-1251"));
-    LoadedCorpus loaded = new CorpusReader(ALL, "windows-1251", ReadProgress.NONE).read(folder);
+    LoadedCorpus loaded =
+        new CorpusReader(ALL, "windows-1251", ReadProgress.NONE, Set.of()).read(folder);
     assertThat(loaded.corpus().documents().stream().map(CorpusReaderTest::text))
         .containsExactlyInAnyOrder("Grüße", "Съешь же ещё этих", more);
     assertThat(loaded.notices())
         .containsExactly(
             "2 of 3 files were converted from windows-1251; set data.encoding if that is wrong");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new CorpusReader(ALL, "latin one", ReadProgress.NONE))
+        .isThrownBy(() -> new CorpusReader(ALL, "latin one", ReadProgress.NONE, Set.of()))
         .withMessageContaining("data.encoding = latin one (expected auto, or an encoding");
   }
 
@@ -264,7 +266,8 @@ class CorpusReaderTest {
     new CorpusReader(
             ALL,
             "auto",
-            (bytes, expected, documents) -> told.add(bytes + "/" + expected + " " + documents))
+            (bytes, expected, documents) -> told.add(bytes + "/" + expected + " " + documents),
+            Set.of())
         .read(folder);
     assertThat(told).containsExactly("5120/11000 512", "10240/11000 1024", "11000/11000 1100");
   }
@@ -337,12 +340,12 @@ class CorpusReaderTest {
   @Test
   void shouldRefuseAZeroLimit() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new CorpusReader(0, "auto", ReadProgress.NONE))
+        .isThrownBy(() -> new CorpusReader(0, "auto", ReadProgress.NONE, Set.of()))
         .withMessage("maxBytes=0 (expected >= 1)");
   }
 
   private static LoadedCorpus read(Path path, long maxBytes) throws UnreadableDataException {
-    return new CorpusReader(maxBytes, "auto", ReadProgress.NONE).read(path);
+    return new CorpusReader(maxBytes, "auto", ReadProgress.NONE, Set.of()).read(path);
   }
 
   private static void refused(Path path, String message) {

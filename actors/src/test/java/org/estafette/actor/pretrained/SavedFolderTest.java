@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks exported folders with an independent numpy implementation, which must compute the same logits.
+ * Checks exported folders with an independent numpy implementation, which must compute the same
+ * logits.
  */
 class SavedFolderTest {
   private static final String LLAMA =

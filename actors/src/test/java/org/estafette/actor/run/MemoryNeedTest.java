@@ -23,8 +23,7 @@ final class MemoryNeedTest {
   }
 
   @Test
-  void anOversizedModelShouldBeRefusedBeforeAllocating(@TempDir Path dir)
-      throws Exception {
+  void anOversizedModelShouldBeRefusedBeforeAllocating(@TempDir Path dir) throws Exception {
     try (RunFactory factory =
         TinyRuns.factory(
             TinyRuns.text(dir), "model.gpt.width", "32768", "model.gpt.layers", "400")) {

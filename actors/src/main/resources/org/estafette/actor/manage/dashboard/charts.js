@@ -20,7 +20,7 @@ export const timeAxis = () => axis({ values: (u, vs) => vs.map(clock), incrs: CL
 const tokenAxis = () => axis({ values: (u, vs) => vs.map(tick), space: 64, size: 32 });
 const valueAxis = (format) => axis({ values: (u, vs) => vs.map((v) => (v == null ? '' : format(v))), size: 56 });
 
-// Ticks of a logarithmic axis that spans less than a few decades: evenly spaced, with short labels.
+// Ticks of a logarithmic axis that spans less than a few decades: evenly spaced and short.
 const logTicks = (u, i, lo, hi) => [...new Set(Array.from({ length: 8 }, (_, k) => +(lo * (hi / lo) ** (k / 7)).toPrecision(2)))].filter((v) => v >= lo && v <= hi);
 
 // Between two measurements the legend shows the one before.
