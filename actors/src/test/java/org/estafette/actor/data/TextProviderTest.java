@@ -234,7 +234,8 @@ class TextProviderTest {
   void shouldRespectTheByteLimit() throws IOException {
     Path file = write("a.txt", "A line of text.\n".repeat(1000).getBytes(UTF_8));
     TokenDataset some = (TokenDataset) open(file, "tokenizer", GPT2, "max-bytes", "3200");
-    assertThat(notices).containsExactly("took 3,200 of 16,000 bytes, limited by data.max-bytes");
+    assertThat(notices)
+        .containsExactly("read only 3,200 of 16,000 bytes, limited by data.max-bytes");
     int line = TokenizerFolder.open(Path.of(GPT2)).encode("A line of text.\n").length;
     assertThat(some.shardTokens(0)).isEqualTo(180 * line);
   }

@@ -51,7 +51,7 @@ final class NeighbourPlansTest {
         "6 | gossip | topology.kind=hypercube | hypercube | n=6",
         "4 | gossip | topology.weights=edge topology.edge-weight=0.7 | edge weight=0.7 | largest",
         "4 | gossip | gossip.method=dpsgd | did you mean | dp-sgd",
-        "4 | gossip | gossip.method=d2 topology.lazy=true gossip.asynchronous=true | averages"
+        "4 | gossip | gossip.method=d2 topology.lazy=true gossip.asynchronous=true | synchronous"
             + " rounds | expected",
         "4 | gossip | gossip.method=qg gossip.overlap=true | gossip.overlap | dp-sgd",
         "4 | gossip | gossip.method=ad-psgd mailbox=gossip | estafette.mailbox | fifo",
@@ -60,19 +60,19 @@ final class NeighbourPlansTest {
         "4 | relay | relay.asynchronous=true relay.fill=half | fill = half | hold",
         "4 | gossip | gossip.method=d2 topology.lazy=true gossip.overlap=true | gossip.overlap |"
             + " dp-sgd",
-        "4 | gossip | gossip.method=gradient-tracking gossip.asynchronous=true | averages rounds |"
+        "4 | gossip | gossip.method=gradient-tracking gossip.asynchronous=true | synchronous rounds"
+            + " | gossip.asynchronous = false",
+        "4 | gossip | gossip.method=sgp gossip.asynchronous=true | synchronous rounds |"
             + " gossip.asynchronous = false",
-        "4 | gossip | gossip.method=sgp gossip.asynchronous=true | averages rounds |"
+        "4 | gossip | gossip.method=powergossip gossip.asynchronous=true | synchronous rounds |"
             + " gossip.asynchronous = false",
-        "4 | gossip | gossip.method=powergossip gossip.asynchronous=true | averages rounds |"
-            + " gossip.asynchronous = false",
-        "4 | gossip | gossip.method=consensus-control gossip.asynchronous=true | averages rounds |"
-            + " gossip.asynchronous = false",
+        "4 | gossip | gossip.method=consensus-control gossip.asynchronous=true | synchronous rounds"
+            + " | gossip.asynchronous = false",
         "4 | gossip | gossip.method=powergossip gossip.overlap=true | gossip.overlap | dp-sgd",
         "4 | gossip | gossip.method=consensus-control gossip.overlap=true | gossip.overlap |"
             + " dp-sgd",
         "4 | gossip | gossip.method=sgp gossip.overlap=true | gossip.overlap | dp-sgd",
-        "4 | gossip | gossip.asynchronous=true gossip.overlap=true | gossip.overlap | in rounds",
+        "4 | gossip | gossip.asynchronous=true gossip.overlap=true | gossip.overlap | unless",
         "4 | gossip | gossip.method=gradient-tracking mailbox=gossip | only the newest | relay",
         "4 | gossip | mailbox=gossip | order of their rounds | relay or fifo",
         "4 | gossip | gossip.asynchronous=true mailbox=relay | order of their rounds | gossip or"

@@ -48,11 +48,11 @@ class ChatTemplateTest {
       delimiter = '^',
       value = {
         "{% if x %}a          ^ expected one of",
-        "{% endif %}          ^ unknown: endif",
+        "{% endif %}          ^ unknown tag: endif",
         "a {{ 'b              ^ unclosed tag",
         "{{ x.y.z }}          ^ x is undefined",
         "{{ 'a' | shout }}    ^ unknown filter: shout",
-        "{% include 'b' %}    ^ unknown: include",
+        "{% include 'b' %}    ^ unknown tag: include",
         "{{ messages() }}     ^ cannot be called",
         "{{ messages + 1 }}   ^ expects a number",
         "{{ 'ab'[::0] }}      ^ a slice step other than 0",
