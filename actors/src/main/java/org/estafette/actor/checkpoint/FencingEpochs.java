@@ -66,7 +66,7 @@ public final class FencingEpochs {
                 + nameOf(folder, newest)
                 + "; this one, "
                 + holder
-                + ", must end");
+                + ", must stop");
       }
     }
   }
@@ -85,7 +85,7 @@ public final class FencingEpochs {
    *
    * @param checkpoints folder of the checkpoints
    * @param atLeast lowest acceptable epoch: one above that of the newest checkpoint
-   * @param holder who claims it, for messages: address and process
+   * @param holder address and process of the claiming server, for messages
    * @param run number of the run, which other processes with access to the folder need to take part
    */
   public static Claim claim(Path checkpoints, long atLeast, String holder, long run)
@@ -183,7 +183,7 @@ public final class FencingEpochs {
     try {
       return Files.readAllLines(folder.resolve(name(epoch))).getFirst();
     } catch (IOException | NoSuchElementException e) {
-      return "whose name cannot be read";
+      return "name unknown";
     }
   }
 

@@ -47,7 +47,7 @@ final class Verifier {
         }
       }
       if (manifest.files().stream().noneMatch(f -> WEIGHTS.contains(f.name()))) {
-        problem(Manifest.NAME, "it names no " + Checkpoint.MODEL);
+        problem(Manifest.NAME, "it does not list " + Checkpoint.MODEL);
       }
     }
     return new Verification(
@@ -71,7 +71,7 @@ final class Verifier {
             Manifest.NAME,
             "version="
                 + manifest.version()
-                + " (expected that of the folder, which is not "
+                + " does not match the folder's name (expected a folder named "
                 + name
                 + ")");
       }
@@ -120,7 +120,7 @@ final class Verifier {
     String crc = Manifest.hex(crc(file));
     bytes += size;
     if (!crc.equals(entry.crc32c()) && problems.size() == before) {
-      // No tensor is damaged, so the change is before the first one.
+      // No tensor is damaged, so the damage is in the header.
       problem(entry.name(), null, 0, "crc32c=" + crc + " (expected " + entry.crc32c() + ")");
     }
   }

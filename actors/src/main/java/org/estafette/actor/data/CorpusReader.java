@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *       line.
  *   <li>Each file in a folder becomes a document, except hidden and binary files. Its source is the
  *       first folder on its path. Links are followed.
- *   <li>A zip is treated like a folder. In the Java sources of a JDK the sources are its modules.
+ *   <li>A zip is treated like a folder. In a JDK's {@code src.zip}, each module is a source.
  *   <li>Text is converted to UTF-8 with LF line endings. A document's content decides whether it is
  *       used for training or validation.
  * </ul>
@@ -48,14 +48,6 @@ public final class CorpusReader {
    * @param maxBytes maximum amount of text, above 0
    * @param encoding of files that are not Unicode; "auto" to recognise it
    * @param progress receives the progress of reading
-   */
-  public CorpusReader(long maxBytes, String encoding, ReadProgress progress) {
-    this(maxBytes, encoding, progress, Set.of());
-  }
-
-  /**
-   * A reader that skips some folders.
-   *
    * @param excluded absolute paths of the folders to skip
    */
   CorpusReader(long maxBytes, String encoding, ReadProgress progress, Set<Path> excluded) {
@@ -67,7 +59,7 @@ public final class CorpusReader {
    * leaves bytes unconverted, ignores links, reads the hidden files of a zip, and splits documents
    * by name.
    */
-  public static CorpusReader ofFirstRelease(long maxBytes, ReadProgress progress) {
+  static CorpusReader ofFirstRelease(long maxBytes, ReadProgress progress) {
     return new CorpusReader(maxBytes, progress, null, Set.of());
   }
 
@@ -97,7 +89,7 @@ public final class CorpusReader {
    *
    * @throws UnreadableDataException if that fails or there is no text
    */
-  public LoadedCorpus read(Path path) throws UnreadableDataException {
+  LoadedCorpus read(Path path) throws UnreadableDataException {
     if (Files.isDirectory(path)) {
       FolderScanner folder = FolderScanner.of(path, decoder != null, excluded);
       return read(path, folder.candidates(), folder.notices());
@@ -131,7 +123,7 @@ public final class CorpusReader {
     List<String> notices = new ArrayList<>(found);
     notices.addAll(selection.notices(maxBytes));
     List<Document> documents = decoded(selection.documents(), notices);
-    return new LoadedCorpus(new Corpus(documents), path.toString(), notices);
+    return new LoadedCorpus(new Corpus(documents), notices);
   }
 
   private List<Document> decoded(List<Document> documents, List<String> notices) {
@@ -173,13 +165,13 @@ public final class CorpusReader {
       notices.add(
           String.format(
               Locale.ROOT,
-              "took the first %,d of %,d bytes: the limit is %,d bytes",
+              "read only the first %,d of %,d bytes: the limit is %,d bytes",
               document.size(),
               size,
               limit));
     }
     progress.on(document.size(), document.size(), 1);
-    return new LoadedCorpus(new Corpus(List.of(document)), file, notices);
+    return new LoadedCorpus(new Corpus(List.of(document)), notices);
   }
 
   static UnreadableDataException notText(Path path, int binaryAt) {

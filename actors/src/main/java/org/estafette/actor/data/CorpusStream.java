@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * fly.
  */
 final class CorpusStream implements AutoCloseable {
-  /** Texts up to this size are read once, longer ones twice: first for their size and checksum. */
+  /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
 
   private final Path path;
@@ -178,7 +178,7 @@ final class CorpusStream implements AutoCloseable {
   List<String> notices() {
     List<String> all = new ArrayList<>(notices);
     if (binaryFiles > 0) {
-      all.add(String.format(Locale.ROOT, "left out %,d files that are not text", binaryFiles));
+      all.add(String.format(Locale.ROOT, "skipped %,d files that are not text", binaryFiles));
     }
     if (readAsText > 0) {
       all.add(
@@ -191,12 +191,15 @@ final class CorpusStream implements AutoCloseable {
     if (maxBytes < Long.MAX_VALUE) {
       all.add(
           String.format(
-              Locale.ROOT, "took %,d of %,d bytes, limited by data.max-bytes", maxBytes, size()));
+              Locale.ROOT,
+              "read only %,d of %,d bytes, limited by data.max-bytes",
+              maxBytes,
+              size()));
     }
     if (recordsWithoutText > 0) {
       all.add(
           String.format(
-              Locale.ROOT, "left out %,d records without \"%s\"", recordsWithoutText, field));
+              Locale.ROOT, "skipped %,d records without \"%s\"", recordsWithoutText, field));
     }
     return all;
   }
@@ -231,7 +234,10 @@ final class CorpusStream implements AutoCloseable {
     return single ? DataFile.of(path) : DataFile.within(file.name());
   }
 
-  /** Whether records are at least half the data, so that a file without text is an error. */
+  /**
+   * Whether record files make up at least half the data; a file without the text field is then an
+   * error.
+   */
   private boolean isMostlyRecords() {
     return 2
             * files.stream()
@@ -260,7 +266,7 @@ final class CorpusStream implements AutoCloseable {
       throws UnreadableDataException {
     if (zip != null) {
       throw new UnreadableDataException(
-          label(file), "Parquet files cannot be read within a zip: unpack it");
+          label(file), "Parquet files cannot be read from a zip; extract it first");
     }
     long before = read;
     return ParquetRecords.read(

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.mozilla.universalchardet.UniversalDetector;
 
 /**
- * Turns texts into UTF-8 (NFC) with line feeds, so that the same text in another form trains the
- * same model, and keys them by their contents, so that every node splits them alike whatever its
- * files are called.
+ * Normalizes texts to UTF-8 (NFC) with line feeds, so that the encoding does not affect training,
+ * and keys them by content, so that every node makes the same validation split regardless of file
+ * names.
  */
 final class TextDecoder {
   /** Selects automatic detection of the encoding. */
@@ -97,7 +97,7 @@ final class TextDecoder {
             ? documents.getFirst().name() + " was"
             : String.format(Locale.ROOT, "%,d of %,d files were", files, documents.size()),
         charset,
-        charset.startsWith("UTF-") ? "" : "; data.encoding sets another");
+        charset.startsWith("UTF-") ? "" : "; set data.encoding if that is wrong");
   }
 
   private static Document decode(Document document, Charset charset) {

@@ -27,7 +27,8 @@ public final class CrashInjection {
   public static final String RECEIVED = "received";
 
   /**
-   * A push has been applied, but its worker has not been answered and nobody has the new version.
+   * A push has been applied, but its worker has not been answered and no other node has the new
+   * version.
    */
   public static final String APPLIED = "applied";
 
@@ -59,7 +60,7 @@ public final class CrashInjection {
   /** Called when the process reaches a place. */
   public static void reached(String place) {
     if (!PLACE.isEmpty() && PLACE.equals(place) && COUNT.incrementAndGet() == TIMES) {
-      System.err.println("  halted at " + place + ", as " + PROPERTY + " says");
+      System.err.println("  halted at " + place + ", as requested by " + PROPERTY);
       Runtime.getRuntime().halt(KILLED);
     }
   }

@@ -71,7 +71,7 @@ final class EventStream {
                     .via(readers.untilShutdown())
                     .concatLazy(Source.lazySource(() -> Source.single(last())))))
         .addHeader(RawHeader.create("Cache-Control", "no-store"))
-        // Proxies that buffer answers would never pass the events on.
+        // A proxy that buffers responses would never forward the events.
         .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
   }
 
@@ -110,7 +110,7 @@ final class EventStream {
     }
     if (!given.matches("[0-9]{1,18}")) {
       throw new ProblemException(
-          400, "last event id " + given + " (expected the id of an event, a whole number)");
+          400, "last event id " + given + " (expected the id of an event, an integer)");
     }
     long last = Long.parseLong(given);
     return last < next ? last : -1;

@@ -73,7 +73,6 @@ public final class RunMonitor {
 
   private long pushBytes;
   private long answerBytes;
-  private boolean finished;
   private double startsAt;
   private double trainedBefore;
   private double beganAt = Double.NaN;
@@ -114,7 +113,6 @@ public final class RunMonitor {
       Pushes pushes,
       Staleness staleness,
       @Nullable Exchanges exchanges,
-      boolean finished,
       double trainedBefore,
       @Nullable DiscardedWork wasted,
       @Nullable Telemetry telemetry,
@@ -127,8 +125,8 @@ public final class RunMonitor {
 
     /** Mean throughput including the time before a resume, if known. */
     public double wholeTokensPerSecond() {
-      double whole = wholeSeconds();
-      return trainedBefore > 0 && whole > 0 ? tokens / whole : tokensPerSecond();
+      double total = wholeSeconds();
+      return trainedBefore > 0 && total > 0 ? tokens / total : tokensPerSecond();
     }
 
     /** Seconds from the first assigned round to the newest decision. */
@@ -184,8 +182,8 @@ public final class RunMonitor {
   }
 
   /**
-   * Passes on every later line after it was logged. Call this from the thread that feeds the
-   * monitor.
+   * Subscribes to all later metrics; each is delivered after it was logged. Call this from the
+   * thread that feeds the monitor.
    */
   public void follow(Consumer<Metric> subscriber) {
     subscribers.add(subscriber);
@@ -199,12 +197,12 @@ public final class RunMonitor {
   }
 
   /** Continues the counters of a resumed run; call this before {@link #resume}. */
-  public void restoreCounters(RunCounters tally) {
-    startsAt = tally.seconds();
-    trainedBefore = tally.trainingSeconds();
-    counts.resume(tally);
-    participants.resume(tally.restarts());
-    exchanges.resume(tally.exchanges());
+  public void restoreCounters(RunCounters saved) {
+    startsAt = saved.seconds();
+    trainedBefore = saved.trainingSeconds();
+    counts.resume(saved);
+    participants.resume(saved.restarts());
+    exchanges.resume(saved.exchanges());
     snapshot = takeSnapshot(startsAt);
   }
 
@@ -248,7 +246,7 @@ public final class RunMonitor {
   }
 
   /**
-   * Gives the cause of a departure that is about to be reported.
+   * Sets the cause of a departure that is about to be reported.
    *
    * @param orderly whether the worker left on purpose
    */
@@ -271,7 +269,7 @@ public final class RunMonitor {
     participants.present(worker);
   }
 
-  /** A decision of the server, or of a worker without one. */
+  /** Records a decision of the server or, in a run without a server, of a worker. */
   public void decided(double at, Decision decision) {
     switch (decision) {
       case Decision.Applied a -> applied(at, a);
@@ -292,10 +290,7 @@ public final class RunMonitor {
           write(left);
         }
       }
-      case Decision.Finished f -> {
-        finished = true;
-        point(at);
-      }
+      case Decision.Finished f -> point(at);
       case Decision.Assigned a -> beginIfFirst(at);
       case Decision.Mixed m -> mixed(at, m);
       case Decision.Rewired r -> {
@@ -466,7 +461,6 @@ public final class RunMonitor {
         counts.pushes().with(bytesPerToken()),
         counts.staleness(),
         exchanges.exchanges(),
-        finished,
         trainedBefore,
         counts.wasted(),
         telemetry.now(),
@@ -495,7 +489,7 @@ public final class RunMonitor {
    * accepted push the model never changes, so they would diverge forever.
    */
   public String divergenceReason() {
-    // Workers that have just begun may still do better than the first.
+    // Wait for all workers: one that has just started may not diverge.
     boolean soon = lastDivergedAt - firstDivergedAt < MIN_DIVERGED_SECONDS;
     boolean others = diverged.size() < participants.live();
     return soon || others || diverged.values().stream().anyMatch(n -> n < MAX_DIVERGED_ROUNDS)

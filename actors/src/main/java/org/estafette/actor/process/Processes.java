@@ -54,7 +54,7 @@ public final class Processes implements AutoCloseable {
   }
 
   /**
-   * The model of the first process, for a run that begins with it.
+   * The model of the first process, which provides a new run's initial parameters.
    *
    * @param layout its tensors
    * @param parameters their values
@@ -91,7 +91,7 @@ public final class Processes implements AutoCloseable {
         index,
         i -> {
           StartingProcess process = StartingProcess.start(command, environment(i), file(i, ".out"));
-          LOG.info("{} starts for worker {} of this node", process, i);
+          LOG.info("started {} for worker {} of this node", process, i);
           return process;
         });
   }
@@ -106,7 +106,7 @@ public final class Processes implements AutoCloseable {
     String path = System.getenv("PYTHONPATH");
     String client = home.resolve("python").toAbsolutePath().toString();
     own.put("PYTHONPATH", path == null || path.isEmpty() ? client : client + ":" + path);
-    own.put("PYTHONUNBUFFERED", "1"); // Or the last lines of a killed process would be missing.
+    own.put("PYTHONUNBUFFERED", "1"); // Keeps a killed process's last lines.
     if (System.getenv("OMP_NUM_THREADS") == null) {
       int cores = Math.max(1, Runtime.getRuntime().availableProcessors() / workers);
       own.put("OMP_NUM_THREADS", Integer.toString(cores));
@@ -144,7 +144,7 @@ public final class Processes implements AutoCloseable {
         process = join(index);
       }
       SharedVectors vectors = process.map(plan.layout(), plan.saved(), state(index));
-      LOG.info("{} trains for worker {} of this node", process, index);
+      LOG.info("{} is training for worker {} of this node", process, index);
       return new ProcessTrainer(process, vectors, plan, state -> saveState(index, state));
     } catch (ProcessFailure e) {
       if (process != null) {
@@ -161,7 +161,7 @@ public final class Processes implements AutoCloseable {
       Path file = file(index, ".json");
       return Files.exists(file) ? JSON.readTree(file.toFile()) : JSON.createObjectNode();
     } catch (IOException e) {
-      LOG.warn("the state of worker {}'s process is lost: {}", index, e.getMessage());
+      LOG.warn("cannot read the saved state of worker {}'s process: {}", index, e.getMessage());
       return JSON.createObjectNode();
     }
   }
@@ -173,11 +173,11 @@ public final class Processes implements AutoCloseable {
       Files.write(part, JSON.writeValueAsBytes(state));
       Files.move(part, file, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      LOG.warn("the state of worker {}'s process cannot be saved: {}", index, e.getMessage());
+      LOG.warn("cannot save the state of worker {}'s process: {}", index, e.getMessage());
     }
   }
 
-  /** Ends processes that have not joined yet; no other is started. */
+  /** Kills the processes that have not joined yet, and prevents new ones from starting. */
   public void startNoMore() {
     List<StartingProcess> left;
     synchronized (this) {

@@ -102,14 +102,14 @@ final class ConfiguredGraph {
               config.strategy()
                   + " of "
                   + config.workers().count()
-                  + " workers is not started: "
+                  + " workers cannot start: "
                   + r.reason()
                   + ". Remedy: "
                   + r.remedy());
     }
   }
 
-  /** What the graph means for averaging, as text for users. */
+  /** Describes the graph for users, with its spectral gap or relay delay. */
   static String describe(RunConfig config) {
     if (ConfiguredPeers.provider(config).graphNeeds() instanceof GraphRequirements.OwnGraph own) {
       return own.kind()

@@ -22,7 +22,7 @@ import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.advice.GraphRequirements;
 
-/** Makes the parts of a worker without a server from the configuration. */
+/** Creates the parts of a worker without a server from the configuration. */
 final class ConfiguredPeers {
   private static final double RETRY_SECONDS = 3;
 
@@ -129,8 +129,8 @@ final class ConfiguredPeers {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.%s.overlap = true (expected only in rounds, %s.asynchronous = false, with"
-                  + " %s = %s)",
+              "estafette.%s.overlap = true (expected false, unless %s.asynchronous = false and %s ="
+                  + " %s)",
               section,
               section,
               method,
@@ -140,7 +140,7 @@ final class ConfiguredPeers {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
-              "estafette.%s = %s averages rounds together; expected %s.asynchronous = false, or one"
+              "estafette.%s = %s needs synchronous rounds; expected %s.asynchronous = false, or one"
                   + " of %s",
               method,
               provider.methodInfo().name(),

@@ -8,6 +8,7 @@ import static org.estafette.actor.checkpoint.Fixtures.checkpoint;
 import static org.estafette.actor.checkpoint.Fixtures.vector;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -29,7 +30,7 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void shouldGiveBackWhatWasWritten() throws IOException {
+  void shouldReadBackWhatWasWritten() throws IOException {
     Path path = store.write(checkpoint(123));
 
     assertThat(path.getFileName()).hasToString("version-00000123");
@@ -46,15 +47,17 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void shouldNameTensorsAsTransformersWantsThem() throws IOException {
+  void shouldNameTensorsAsTransformersExpects() throws IOException {
     Path path = store.write(checkpoint(1));
     try (SafetensorsFile model = SafetensorsFile.open(path.resolve("model.safetensors"))) {
       assertThat(model.tensors())
           .extracting(StoredTensor::name)
           .containsExactly("transformer.wte.weight", "transformer.h.0.ln_1.bias");
-      assertThat(model.metadata()).containsEntry("format", "pt");
     }
-    assertThat(Transformers.gpt2Names().apply("lm_head.weight")).isEqualTo("lm_head.weight");
+    assertThat(path.resolve("model.safetensors"))
+        .content(StandardCharsets.ISO_8859_1)
+        .contains("\"__metadata__\":{\"format\":\"pt\"}");
+    assertThat(Transformers.names().apply("lm_head.weight")).isEqualTo("lm_head.weight");
   }
 
   @Test
@@ -220,7 +223,7 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void shouldRefuseFileNamesThatLeadElsewhere() {
+  void shouldRefuseFileNamesOutsideTheFolder() {
     for (String name :
         List.of("../x", "a/b", "", ".hidden", "manifest.json", "model.safetensors", "ü")) {
       assertThatThrownBy(() -> Checkpoint.builder("r", 1).file(name, new byte[0]))
@@ -252,7 +255,7 @@ class CheckpointStoreTest {
   }
 
   @Test
-  void aCheckpointShouldOpenUnderTheNameThatAPersonGaveIt() throws IOException {
+  void aRenamedCheckpointShouldOpen() throws IOException {
     Path written = new CheckpointStore(folder, 3).write(checkpoint(7));
     Path best = Files.move(written, folder.resolve("best"));
     assertWhole(CheckpointStore.open(best));

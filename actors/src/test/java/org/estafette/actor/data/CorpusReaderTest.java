@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -41,7 +42,6 @@ class CorpusReaderTest {
     assertThat(document.name()).isEqualTo("shakes.txt");
     assertThat(text(document)).isEqualTo("To be,\nor not\n");
     assertThat(loaded.notices()).isEmpty();
-    assertThat(loaded.origin()).isEqualTo(file.toString());
   }
 
   @Test
@@ -50,7 +50,7 @@ class CorpusReaderTest {
     LoadedCorpus loaded = read(file, 115);
     assertThat(loaded.corpus().size()).isEqualTo(110);
     assertThat(loaded.notices())
-        .containsExactly("took the first 110 of 1,100 bytes: the limit is 115 bytes");
+        .containsExactly("read only the first 110 of 1,100 bytes: the limit is 115 bytes");
   }
 
   @Test
@@ -70,7 +70,7 @@ class CorpusReaderTest {
         .containsExactlyInAnyOrder(
             "a:a/one.txt", "b:b/deep/three.txt", "b:b/two.txt", root + ":top.txt");
     assertThat(names(loaded)).isEqualTo(names(read(folder, ALL)));
-    assertThat(loaded.notices()).containsExactly("left out 1 files that are not text");
+    assertThat(loaded.notices()).containsExactly("skipped 1 files that are not text");
   }
 
   /** Hugging Face keeps a data set as links to files elsewhere. */
@@ -87,7 +87,8 @@ class CorpusReaderTest {
     for (Path path : List.of(data, link)) {
       LoadedCorpus loaded = read(path, ALL);
       assertThat(names(loaded)).containsExactlyInAnyOrder("a.txt", "file.txt", "folder/deep/b.txt");
-      assertThat(loaded.notices()).containsExactly("left out the link broken: it leads nowhere");
+      assertThat(loaded.notices())
+          .containsExactly("skipped the link broken: its target does not exist");
     }
   }
 
@@ -122,14 +123,15 @@ class CorpusReaderTest {
     Files.write(folder.resolve("a.txt"), "Съешь же ещё этих".getBytes("windows-1251"));
     String more = "mягких французских булок, да выпей чаю. Широкая электрификация губерний";
     Files.write(folder.resolve("b.txt"), more.getBytes("windows-1251"));
-    LoadedCorpus loaded = new CorpusReader(ALL, "windows-1251", ReadProgress.NONE).read(folder);
+    LoadedCorpus loaded =
+        new CorpusReader(ALL, "windows-1251", ReadProgress.NONE, Set.of()).read(folder);
     assertThat(loaded.corpus().documents().stream().map(CorpusReaderTest::text))
         .containsExactlyInAnyOrder("Grüße", "Съешь же ещё этих", more);
     assertThat(loaded.notices())
         .containsExactly(
-            "2 of 3 files were converted from windows-1251; data.encoding sets another");
+            "2 of 3 files were converted from windows-1251; set data.encoding if that is wrong");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new CorpusReader(ALL, "latin one", ReadProgress.NONE))
+        .isThrownBy(() -> new CorpusReader(ALL, "latin one", ReadProgress.NONE, Set.of()))
         .withMessageContaining("data.encoding = latin one (expected auto, or an encoding");
   }
 
@@ -144,7 +146,7 @@ class CorpusReaderTest {
 
   /** Otherwise a node would train on what the coordinator validates with. */
   @Test
-  void shouldSplitTheSameTextsAlikeWhateverTheirFilesAreCalled() throws IOException {
+  void shouldSplitTextsIndependentlyOfFileNames() throws IOException {
     for (int i = 0; i < 200; i++) {
       write("books/Köln/" + i + ".txt", "text " + i);
       write("buecher/Ko\u0308ln/band " + (i * 7) % 200 + ".txt", "text " + i);
@@ -156,7 +158,7 @@ class CorpusReaderTest {
 
   /** macOS and some editors write an accent after its letter. */
   @Test
-  void accentsWrittenApartShouldChangeNothing() throws IOException {
+  void decomposedAccentsShouldChangeNothing() throws IOException {
     for (int i = 0; i < 200; i++) {
       String text = "Straßencafé für Köche, Tisch " + i + "\n";
       write("one/Menü " + i + ".txt", text);
@@ -249,7 +251,7 @@ class CorpusReaderTest {
     assertThat(once.corpus().sources()).hasSize(5);
     assertThat(once.notices())
         .containsExactly(
-            "took 5,000 bytes in 50 files, chosen by hash, and left out 15,000 bytes in 150 files:"
+            "read 5,000 bytes in 50 files, chosen by hash, and skipped 15,000 bytes in 150 files:"
                 + " the limit is 5,000 bytes");
     // A smaller limit takes a part of what a larger one takes.
     assertThat(names(once)).containsAll(names(read(folder, 2_000)));
@@ -264,7 +266,8 @@ class CorpusReaderTest {
     new CorpusReader(
             ALL,
             "auto",
-            (bytes, expected, documents) -> told.add(bytes + "/" + expected + " " + documents))
+            (bytes, expected, documents) -> told.add(bytes + "/" + expected + " " + documents),
+            Set.of())
         .read(folder);
     assertThat(told).containsExactly("5120/11000 512", "10240/11000 1024", "11000/11000 1100");
   }
@@ -286,8 +289,8 @@ class CorpusReaderTest {
     Path locked = write("locked.txt", "text");
     Files.setPosixFilePermissions(locked, PosixFilePermissions.fromString("---------"));
     assumeThat(Files.isReadable(locked)).as("root may read everything").isFalse();
-    refused(locked, "locked.txt: access is denied to this user");
-    refused(folder, "locked.txt: access is denied to this user");
+    refused(locked, "locked.txt: permission denied");
+    refused(folder, "locked.txt: permission denied");
   }
 
   @Test
@@ -302,7 +305,7 @@ class CorpusReaderTest {
         .isInstanceOf(UnreadableDataException.class)
         .hasMessageContaining("cannot read data " + zip + "!");
     Files.write(zip, Arrays.copyOf(bytes, bytes.length - 30));
-    refused(zip, "it begins like a zip, but: ");
+    refused(zip, "it is not a valid zip: ");
   }
 
   @Test
@@ -325,7 +328,7 @@ class CorpusReaderTest {
   }
 
   @Test
-  void shouldTakeUmlautsForTextAndControlCharactersForBinary() {
+  void shouldTreatUmlautsAsTextAndControlCharactersAsBinary() {
     assertThat(TextDetector.binaryAt("Größe\tund\r\nÄnderung".getBytes(StandardCharsets.UTF_8)))
         .isNegative();
     assertThat(TextDetector.binaryAt("Größe".getBytes(StandardCharsets.ISO_8859_1))).isNegative();
@@ -337,12 +340,12 @@ class CorpusReaderTest {
   @Test
   void shouldRefuseAZeroLimit() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> new CorpusReader(0, "auto", ReadProgress.NONE))
+        .isThrownBy(() -> new CorpusReader(0, "auto", ReadProgress.NONE, Set.of()))
         .withMessage("maxBytes=0 (expected >= 1)");
   }
 
   private static LoadedCorpus read(Path path, long maxBytes) throws UnreadableDataException {
-    return new CorpusReader(maxBytes, "auto", ReadProgress.NONE).read(path);
+    return new CorpusReader(maxBytes, "auto", ReadProgress.NONE, Set.of()).read(path);
   }
 
   private static void refused(Path path, String message) {

@@ -99,7 +99,7 @@ final class LiveRunTest {
   }
 
   @RepeatedTest(20)
-  void shouldNeitherLoseNorDoubleAnEventForFollowersThatComeAndGo() throws Exception {
+  void shouldDeliverEachEventOnceToResubscribingListeners() throws Exception {
     int events = 4000; // No more than are stored, so that no subscriber can miss any.
     CountDownLatch begin = new CountDownLatch(3);
     Thread writer =
@@ -171,7 +171,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldKeepABoundedHistoryThatForgetsNoValidation() {
+  void shouldKeepAllValidationsInABoundedHistory() {
     for (int i = 0; i < 100_000; i++) {
       live.accept(point(i, i % 1000 == 500 ? (Double) (double) i : null));
       live.accept(push(i, "worker-0", 1, 1));
@@ -204,7 +204,7 @@ final class LiveRunTest {
     assertThat(live.workers().getFirst().live()).isTrue();
     assertThat(live.status().warnings())
         .containsExactly(
-            "worker-2 is in quarantine: 3 of its newest pushes could not be used, the last:"
+            "worker-2 is in quarantine: 3 of its recent pushes were refused, most recently:"
                 + " not_finite, round 7 holds NaN");
     assertThat(written)
         .anyMatch(m -> m instanceof Metric.WorkerEvent e && e.kind() == Metric.Kind.QUARANTINED);
@@ -219,14 +219,14 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldSayWhoLetAWorkerOutOfQuarantine() {
+  void shouldSayWhoReleasedAWorker() {
     joined(monitor, 1, 2, 1);
     monitor.decided(9, new Decision.Released(PeerId.worker(2), 0, "ada"));
     assertThat(written)
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e
                 && e.kind() == Metric.Kind.RELEASED
-                && e.reason().equals("by hand, by ada: the next one counts again"));
+                && e.reason().equals("manually, by ada; its next push will be accepted"));
   }
 
   @Test
@@ -279,7 +279,7 @@ final class LiveRunTest {
   @Test
   void shouldReportTheStateWithItsReason() {
     assertThat(live.status().state()).isEqualTo(RunState.WAITING);
-    assertThat(live.status().reason()).isEqualTo("0 of 4 workers are there");
+    assertThat(live.status().reason()).isEqualTo("0 of 4 workers have joined");
     joined(monitor, 1, 0, 1);
     monitor.decided(
         2,
@@ -300,7 +300,7 @@ final class LiveRunTest {
   }
 
   @Test
-  void shouldWarnOfWhatSomebodyShouldLookAt() {
+  void shouldWarnOfProblemsThatNeedAttention() {
     assertThat(live.status().warnings()).isEmpty();
     monitor.event(1, Metric.RunKind.CHECKPOINT_FAILED, "no space left");
     live.reachable("10.0.0.7:2551", false);

@@ -54,7 +54,7 @@ final class KeyFolderTest {
   }
 
   @Test
-  void shouldMakeAFolderThatOpens() throws Exception {
+  void shouldCreateAUsableFolder() throws Exception {
     KeyFolder folder = KeyFolder.open(keys);
     assertThat(folder.warnings()).isEmpty();
     assertThat(folder.certificate().names())
@@ -70,7 +70,7 @@ final class KeyFolderTest {
   }
 
   @Test
-  void shouldLetNobodyElseReadAnything() throws Exception {
+  void shouldMakeFilesReadableOnlyByTheOwner() throws Exception {
     assertThat(permissions(keys)).isEqualTo("rwx------");
     assertThat(permissions(keys.resolve("ca"))).isEqualTo("rwx------");
     for (String file :
@@ -138,7 +138,7 @@ final class KeyFolderTest {
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expired on " + until);
     assertThatThrownBy(() -> KeyFolder.open(keys, Instant.now().minus(Duration.ofDays(2))))
-        .hasMessageContaining("is valid from");
+        .hasMessageContaining("is not valid before");
   }
 
   @Test
@@ -160,7 +160,7 @@ final class KeyFolderTest {
     copy(other, "tls.crt");
     assertThatThrownBy(() -> KeyFolder.open(keys))
         .hasMessageContaining("tls.crt was issued by CN=Estafette cluster authority")
-        .hasMessageContaining("ca.crt holds no certificate");
+        .hasMessageContaining("which is not in " + keys.resolve("ca.crt"));
     copy(other, "ca.crt");
     KeyFolder.open(keys);
   }

@@ -88,7 +88,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void anEncodedAnswerShouldReportWhatItIsTheDifferenceTo() throws Exception {
+  void anEncodedAnswerShouldNameItsBaseVersion() throws Exception {
     Float32Vector difference = Float32Vector.allocate(LENGTH);
     difference.fill(0.5);
     EncodedVector.Payload payload = encoder("8-bit").encodeAnswer(difference, 0, 43, 42);
@@ -127,13 +127,13 @@ class PayloadReaderTest {
     for (Encoding unknown : new Encoding[] {new Encoding("other", 1), new Encoding("8-bit", 2)}) {
       assertThatThrownBy(() -> reader.decode(arrived, unknown, bytes(sent)))
           .isInstanceOf(UnreadableUpdateException.class)
-          .hasMessageContaining("payload by codec " + unknown + " (expected one of ")
+          .hasMessageContaining("payload encoded with codec " + unknown + " (expected one of ")
           .hasMessageContaining("8-bit/1");
     }
   }
 
   @Test
-  void whatNoCodecWritesShouldBeRefusedWithTheReason() {
+  void anInvalidPayloadShouldBeRefusedWithTheReason() {
     PseudoGradient sent = encoded("8-bit");
     PseudoGradient arrived = push(arrived(sent));
     Encoding codec = new Encoding("8-bit", 1);
@@ -157,7 +157,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void whatWorkersSendToEachOtherShouldNotBeEncoded() {
+  void peerUpdatesShouldNotBeEncoded() {
     PseudoGradient sent = encoded("8-bit");
     NeighbourModel model = new NeighbourModel(HEADER, ExchangeTag.MODEL, arrived(sent));
     assertThatThrownBy(() -> reader.decode(model, null, bytes(sent)))
@@ -166,7 +166,7 @@ class PayloadReaderTest {
   }
 
   @Test
-  void behindTheFrontOfAShareThereShouldBeZeros() throws Exception {
+  void aPartialShareShouldBePaddedWithZeros() throws Exception {
     Float32Vector arrived = Float32Vector.allocate(LENGTH);
     arrived.fill(5);
     NeighbourShare share =

@@ -69,7 +69,7 @@ final class StatementParser {
 
   private void end() {
     if (tokens.next().kind() != Kind.END) {
-      throw tokens.error("expected the end of the bracket");
+      throw tokens.error("expected the end of the tag");
     }
   }
 
@@ -82,7 +82,7 @@ final class StatementParser {
       case "macro" -> macro();
       case "break" -> jump(Flow.BREAK);
       case "continue" -> jump(Flow.CONTINUE);
-      // Marks what a model is trained to say.
+      // Marks the assistant's text for training; it does not affect rendering.
       case "generation" -> {
         end();
         Statement body = block(Set.of("endgeneration"));
@@ -90,7 +90,7 @@ final class StatementParser {
         end();
         yield body;
       }
-      default -> throw tokens.error("unknown: " + word);
+      default -> throw tokens.error("unknown tag: " + word);
     };
   }
 
