@@ -15,7 +15,7 @@ public final class ActiveFaults {
   public static final String CHECKSUM = "checksum";
 
   /** Normal delivery. */
-  public static final Fate CLEAR = new Fate("", 0, Double.NaN);
+  public static final Impairment CLEAR = new Impairment("", 0, Double.NaN);
 
   private final long seed;
   private final List<Active> active = new ArrayList<>();
@@ -52,7 +52,7 @@ public final class ActiveFaults {
    * @param delay additional delay in seconds
    * @param duplicateDelay seconds between its arrival and that of a duplicate; NaN if there is none
    */
-  public record Fate(String lost, double delay, double duplicateDelay) {
+  public record Impairment(String lost, double delay, double duplicateDelay) {
     /** Whether it arrives. */
     public boolean arrives() {
       return lost.isEmpty();
@@ -126,7 +126,7 @@ public final class ActiveFaults {
   }
 
   /** Decides how the next message is delivered. */
-  public Fate fate(double at, PeerId from, PeerId to) {
+  public Impairment impairment(double at, PeerId from, PeerId to) {
     if (active.isEmpty()) {
       return CLEAR;
     }
@@ -167,11 +167,11 @@ public final class ActiveFaults {
         default -> {}
       }
     }
-    return new Fate("", later, again);
+    return new Impairment("", later, again);
   }
 
-  private static Fate lost(String why) {
-    return new Fate(why, 0, Double.NaN);
+  private static Impairment lost(String why) {
+    return new Impairment(why, 0, Double.NaN);
   }
 
   /** The factor by which a worker's steps are slowed down. */

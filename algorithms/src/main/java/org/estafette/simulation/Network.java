@@ -27,8 +27,9 @@ final class Network {
     SimulationPlan plan = simulator.plan;
     int incarnation = to.isServer() ? 0 : simulator.node(to).knownIncarnation;
     double delay = plan.links().between(from.id.slot(), to.slot()).delay(message);
-    ActiveFaults.Fate fate = simulator.activeFaults.fate(simulator.now, from.id, to);
-    double at = simulator.now + delay + fate.delay();
+    ActiveFaults.Impairment impairment =
+        simulator.activeFaults.impairment(simulator.now, from.id, to);
+    double at = simulator.now + delay + impairment.delay();
     if (message instanceof Update update) {
       simulator.history.sent(simulator.now, to, update);
       if (update instanceof PseudoGradient push && to.isServer()) {
@@ -42,17 +43,17 @@ final class Network {
         lose(to, update, "lost in transit");
         return;
       }
-      if (!fate.arrives()) {
-        lose(to, update, fate.lost());
+      if (!impairment.arrives()) {
+        lose(to, update, impairment.lost());
         return;
       }
       if (plan.losses().duplicates(sender, to.slot(), number)) {
-        duplicate(simulator.now + 2 * delay + fate.delay(), to, incarnation, update);
+        duplicate(simulator.now + 2 * delay + impairment.delay(), to, incarnation, update);
       }
-      if (fate.twice()) {
-        duplicate(at + fate.duplicateDelay(), to, incarnation, update);
+      if (impairment.twice()) {
+        duplicate(at + impairment.duplicateDelay(), to, incarnation, update);
       }
-    } else if (!fate.arrives()) {
+    } else if (!impairment.arrives()) {
       return;
     }
     simulator.schedule(at, to, incarnation, new ScheduledEvent.Arrival(message));

@@ -72,7 +72,7 @@ final class SimulatedOverlap {
       trainer.load(loaded);
       return trainer.train(order, () -> false);
     }
-    trainer.goOn();
+    trainer.startProvisionalRound();
     int[] taken = {0};
     TrainedRound result =
         trainer.train(
@@ -90,13 +90,13 @@ final class SimulatedOverlap {
   }
 
   private static void rebase(LocalTrainer trainer, FlatVector base) {
-    trainer.bring(base).await();
+    trainer.startBaseUpload(base).await();
     trainer.rebase();
   }
 
   /** Runs the first steps of an abandoned round, whose effect on the inner optimizer remains. */
   TrainedRound trainAbandoned(LocalTrainer trainer, int steps) {
-    trainer.goOn();
+    trainer.startProvisionalRound();
     int[] taken = {0};
     return trainer.train(order, () -> taken[0]++ == steps);
   }

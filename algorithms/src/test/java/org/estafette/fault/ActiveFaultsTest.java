@@ -23,13 +23,13 @@ final class ActiveFaultsTest {
     activeFaults.begin(0, 1, new Fault.Lose(0.25, 10));
     long lost = 0;
     for (int i = 0; i < 4000; i++) {
-      lost += activeFaults.fate(1, A, S).arrives() ? 0 : 1;
+      lost += activeFaults.impairment(1, A, S).arrives() ? 0 : 1;
     }
     assertThat(lost / 4000.0).isCloseTo(0.25, within(0.03));
     assertThat(activeFaults.takeExpired(9.9)).isEmpty();
     assertThat(activeFaults.takeExpired(10)).containsExactly(new ActiveFaults.Expired(1, 10, lost));
     assertThat(activeFaults.takeExpired(11)).as("reported once").isEmpty();
-    assertThat(activeFaults.fate(10, A, S).arrives()).isTrue();
+    assertThat(activeFaults.impairment(10, A, S).arrives()).isTrue();
   }
 
   @Test
@@ -43,9 +43,9 @@ final class ActiveFaultsTest {
     }
     boolean differs = false;
     for (int i = 0; i < 100; i++) {
-      ActiveFaults.Fate fate = activeFaults.fate(1, A, S);
-      assertThat(same.fate(1, A, S)).isEqualTo(fate);
-      differs |= !other.fate(1, A, S).equals(fate);
+      ActiveFaults.Impairment impairment = activeFaults.impairment(1, A, S);
+      assertThat(same.impairment(1, A, S)).isEqualTo(impairment);
+      differs |= !other.impairment(1, A, S).equals(impairment);
     }
     assertThat(differs).isTrue();
   }
@@ -55,7 +55,7 @@ final class ActiveFaultsTest {
     activeFaults.begin(0, 1, new Fault.Reorder(0.5, 2, 10));
     int held = 0;
     for (int i = 0; i < 200; i++) {
-      double later = activeFaults.fate(1, A, S).delay();
+      double later = activeFaults.impairment(1, A, S).delay();
       assertThat(later).isBetween(0.0, 2.0);
       held += later > 0 ? 1 : 0;
     }
@@ -67,10 +67,10 @@ final class ActiveFaultsTest {
   @Test
   void shouldBlockOnlyMessagesThatCrossAPartition() {
     activeFaults.begin(0, 1, new Fault.Partition(Set.of(A), 5));
-    assertThat(activeFaults.fate(1, A, S).lost()).isEqualTo("cut off");
-    assertThat(activeFaults.fate(1, S, A).arrives()).isFalse();
-    assertThat(activeFaults.fate(1, A, B).arrives()).isFalse();
-    assertThat(activeFaults.fate(1, B, S).arrives()).isTrue();
+    assertThat(activeFaults.impairment(1, A, S).lost()).isEqualTo("cut off");
+    assertThat(activeFaults.impairment(1, S, A).arrives()).isFalse();
+    assertThat(activeFaults.impairment(1, A, B).arrives()).isFalse();
+    assertThat(activeFaults.impairment(1, B, S).arrives()).isTrue();
     assertThat(activeFaults.cut(1, S, A)).isTrue();
     assertThat(activeFaults.cut(1, S, B)).isFalse();
     assertThat(activeFaults.cut(6, S, A)).isFalse();
@@ -79,14 +79,14 @@ final class ActiveFaultsTest {
   @Test
   void shouldCutOneDirectionOnly() {
     activeFaults.begin(0, 1, new Fault.Cut(A, S, 5));
-    assertThat(activeFaults.fate(1, A, S).arrives()).isFalse();
-    assertThat(activeFaults.fate(1, S, A).arrives()).isTrue();
+    assertThat(activeFaults.impairment(1, A, S).arrives()).isFalse();
+    assertThat(activeFaults.impairment(1, S, A).arrives()).isTrue();
   }
 
   @Test
   void shouldReportAFaultThatEndedBeforeTheNextOneBegan() {
     activeFaults.begin(0, 1, new Fault.Cut(A, S, 1));
-    activeFaults.fate(0.5, A, S);
+    activeFaults.impairment(0.5, A, S);
     activeFaults.begin(2, 2, new Fault.FillDisk(3));
     assertThat(activeFaults.diskFull(3)).isTrue();
     assertThat(activeFaults.diskFull(6)).isFalse();

@@ -107,8 +107,8 @@ class CodecSuccessorsSimTest {
       PushCodec inner = codec.create(request);
       return new PushCodec() {
         @Override
-        public long mostBytes() {
-          return inner.mostBytes();
+        public long maxBytes() {
+          return inner.maxBytes();
         }
 
         @Override
@@ -185,10 +185,10 @@ class CodecSuccessorsSimTest {
     }
 
     @Override
-    public void goOn() {}
+    public void startProvisionalRound() {}
 
     @Override
-    public PendingCopy bring(FlatVector x) {
+    public PendingCopy startBaseUpload(FlatVector x) {
       return PendingCopy.DONE;
     }
 

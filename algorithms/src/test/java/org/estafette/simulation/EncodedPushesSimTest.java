@@ -96,10 +96,10 @@ class EncodedPushesSimTest {
     }
 
     @Override
-    public void goOn() {}
+    public void startProvisionalRound() {}
 
     @Override
-    public PendingCopy bring(FlatVector x) {
+    public PendingCopy startBaseUpload(FlatVector x) {
       return PendingCopy.DONE;
     }
 
@@ -197,7 +197,7 @@ class EncodedPushesSimTest {
       }
     }
     assertThat(refused).containsKeys(Refusal.TOO_STALE, Refusal.DUPLICATE);
-    assertThat(codec.fates).contains(PushReturn.REFUSED);
+    assertThat(codec.outcomes).contains(PushReturn.REFUSED);
     assertThat(pool.outstanding()).isZero();
   }
 }

@@ -189,13 +189,13 @@ final class Tasks {
     }
 
     @Override
-    public void goOn() {
-      inner.goOn();
+    public void startProvisionalRound() {
+      inner.startProvisionalRound();
     }
 
     @Override
-    public org.estafette.device.PendingCopy bring(FlatVector parameters) {
-      return inner.bring(parameters);
+    public org.estafette.device.PendingCopy startBaseUpload(FlatVector parameters) {
+      return inner.startBaseUpload(parameters);
     }
 
     @Override

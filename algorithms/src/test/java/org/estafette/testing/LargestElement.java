@@ -25,7 +25,7 @@ public final class LargestElement implements CodecProvider {
   private final boolean answers;
 
   /** What became of the pushes, in order; null for one that was applied. */
-  public final java.util.List<PushReturn> fates = new java.util.ArrayList<>();
+  public final java.util.List<PushReturn> outcomes = new java.util.ArrayList<>();
 
   /** A codec for pushes only. */
   public LargestElement() {
@@ -72,7 +72,7 @@ public final class LargestElement implements CodecProvider {
 
   private final class Answers implements PushCodec {
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return BYTES;
     }
 
@@ -102,7 +102,7 @@ public final class LargestElement implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return BYTES;
     }
 
@@ -126,7 +126,7 @@ public final class LargestElement implements CodecProvider {
 
     @Override
     public void applied() {
-      fates.add(null);
+      outcomes.add(null);
     }
 
     @Override
@@ -136,7 +136,7 @@ public final class LargestElement implements CodecProvider {
 
     @Override
     public void returned(PushReturn why, Float32Vector push) {
-      fates.add(why);
+      outcomes.add(why);
       error.axpy(1, push);
     }
   }

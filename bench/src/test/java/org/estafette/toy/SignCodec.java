@@ -58,7 +58,7 @@ public final class SignCodec implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return layout.tensors().stream().mapToLong(SignCodec::bytes).sum();
     }
 

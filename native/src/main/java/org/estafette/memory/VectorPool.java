@@ -124,6 +124,21 @@ public final class VectorPool {
     }
   }
 
+  /** The pool's name in error messages. */
+  public String name() {
+    return name;
+  }
+
+  /** Precision of each vector. */
+  public Precision precision() {
+    return precision;
+  }
+
+  /** Maximum number of vectors; {@link Integer#MAX_VALUE} if unbounded. */
+  public int capacity() {
+    return capacity;
+  }
+
   /** Vectors currently leased. */
   public int outstanding() {
     synchronized (lock) {

@@ -46,11 +46,6 @@ public final class StoredCheckpoint {
     return manifest.files().stream().map(Manifest.FileEntry::name).toList();
   }
 
-  /** Fills a vector with the model's parameters; the file has the tensor names of the layout. */
-  public void readModel(Layout layout, FlatVector parameters) throws IOException {
-    readModel(layout, parameters, UnaryOperator.identity());
-  }
-
   /**
    * Fills a vector with the model's parameters.
    *

@@ -89,7 +89,7 @@ final class HistoryCommand implements Callable<Integer> {
           v.applied(),
           v.refused(),
           v.lost(),
-          v.underWay());
+          v.inFlight());
       if (v.inferred() > 0) {
         out.printf(
             Locale.ROOT, "             %,d arrived without a record of being sent%n", v.inferred());
@@ -113,7 +113,7 @@ final class HistoryCommand implements Callable<Integer> {
       o.put("applied", v.applied());
       o.put("refused", v.refused());
       o.put("lost", v.lost());
-      o.put("under_way", v.underWay());
+      o.put("under_way", v.inFlight());
       o.put("sendings_inferred", v.inferred());
       o.put(
           "violations",

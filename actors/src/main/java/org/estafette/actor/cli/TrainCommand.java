@@ -224,7 +224,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (!TrainingProgram.needsModel(config)) {
       return config;
     }
-    InterruptHandler.onFirst(trainers::startNoMore);
+    InterruptHandler.onFirst(trainers::stopLaunching);
     out.println("  waiting   until " + trainers + " joins; its output is in " + folder.logs());
     return TrainingProgram.fetchModel(trainers, config, folder);
   }
@@ -261,7 +261,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         coordinator.processes(children::kill);
         InterruptHandler.onFirst(() -> {
           children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
-          factory.startNoMore();
+          factory.stopLaunching();
           coordinator.stop("interrupted");
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();

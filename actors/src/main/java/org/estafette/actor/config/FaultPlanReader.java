@@ -85,7 +85,7 @@ public final class FaultPlanReader {
       throw new ConfigException(what + " has no section 'faults { … }'");
     }
     FaultSection s = new FaultSection("faults", root, PLAN);
-    long seed = s.has("seed") ? s.whole("seed", Long.MIN_VALUE, Long.MAX_VALUE) : 0;
+    long seed = s.has("seed") ? s.integer("seed", Long.MIN_VALUE, Long.MAX_VALUE) : 0;
     List<FaultPlan.Timed> timed = new ArrayList<>();
     List<FaultPlan.AtVersion> versioned = new ArrayList<>();
     if (s.has("list")) {
@@ -138,7 +138,7 @@ public final class FaultPlanReader {
     }
     for (Fault fault : faults) {
       if (s.has("at-version")) {
-        versioned.add(new FaultPlan.AtVersion(s.whole("at-version", 1, Long.MAX_VALUE), fault));
+        versioned.add(new FaultPlan.AtVersion(s.integer("at-version", 1, Long.MAX_VALUE), fault));
       } else {
         double at = s.seconds("at", FaultFormat.LONGEST, 0);
         timed.add(new FaultPlan.Timed(inPlan ? at : now + at, fault));

@@ -100,7 +100,7 @@ final class FaultSection {
     throw invalid(key, expected);
   }
 
-  long whole(String key, long least, long most) {
+  long integer(String key, long least, long most) {
     String expected = "a whole number, " + least + " … " + most;
     try {
       long value = Long.parseLong(text(key, expected));

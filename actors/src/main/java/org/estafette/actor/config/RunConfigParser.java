@@ -49,10 +49,10 @@ final class RunConfigParser {
     RunConfig.Outer outer = outer(workers.count(), strategyKind);
     return new RunConfig(
         name,
-        v.whole("seed", Long.MIN_VALUE, Long.MAX_VALUE),
+        v.integer("seed", Long.MIN_VALUE, Long.MAX_VALUE),
         strategyKind,
         new RunConfig.OwnStrategy(own ? v.text("strategy") : "", v.map("strategy-options")),
-        v.whole("tokens", 1, Long.MAX_VALUE),
+        v.integer("tokens", 1, Long.MAX_VALUE),
         new RunConfig.Processors(
             v.text("device"),
             v.oneOf("compute.precision", "float32", "bfloat16", "auto").equals("auto")
@@ -94,7 +94,7 @@ final class RunConfigParser {
   }
 
   private RunConfig.Workers workers() {
-    int count = (int) v.whole("workers.count", 1, 100_000);
+    int count = (int) v.integer("workers.count", 1, 100_000);
     List<Double> speeds = new ArrayList<>();
     for (double speed : v.numbers("workers.speeds")) {
       if (!(speed > 0 && speed <= 1)) {
@@ -123,7 +123,7 @@ final class RunConfigParser {
               + ": synchronous rounds wait, and relay.overlap and gossip.overlap are for workers"
               + " without a server");
     }
-    long bits = v.whole("exchange.bits", 4, 32);
+    long bits = v.integer("exchange.bits", 4, 32);
     if (bits != 32 && bits != 8 && bits != 4) {
       throw v.invalid("exchange.bits", "32, 8 or 4");
     }
@@ -149,7 +149,7 @@ final class RunConfigParser {
   private RunConfig.Steps steps(StrategyKind strategy) {
     int count = v.count("local-steps.count", 1);
     boolean dynamic = v.flag("local-steps.dynamic");
-    v.whole("local-steps.least", 1, count);
+    v.integer("local-steps.least", 1, count);
     String name = v.text("local-steps.schedule");
     if (name.equals("auto")) {
       // Rounds wait for the slowest worker anyway, and giving it fewer steps would change the
@@ -203,7 +203,7 @@ final class RunConfigParser {
             : slack
                 ? GraceWindow.ofSlack(0.5)
                 : new GraceWindow(v.seconds("grace.window"), predictive);
-    int quorum = (int) v.whole("grace.quorum", 0, workers);
+    int quorum = (int) v.integer("grace.quorum", 0, workers);
     int together = v.count("grace.together", 0);
     if (together > 0 && quorum == 0) {
       throw v.invalid("grace.together", "0, or grace.quorum >= 1");
@@ -222,13 +222,13 @@ final class RunConfigParser {
         },
         v.is("staleness.max", "off")
             ? OptionalLong.empty()
-            : OptionalLong.of(v.whole("staleness.max", 0, Long.MAX_VALUE)),
+            : OptionalLong.of(v.integer("staleness.max", 0, Long.MAX_VALUE)),
         v.within("staleness.compensation", 0, 1e9));
   }
 
   private RunConfig.Guard guard() {
-    int window = (int) v.whole("guard.norm-window", 1, 100_000);
-    int within = (int) v.whole("guard.quarantine-within", 1, Long.SIZE);
+    int window = (int) v.integer("guard.norm-window", 1, 100_000);
+    int within = (int) v.integer("guard.quarantine-within", 1, Long.SIZE);
     double factor = orOff("guard.norm-factor");
     if (!(factor > 1)) {
       throw v.invalid("guard.norm-factor", "a number > 1, or off");
@@ -236,8 +236,8 @@ final class RunConfigParser {
     return new RunConfig.Guard(
         factor,
         window,
-        (int) v.whole("guard.norm-warmup", 1, window),
-        (int) v.whole("guard.quarantine-after", 0, within),
+        (int) v.integer("guard.norm-warmup", 1, window),
+        (int) v.integer("guard.quarantine-after", 0, within),
         within,
         v.count("guard.probation", 1),
         v.flag("guard.outliers"));
@@ -418,7 +418,7 @@ final class RunConfigParser {
       throw v.invalid("evaluation.every", "a share of the run, 0 < every <= 1");
     }
     return new RunConfig.Evaluation(
-        every, v.count("evaluation.batches", 1), (int) v.whole("evaluation.sample", 0, 10_000));
+        every, v.count("evaluation.batches", 1), (int) v.integer("evaluation.sample", 0, 10_000));
   }
 
   private RunConfig.Channel channel() {
@@ -429,9 +429,9 @@ final class RunConfigParser {
     }
     return new RunConfig.Channel(
         (int) term,
-        (int) v.whole("channel.mtu", 1024, 65504),
+        (int) v.integer("channel.mtu", 1024, 65504),
         v.is("channel.host", "auto") ? boundHost() : v.text("channel.host"),
-        (int) v.whole("channel.port", 0, 65535),
+        (int) v.integer("channel.port", 0, 65535),
         advertised(),
         v.bytes("channel.shm"));
   }
@@ -478,7 +478,7 @@ final class RunConfigParser {
       throw v.invalid("simulation.regions.servers", "false, or strategy = async");
     }
     return new RunConfig.Simulation.Regions(
-        (int) v.whole("simulation.regions.count", 1, workers),
+        (int) v.integer("simulation.regions.count", 1, workers),
         servers,
         v.count("simulation.regions.pushes", 1),
         v.within("simulation.regions.merge", 0, 1),
@@ -489,11 +489,11 @@ final class RunConfigParser {
   private RunConfig.Cluster cluster() {
     return new RunConfig.Cluster(
         v.text("cluster.host"),
-        (int) v.whole("cluster.port", 0, 65535),
+        (int) v.integer("cluster.port", 0, 65535),
         v.text("cluster.bind-host"),
         v.is("cluster.bind-port", "auto")
             ? OptionalInt.empty()
-            : OptionalInt.of((int) v.whole("cluster.bind-port", 0, 65535)),
+            : OptionalInt.of((int) v.integer("cluster.bind-port", 0, 65535)),
         v.text("cluster.join"),
         v.durationAbove0("cluster.timeout"),
         v.duration("cluster.leave-within"),
@@ -516,7 +516,7 @@ final class RunConfigParser {
         v.text("management.host"),
         v.is("management.port", "auto")
             ? OptionalInt.empty()
-            : OptionalInt.of((int) v.whole("management.port", 0, 65535)),
+            : OptionalInt.of((int) v.integer("management.port", 0, 65535)),
         v.flag("management.writes"),
         v.text("management.user"),
         v.text("management.password-file"));

@@ -78,7 +78,7 @@ final class SectionReader {
     throw invalid(key, "one of " + String.join(", ", allowed));
   }
 
-  long whole(String key, long least, long most) {
+  long integer(String key, long least, long most) {
     long value = get(key, "a whole number", () -> config.getLong(key));
     boolean whole = config.getDouble(key) % 1 == 0; // getLong would cut the rest off.
     if (!whole || value < least || value > most) {
@@ -88,7 +88,7 @@ final class SectionReader {
   }
 
   int count(String key, int least) {
-    return (int) whole(key, least, Integer.MAX_VALUE);
+    return (int) integer(key, least, Integer.MAX_VALUE);
   }
 
   /** A number in [least, most]. */

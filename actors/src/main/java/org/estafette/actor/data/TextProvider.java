@@ -67,7 +67,7 @@ public final class TextProvider implements DatasetProvider {
   private static final Option<String> CACHE =
       Option.text("cache", "", "Folder for tokenized text; \"\": `tokens` in run.folder.");
   private static final Option<Integer> RULES =
-      Option.whole(
+      Option.integer(
           "rules",
           2,
           Range.within(1, 2),
@@ -208,7 +208,7 @@ public final class TextProvider implements DatasetProvider {
 
   private static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
     return request.measuring()
-        ? TokenDataset.toMeasure(corpus, tokenizer, request.sequenceLength())
+        ? TokenDataset.forValidation(corpus, tokenizer, request.sequenceLength())
         : TokenDataset.of(corpus, tokenizer, options(request));
   }
 
@@ -224,7 +224,7 @@ public final class TextProvider implements DatasetProvider {
       corpus.notices().forEach(request.notices());
     }
     return request.measuring()
-        ? TextDataset.toMeasure(corpus.corpus(), request.sequenceLength())
+        ? TextDataset.forValidation(corpus.corpus(), request.sequenceLength())
         : TextDataset.of(corpus.corpus(), options(request));
   }
 

@@ -86,10 +86,11 @@ public final class FaultInjectingSender implements FrameSender {
   @Override
   public void send(
       Endpoint to, FrameHeader frame, byte[] meta, Lease payload, long bytes, SendCallback done) {
-    ActiveFaults.Fate fate = activeFaults.fate(peer(frame.sender()), peer(frame.destination()));
-    if (!fate.arrives()) {
-      listener.lost(frame, fate.lost());
-      if (fate.lost().equals(ActiveFaults.CHECKSUM)) {
+    ActiveFaults.Impairment impairment =
+        activeFaults.impairment(peer(frame.sender()), peer(frame.destination()));
+    if (!impairment.arrives()) {
+      listener.lost(frame, impairment.lost());
+      if (impairment.lost().equals(ActiveFaults.CHECKSUM)) {
         // Flips a different bit each time, in the header or the payload.
         long bit = damaged.getAndIncrement() * 0x9E3779B97F4A7C15L >>> 1;
         channel.sendDamaged(to, frame, meta, payload, bytes, bit, done);
@@ -100,9 +101,9 @@ public final class FaultInjectingSender implements FrameSender {
       }
       return;
     }
-    if (fate.twice()) {
+    if (impairment.twice()) {
       Lease same = payload.retain();
-      listener.doubled(frame);
+      listener.duplicated(frame);
       SendCallback duplicateDone =
           (outcome, detail) -> {
             if (outcome != SendOutcome.SENT) {
@@ -111,10 +112,10 @@ public final class FaultInjectingSender implements FrameSender {
           };
       delay(
           new DelayedFrame(to, frame, meta, same, bytes, duplicateDone),
-          fate.delay() + fate.duplicateDelay());
+          impairment.delay() + impairment.duplicateDelay());
     }
-    if (fate.delay() > 0) {
-      delay(new DelayedFrame(to, frame, meta, payload, bytes, done), fate.delay());
+    if (impairment.delay() > 0) {
+      delay(new DelayedFrame(to, frame, meta, payload, bytes, done), impairment.delay());
     } else {
       channel.send(to, frame, meta, payload, bytes, done);
     }

@@ -8,5 +8,5 @@ public interface FrameFaultListener {
   void lost(FrameHeader frame, String why);
 
   /** The frame has been duplicated. */
-  void doubled(FrameHeader frame);
+  void duplicated(FrameHeader frame);
 }

@@ -60,8 +60,8 @@ public final class NodeFaults {
   }
 
   /** Decides what happens to the next message between these participants. */
-  public synchronized ActiveFaults.Fate fate(PeerId from, PeerId to) {
-    return activeFaults == null ? ActiveFaults.CLEAR : activeFaults.fate(now(), from, to);
+  public synchronized ActiveFaults.Impairment impairment(PeerId from, PeerId to) {
+    return activeFaults == null ? ActiveFaults.CLEAR : activeFaults.impairment(now(), from, to);
   }
 
   /** Whether messages in this direction are cut off. */

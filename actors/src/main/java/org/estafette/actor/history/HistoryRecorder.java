@@ -90,7 +90,7 @@ public final class HistoryRecorder implements AutoCloseable {
   }
 
   /** Records that a fault duplicated a push sent by this process. */
-  public void doubled(double at, Header push) {
+  public void duplicated(double at, Header push) {
     append(new HistoryEvent.Duplicated(at, PushId.of(push)));
   }
 

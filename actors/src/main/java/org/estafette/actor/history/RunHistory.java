@@ -61,7 +61,7 @@ public final class RunHistory {
    * @param refused pushes that were answered with a refusal
    * @param lost pushes that were lost for a known reason
    * @param inferred received pushes without a Sent event in any file
-   * @param underWay copies of pushes that were still in flight, with an unknown outcome
+   * @param inFlight copies of pushes that were still in flight, with an unknown outcome
    * @param servers number of servers that accepted pushes, one after another
    * @param violations of Estafette's guarantees
    */
@@ -74,7 +74,7 @@ public final class RunHistory {
       int refused,
       int lost,
       int inferred,
-      int underWay,
+      int inFlight,
       int servers,
       List<Violation> violations) {}
 

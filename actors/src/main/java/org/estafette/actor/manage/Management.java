@@ -243,11 +243,6 @@ public final class Management implements AutoCloseable {
     return url;
   }
 
-  /** The URL of the dashboard. */
-  public String dashboard() {
-    return url + DashboardFiles.PREFIX;
-  }
-
   /** For the test that compares them with {@code openapi.json}. */
   List<Endpoint> endpoints() {
     return router.endpoints();

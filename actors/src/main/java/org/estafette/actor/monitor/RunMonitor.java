@@ -119,13 +119,13 @@ public final class RunMonitor {
       @Nullable Double epsilon) {
 
     /** Training seconds including those before a resume, if known. */
-    public double wholeSeconds() {
+    public double totalSeconds() {
       return trainedBefore + trainingSeconds();
     }
 
     /** Mean throughput including the time before a resume, if known. */
-    public double wholeTokensPerSecond() {
-      double total = wholeSeconds();
+    public double totalTokensPerSecond() {
+      double total = totalSeconds();
       return trainedBefore > 0 && total > 0 ? tokens / total : tokensPerSecond();
     }
 
@@ -211,7 +211,7 @@ public final class RunMonitor {
     Snapshot s = snapshot;
     return new RunCounters(
         s.seconds(),
-        s.wholeSeconds(),
+        s.totalSeconds(),
         s.pushes().with(null), // Reset on resume; unknown to older releases.
         s.staleness(),
         s.restarts(),

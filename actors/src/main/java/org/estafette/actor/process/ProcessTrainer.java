@@ -250,12 +250,12 @@ final class ProcessTrainer implements LocalTrainer {
   }
 
   @Override
-  public void goOn() {
+  public void startProvisionalRound() {
     // The parameters that the process has written are the provisional base y: rebase() needs them.
   }
 
   @Override
-  public PendingCopy bring(FlatVector x) {
+  public PendingCopy startBaseUpload(FlatVector x) {
     finishDeferred();
     return defer(() -> {
       Float32Vector own = rebased;

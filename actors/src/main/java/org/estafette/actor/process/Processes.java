@@ -178,7 +178,7 @@ public final class Processes implements AutoCloseable {
   }
 
   /** Kills the processes that have not joined yet, and prevents new ones from starting. */
-  public void startNoMore() {
+  public void stopLaunching() {
     List<StartingProcess> left;
     synchronized (this) {
       closed = true;
@@ -190,7 +190,7 @@ public final class Processes implements AutoCloseable {
   /** Ends the processes that no trainer owns; trainers end their own. */
   @Override
   public void close() {
-    startNoMore();
+    stopLaunching();
     List<JoinedProcess> left;
     synchronized (this) {
       left = List.copyOf(joined.values());

@@ -245,7 +245,7 @@ final class ConfiguredMethods {
       return;
     }
     try (Model model = models.get()) {
-      if (!model.learnsForward()) {
+      if (!model.trainsWithoutBackwardPass()) {
         throw new ConfigException(
             String.format(
                 Locale.ROOT,

@@ -284,9 +284,9 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /** Stops starting training processes, because the run is ending. */
-  public void startNoMore() {
+  public void stopLaunching() {
     if (processes != null) {
-      processes.startNoMore();
+      processes.stopLaunching();
     }
   }
 

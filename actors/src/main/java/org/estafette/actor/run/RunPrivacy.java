@@ -42,7 +42,7 @@ final class RunPrivacy {
       return;
     }
     RunConfig.Privacy p = config.privacy();
-    if (p.differentiallyPrivate() && p.epsilon() < PrivacyAccountant.leastEpsilon(p.delta())) {
+    if (p.differentiallyPrivate() && p.epsilon() < PrivacyAccountant.minEpsilon(p.delta())) {
       throw new ConfigException(
           String.format(
               Locale.ROOT,
@@ -50,7 +50,7 @@ final class RunPrivacy {
                   + " noise achieves less)",
               p.epsilon(),
               p.delta(),
-              PrivacyAccountant.leastEpsilon(p.delta())));
+              PrivacyAccountant.minEpsilon(p.delta())));
     }
     String conflict = conflict(config, masked);
     if (conflict != null) {

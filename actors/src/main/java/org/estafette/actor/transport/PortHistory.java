@@ -70,10 +70,10 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
   }
 
   @Override
-  public void doubled(FrameHeader frame) {
+  public void duplicated(FrameHeader frame) {
     HistoryRecorder r = recorder;
     if (r != null && toServer(frame)) {
-      r.doubled(clock.getAsDouble(), header(frame));
+      r.duplicated(clock.getAsDouble(), header(frame));
     }
   }
 

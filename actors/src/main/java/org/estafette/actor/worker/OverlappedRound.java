@@ -40,7 +40,7 @@ final class OverlappedRound implements AutoCloseable {
     try {
       deltaCopy = trainer.startPseudoGradient(lease.vector());
       delta = lease;
-      trainer.goOn();
+      trainer.startProvisionalRound();
     } catch (Throwable e) {
       deltaCopy.close();
       lease.close();
@@ -79,7 +79,7 @@ final class OverlappedRound implements AutoCloseable {
     submitPrevious(); // The base is the answer to this pseudo-gradient, so its copy is complete.
     base = r.base();
     ahead = r.ahead();
-    baseCopy = trainer.bring(r.base().vector());
+    baseCopy = trainer.startBaseUpload(r.base().vector());
   }
 
   private void applyBase() {

@@ -71,7 +71,7 @@ final class OperateCommandsTest {
   @Test
   void shouldShowStatisticsPerWorkerInColumns() {
     List<String> lines =
-        call("workers", "--url", node.management.dashboard()).out().lines().toList();
+        call("workers", "--url", node.management.url() + "/estafette/").out().lines().toList();
     assertThat(lines.get(0)).startsWith("worker    node             state");
     assertThat(lines.get(1)).startsWith("worker-0  127.0.0.1:25520  up").endsWith("0");
     assertThat(lines.get(0).length()).isEqualTo(lines.get(1).length());

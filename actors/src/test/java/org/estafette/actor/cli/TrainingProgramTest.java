@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -91,7 +92,7 @@ final class TrainingProgramTest {
         new CheckpointStore(run().resolve("checkpoints"), 3).latest().checkpoint();
     assertThat(newest).isNotNull();
     Float32Vector model = Float32Vector.allocate(LINE.length());
-    newest.readModel(LINE, model);
+    newest.readModel(LINE, model, UnaryOperator.identity());
     return model;
   }
 

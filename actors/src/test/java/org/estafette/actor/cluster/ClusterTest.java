@@ -391,7 +391,7 @@ final class ClusterTest {
     try (WorkerNode node = WorkerNode.start(plan)) {
       assertThatThrownBy(() -> node.result().get(30, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
-          .hasMessageContaining("no server found behind 127.0.0.1:" + nobody)
+          .hasMessageContaining("no server found via 127.0.0.1:" + nobody)
           .hasMessageContaining("refuses the connection")
           .hasMessageContaining("--port " + nobody);
     }

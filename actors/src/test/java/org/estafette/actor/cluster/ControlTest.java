@@ -197,7 +197,7 @@ final class ControlTest {
         awaitPushes(4);
         assertThat(coordinator.view().status().state()).isEqualTo(RunState.TRAINING);
         assertThat(pause(coordinator))
-            .isEqualTo(new Outcome.Done("paused by ada: all workers stand still"));
+            .isEqualTo(new Outcome.Done("paused by ada: all workers have paused"));
         assertThat(outcome(coordinator.control().pause("bob")).detail()).contains("by ada");
         RunStatus paused = coordinator.view().status();
         assertThat(paused.state()).isEqualTo(RunState.PAUSED);
@@ -302,7 +302,7 @@ final class ControlTest {
             .atMost(Duration.ofSeconds(30))
             .until(() -> !coordinator.view().workers().get(1).restarts().isEmpty());
         assertThat(coordinator.view().workers().get(1).restarts().getFirst().cause())
-            .isEqualTo("left in good order");
+            .isEqualTo("left gracefully");
         assertThat(events(Metric.RunKind.MEMBER))
             .extracting(Metric.RunEvent::text)
             .anyMatch(t -> t.endsWith(" is a member"));
@@ -470,7 +470,7 @@ final class ControlTest {
         assertThat(coordinator.view().status().checkpoint()).isNotNull();
         assertThat(end(coordinator).finished()).isTrue();
         assertThat(coordinator.now().seconds()).isGreaterThan(before);
-        assertThat(coordinator.now().wholeSeconds())
+        assertThat(coordinator.now().totalSeconds())
             .isGreaterThan(coordinator.now().trainingSeconds());
         assertStatisticsAreThePushes(coordinator);
       }

@@ -68,7 +68,7 @@ final class OverlapActorTest {
       assertThat(run.pushes()).allMatch(p -> p.outcome() == Metric.Outcome.ACCEPTED);
       assertThat(run.metrics())
           .noneMatch(
-              m -> m instanceof Metric.WorkerEvent e && e.reason().contains("taken for nothing"));
+              m -> m instanceof Metric.WorkerEvent e && e.reason().contains("were discarded"));
     }
   }
 

@@ -110,7 +110,7 @@ final class QuarantineReleaseTest {
         .singleElement()
         .satisfies(e -> {
           assertThat(e.worker()).isEqualTo("worker-2");
-          assertThat(e.reason()).isEqualTo("by hand, by ada: the next one counts again");
+          assertThat(e.reason()).isEqualTo("manually, by ada; its next push will be accepted");
         });
     // The worker still sends NaN.
     await()

@@ -95,7 +95,7 @@ class RunHistoryTest {
     RunHistory.Verdict v = check();
     assertThat(v.violations()).isEmpty();
     assertThat(v).extracting("pushes", "applied", "refused", "lost").containsExactly(4, 2, 1, 1);
-    assertThat(v.underWay()).isZero();
+    assertThat(v.inFlight()).isZero();
   }
 
   @Test
@@ -136,7 +136,7 @@ class RunHistoryTest {
           assertThat(x.guarantee()).isEqualTo(Guarantee.ACCOUNTED_FOR);
           assertThat(x.detail()).contains("worker-0.1#2");
         });
-    assertThat(v.underWay()).isEqualTo(1);
+    assertThat(v.inFlight()).isEqualTo(1);
   }
 
   @Test

@@ -104,7 +104,7 @@ final class ProcessTrainerTest {
       trainer.load(line(2, 0));
       trainer.train(new TrainOrder(5, 0, 0, 0, 1), () -> false);
       var leaving = trainer.startPseudoGradient(first);
-      trainer.goOn();
+      trainer.startProvisionalRound();
       Float32Vector base = line(7, -5);
       boolean[] rebased = {false};
       trainer.train(
@@ -114,7 +114,7 @@ final class ProcessTrainerTest {
               return false;
             }
             // The answer to the first push arrives after one step.
-            try (var coming = trainer.bring(base)) {
+            try (var coming = trainer.startBaseUpload(base)) {
               coming.await();
             }
             trainer.rebase();

@@ -118,13 +118,13 @@ final class TrainingThreadTest {
     }
 
     @Override
-    public void goOn() {
+    public void startProvisionalRound() {
       start = x;
       log.add("continue from " + x);
     }
 
     @Override
-    public PendingCopy bring(FlatVector base) {
+    public PendingCopy startBaseUpload(FlatVector base) {
       double value = base.get(0);
       log.add("base comes");
       return late(() -> brought = value);

@@ -80,8 +80,8 @@ public final class AutoProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
-      return codecs.stream().mapToLong(PushCodec::mostBytes).max().orElseThrow();
+    public long maxBytes() {
+      return codecs.stream().mapToLong(PushCodec::maxBytes).max().orElseThrow();
     }
 
     @Override
@@ -108,7 +108,7 @@ public final class AutoProvider implements CodecProvider {
         return AS_IS;
       }
       int chosen = 0;
-      while (!flushes && chosen < codecs.size() - 1 && !fitsLink(codecs.get(chosen).mostBytes())) {
+      while (!flushes && chosen < codecs.size() - 1 && !fitsLink(codecs.get(chosen).maxBytes())) {
         chosen++;
       }
       writer = CODECS.get(chosen);

@@ -47,7 +47,7 @@ abstract class BinProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return bytes(layout);
     }
 

@@ -61,9 +61,9 @@ final class ErrorFeedback implements PushCodec {
   }
 
   /** Upper limit of the bytes of a push of {@code length} elements. */
-  static long mostBytes(PushCodec codec, long length, int flushEvery) {
+  static long maxBytes(PushCodec codec, long length, int flushEvery) {
     long flushBytes = flushEvery == 0 ? 0 : CodecOps.bytes(8, length);
-    return Math.max(codec.mostBytes(), flushBytes);
+    return Math.max(codec.maxBytes(), flushBytes);
   }
 
   /** Switches to another codec and keeps the error. */
@@ -73,8 +73,8 @@ final class ErrorFeedback implements PushCodec {
   }
 
   @Override
-  public long mostBytes() {
-    return mostBytes(codec, error.length(), flushEvery);
+  public long maxBytes() {
+    return maxBytes(codec, error.length(), flushEvery);
   }
 
   @Override

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 @AutoService(CodecProvider.class)
 public final class FragmentsProvider implements CodecProvider {
   private static final Option<Integer> COUNT =
-      Option.whole("fragments", 4, Range.within(1, 1000), "Number of fragments, sent in turn.");
+      Option.integer("fragments", 4, Range.within(1, 1000), "Number of fragments, sent in turn.");
 
   private static final Option<Integer> BITS =
-      Option.whole("fragment-bits", 1, Range.within(1, 8), "Bits per element: 1, 2, 4 or 8.");
+      Option.integer("fragment-bits", 1, Range.within(1, 8), "Bits per element: 1, 2, 4 or 8.");
 
   private static final int HEADER_BYTES = 2 * Integer.BYTES + 1;
 
@@ -101,7 +101,7 @@ public final class FragmentsProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return maxBytes;
     }
 

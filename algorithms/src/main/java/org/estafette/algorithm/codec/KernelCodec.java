@@ -12,7 +12,7 @@ abstract class KernelCodec implements PushCodec {
    *
    * @param error null to encode the push alone
    * @param push finite
-   * @param to address of {@link #mostBytes} bytes
+   * @param to address of {@link #maxBytes} bytes
    * @return bytes written
    */
   abstract long write(@Nullable Float32Vector error, Float32Vector push, long to);

@@ -18,7 +18,7 @@ public final class NoneProvider implements CodecProvider {
   public PushCodec create(Request request) {
     return new PushCodec() {
       @Override
-      public long mostBytes() {
+      public long maxBytes() {
         return 0;
       }
 

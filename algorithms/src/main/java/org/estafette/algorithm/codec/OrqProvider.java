@@ -25,7 +25,7 @@ import org.estafette.memory.TensorSpec;
 @AutoService(CodecProvider.class)
 public final class OrqProvider implements CodecProvider {
   private static final Option<Integer> LEVELS =
-      Option.whole("orq-levels", 5, Range.within(3, 9), "Levels of each block: 3, 5 or 9.");
+      Option.integer("orq-levels", 5, Range.within(3, 9), "Levels of each block: 3, 5 or 9.");
 
   private static final int BLOCK = 2048;
 
@@ -101,7 +101,7 @@ public final class OrqProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return bytes(layout, count);
     }
 

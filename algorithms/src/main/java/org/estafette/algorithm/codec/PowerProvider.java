@@ -36,7 +36,7 @@ public final class PowerProvider implements CodecProvider {
   private static final int MAX_RANK = 64;
 
   private static final Option<Integer> RANK =
-      Option.whole("rank", 2, Range.within(1, MAX_RANK), "Rank of the approximation.");
+      Option.integer("rank", 2, Range.within(1, MAX_RANK), "Rank of the approximation.");
 
   private static final String BASIS = "basis";
   private static final long KEY = CounterRandom.key("first factors");
@@ -135,7 +135,7 @@ public final class PowerProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return bytes(parts);
     }
 

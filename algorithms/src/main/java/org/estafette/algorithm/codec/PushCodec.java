@@ -28,7 +28,7 @@ public interface PushCodec extends PushPreparation {
    * Upper limit of the bytes that {@link #encode} writes: at most four per element, the size of the
    * unencoded vector. 0 for a codec that never encodes.
    */
-  long mostBytes();
+  long maxBytes();
 
   /**
    * Does part of the encoding on the device, on the worker's training thread. Does nothing by
@@ -55,7 +55,7 @@ public interface PushCodec extends PushPreparation {
    *
    * @param key seeds the random numbers of this push; see {@link
    *     org.estafette.algorithm.random.CounterRandom}
-   * @param to {@link #mostBytes} bytes, contents undefined, aligned to 64
+   * @param to {@link #maxBytes} bytes, contents undefined, aligned to 64
    * @return number of bytes written, or {@link #AS_IS} if {@code push} cannot be encoded, for
    *     example because of NaN; the codec then keeps its state and is not told the outcome of this
    *     push

@@ -56,7 +56,7 @@ public final class PushEncoder implements PushPreparation {
     this.readsAnswers = provider.createForAnswers(request).isPresent();
     this.layout = request.layout();
     this.key = CounterRandom.key(KEY, request.seed());
-    long floats = (codec.mostBytes() + Float.BYTES - 1) / Float.BYTES;
+    long floats = (codec.maxBytes() + Float.BYTES - 1) / Float.BYTES;
     this.buffers = VectorPool.unbounded("encoded pushes", Precision.FLOAT32, floats);
   }
 
@@ -78,12 +78,12 @@ public final class PushEncoder implements PushPreparation {
     ErrorJournal journal = new ErrorJournal(memory, request.layout().length());
     CodecProvider.Request persistent = request.with(journal::errors);
     PushCodec codec = provider.create(persistent);
-    boolean feedback = request.feedback() && codec.mostBytes() > 0;
+    boolean feedback = request.feedback() && codec.maxBytes() > 0;
     int flushEvery = request.flushEvery();
     journal.maxPushBytes(
         feedback
-            ? ErrorFeedback.mostBytes(codec, request.layout().length(), flushEvery)
-            : codec.mostBytes());
+            ? ErrorFeedback.maxBytes(codec, request.layout().length(), flushEvery)
+            : codec.maxBytes());
     PushCodec complete =
         feedback ? new ErrorFeedback(codec, persistent.errors().get(), flushEvery) : codec;
     Optional<PushEncoder> encoder = of(provider, request, complete, journal);
@@ -104,18 +104,18 @@ public final class PushEncoder implements PushPreparation {
       PushCodec codec,
       ErrorJournal journal) {
     long plain = Float.BYTES * request.layout().length();
-    if (codec.mostBytes() < 0 || codec.mostBytes() > plain) {
+    if (codec.maxBytes() < 0 || codec.maxBytes() > plain) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
-              "codec %s: mostBytes=%d for %s (expected 0 … %d: a push that does not shrink"
+              "codec %s: maxBytes=%d for %s (expected 0 … %d: a push that does not shrink"
                   + " must be sent unencoded)",
               provider.methodInfo().name(),
-              codec.mostBytes(),
+              codec.maxBytes(),
               request.layout(),
               plain));
     }
-    return codec.mostBytes() == 0
+    return codec.maxBytes() == 0
         ? Optional.empty()
         : Optional.of(new PushEncoder(provider, codec, request, journal));
   }
@@ -254,7 +254,7 @@ public final class PushEncoder implements PushPreparation {
     Lease memory = buffers.lease();
     long bytes = PushCodec.AS_IS;
     try {
-      bytes = codec.encode(push, random, bytes(memory, codec.mostBytes()));
+      bytes = codec.encode(push, random, bytes(memory, codec.maxBytes()));
       if (bytes == PushCodec.AS_IS) {
         return null;
       }

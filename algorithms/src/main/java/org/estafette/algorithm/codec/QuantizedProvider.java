@@ -61,7 +61,7 @@ abstract class QuantizedProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return CodecOps.bytes(bits, length);
     }
 
@@ -81,7 +81,7 @@ abstract class QuantizedProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return grid.packedBytes(length);
     }
 
@@ -101,7 +101,7 @@ abstract class QuantizedProvider implements CodecProvider {
             return AS_IS;
           }
         }
-        return mostBytes();
+        return maxBytes();
       } finally {
         Reference.reachabilityFence(push);
       }

@@ -71,7 +71,7 @@ public final class TopKProvider implements CodecProvider {
     }
 
     @Override
-    public long mostBytes() {
+    public long maxBytes() {
       return layout.tensors().stream().mapToLong(t -> top.maxBytes(t.size())).sum();
     }
 

@@ -136,9 +136,9 @@ public record ImageTask(
   @AutoService(DatasetProvider.class)
   public static final class Provider implements DatasetProvider {
     private static final Option<Integer> SIDE =
-        Option.whole("images.side", 16, Range.atLeast(1), "Height and width, at least 6.");
+        Option.integer("images.side", 16, Range.atLeast(1), "Height and width, at least 6.");
     private static final Option<Integer> CLASSES =
-        Option.whole("images.classes", 10, Range.atLeast(2), "Textures.");
+        Option.integer("images.classes", 10, Range.atLeast(2), "Textures.");
     private static final Option<Double> NOISE =
         Option.number(
             "images.noise",
@@ -146,10 +146,10 @@ public record ImageTask(
             Range.within(0, 100),
             "Standard deviation of the noise; the texture's is 1.");
     private static final Option<Integer> ROWS =
-        Option.whole(
+        Option.integer(
             "images.rows", 20_000, Range.atLeast(1), "Training images, at least one per class.");
     private static final Option<Integer> VALIDATION_ROWS =
-        Option.whole(
+        Option.integer(
             "images.validation-rows",
             2_000,
             Range.atLeast(1),

@@ -103,17 +103,17 @@ public record LogisticTask(
   @AutoService(DatasetProvider.class)
   public static final class Provider implements DatasetProvider {
     private static final Option<Integer> WIDTH =
-        Option.whole("logistic.width", 32, Range.atLeast(1), "Features per row.");
+        Option.integer("logistic.width", 32, Range.atLeast(1), "Features per row.");
     private static final Option<Integer> GROUPS =
-        Option.whole("logistic.groups", 8, Range.atLeast(1), "Groups of rows.");
+        Option.integer("logistic.groups", 8, Range.atLeast(1), "Groups of rows.");
     private static final Option<Double> SHARPNESS =
         Option.number("logistic.sharpness", 4.0, Range.atLeast(0), "How certain the labels are.");
     private static final Option<Double> HETEROGENEITY =
         Option.number("logistic.heterogeneity", 0.5, Range.atLeast(0), "How much groups differ.");
     private static final Option<Integer> ROWS =
-        Option.whole("logistic.rows", 16_000, Range.atLeast(1), "Training rows.");
+        Option.integer("logistic.rows", 16_000, Range.atLeast(1), "Training rows.");
     private static final Option<Integer> VALIDATION_ROWS =
-        Option.whole("logistic.validation-rows", 4_000, Range.atLeast(1), "Validation rows.");
+        Option.integer("logistic.validation-rows", 4_000, Range.atLeast(1), "Validation rows.");
 
     @Override
     public MethodInfo methodInfo() {

@@ -82,7 +82,7 @@ public final class TextDataset extends WindowDataset {
    *
    * @throws IllegalArgumentException if there is too little text, or too much for one array
    */
-  public static TextDataset toMeasure(Corpus corpus, int sequenceLength) {
+  public static TextDataset forValidation(Corpus corpus, int sequenceLength) {
     List<TextChunk> all = new ArrayList<>();
     for (Document document : corpus.documents()) {
       TextChunk.cut(document, 0, document.size(), Integer.MAX_VALUE / 2, all);

@@ -81,7 +81,7 @@ public final class TokenDataset extends WindowDataset {
    *
    * @throws IllegalArgumentException if there is too little of it
    */
-  public static TokenDataset toMeasure(
+  public static TokenDataset forValidation(
       TokenCorpus corpus, Tokenizer tokenizer, int sequenceLength) {
     require("validation", corpus.validation().length(), sequenceLength + 1);
     Shard none = new Shard(new long[0], new long[1]);

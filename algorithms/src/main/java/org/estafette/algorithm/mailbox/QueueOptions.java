@@ -14,7 +14,7 @@ import org.estafette.algorithm.method.Range;
 public record QueueOptions(int capacity, int period, Map<String, String> values) {
   /** The option that every mailbox has. */
   public static final Option<Integer> CAPACITY =
-      Option.whole("capacity", 1024, Range.atLeast(1), "Updates that may wait.");
+      Option.integer("capacity", 1024, Range.atLeast(1), "Updates that may wait.");
 
   /**
    * @throws IllegalArgumentException if capacity or period is below 1

@@ -74,7 +74,8 @@ public final class Option<T> {
   }
 
   /** An integer. */
-  public static Option<Integer> whole(String name, int defaultValue, Range range, String meaning) {
+  public static Option<Integer> integer(
+      String name, int defaultValue, Range range, String meaning) {
     String in = range.of(last(name));
     return new Option<>(
         name,
@@ -83,7 +84,7 @@ public final class Option<T> {
         expected("a whole number", in),
         in,
         meaning,
-        given -> asWhole(given, range));
+        given -> asInteger(given, range));
   }
 
   /** True or false. */
@@ -145,7 +146,7 @@ public final class Option<T> {
   }
 
   /** A list of at least {@code size} integers. */
-  public static Option<List<Integer>> wholes(
+  public static Option<List<Integer>> integers(
       String name, List<Integer> defaultValue, Range each, int size, String meaning) {
     String in = each.of("each");
     return new Option<>(
@@ -165,7 +166,7 @@ public final class Option<T> {
           }
           List<Integer> numbers = new ArrayList<>();
           for (Object element : list) {
-            Integer n = element == null ? null : asWhole(element, each);
+            Integer n = element == null ? null : asInteger(element, each);
             if (n == null) {
               return null;
             }
@@ -268,7 +269,7 @@ public final class Option<T> {
     }
   }
 
-  private static @Nullable Integer asWhole(Object given, Range range) {
+  private static @Nullable Integer asInteger(Object given, Range range) {
     Double x = asNumber(given);
     return x != null && x == Math.rint(x) && Math.abs(x) <= Integer.MAX_VALUE && range.contains(x)
         ? Integer.valueOf(x.intValue())

@@ -61,6 +61,11 @@ public final class ConvNet implements Model {
     this.accuracy = new AccuracyCounter(plan.images(), config.classes());
   }
 
+  /** The architecture. */
+  public ConvNetConfig config() {
+    return config;
+  }
+
   @Override
   public Layout layout() {
     return layout;
@@ -237,14 +242,14 @@ public final class ConvNet implements Model {
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final Option<List<Integer>> CHANNELS =
-        Option.wholes(
+        Option.integers(
             "convnet.channels",
             List.of(16, 32, 64),
             Range.atLeast(1),
             1,
             "Channels of each block; all but the last block halve the image.");
     private static final Option<Integer> GROUPS =
-        Option.whole(
+        Option.integer(
             "convnet.groups",
             8,
             Range.atLeast(1),

@@ -56,6 +56,11 @@ public final class Gpt extends Decoder<GptTensors> {
     return limits;
   }
 
+  /** The architecture. */
+  public GptConfig config() {
+    return config;
+  }
+
   /**
    * GPT-2's initialization: normal with standard deviation 0.02, or 0.02/√(2L) for projections into
    * the residual stream; biases 0, layer norms 1.
@@ -89,11 +94,11 @@ public final class Gpt extends Decoder<GptTensors> {
   @AutoService(ModelProvider.class)
   public static final class Provider implements ModelProvider {
     private static final Option<Integer> LAYERS =
-        Option.whole("gpt.layers", 4, Range.atLeast(1), "Transformer blocks.");
+        Option.integer("gpt.layers", 4, Range.atLeast(1), "Transformer blocks.");
     private static final Option<Integer> HEADS =
-        Option.whole("gpt.heads", 4, Range.atLeast(1), "Attention heads per block.");
+        Option.integer("gpt.heads", 4, Range.atLeast(1), "Attention heads per block.");
     private static final Option<Integer> WIDTH =
-        Option.whole(
+        Option.integer(
             "gpt.width", 128, Range.atLeast(1), "Width of a token's vector, a multiple of heads.");
     private static final Option<Boolean> TIED =
         Option.flag("gpt.tied", true, "Whether input and output share one embedding.");

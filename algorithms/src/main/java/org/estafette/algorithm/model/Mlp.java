@@ -56,6 +56,11 @@ public final class Mlp implements Model {
     this.accuracy = new AccuracyCounter(batch, widths[widths.length - 1]);
   }
 
+  /** The architecture. */
+  public MlpConfig config() {
+    return config;
+  }
+
   @Override
   public Layout layout() {
     return layout;
@@ -109,7 +114,7 @@ public final class Mlp implements Model {
   }
 
   @Override
-  public boolean learnsForward() {
+  public boolean trainsWithoutBackwardPass() {
     return true;
   }
 
@@ -252,7 +257,7 @@ public final class Mlp implements Model {
     private static final int SAMPLED_BATCHES = 8;
 
     private static final Option<List<Integer>> HIDDEN =
-        Option.wholes(
+        Option.integers(
             "mlp.hidden", List.of(512), Range.atLeast(1), 0, "Widths of the hidden layers.");
     private static final Option<String> INIT =
         Option.choice(

@@ -27,7 +27,7 @@ public interface Model extends AutoCloseable {
   double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient);
 
   /** Whether the model supports {@link #forwardGradient}. */
-  default boolean learnsForward() {
+  default boolean trainsWithoutBackwardPass() {
     return false;
   }
 
@@ -36,7 +36,7 @@ public interface Model extends AutoCloseable {
    * fixed random projection of the labels, so that there is no backward pass.
    *
    * @param gradient overwritten
-   * @throws UnsupportedOperationException unless {@link #learnsForward} is true
+   * @throws UnsupportedOperationException unless {@link #trainsWithoutBackwardPass} is true
    */
   default double forwardGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
     throw new UnsupportedOperationException(

@@ -21,7 +21,8 @@ public final class OuterOptions {
 
   /** N; by default the number of workers, see {@link #period}. */
   public static final Option<Optional<Integer>> PERIOD =
-      Option.whole("period", 1, Range.atLeast(1), "N. \"auto\": the number of workers.").or("auto");
+      Option.integer("period", 1, Range.atLeast(1), "N. \"auto\": the number of workers.")
+          .or("auto");
 
   /** Decoupled weight decay. */
   public static final Option<Double> WEIGHT_DECAY =

@@ -31,7 +31,7 @@ public final class StagedOuter implements OuterOptimizer {
   /** The vector sent to the workers at the current stage. */
   public FlatVector question(FlatVector parameters) {
     int stage = stage();
-    return stage == 0 ? parameters : stages.question(stage);
+    return stage == 0 ? parameters : stages.broadcast(stage);
   }
 
   /** Local steps that the current stage is charged. */
@@ -50,7 +50,7 @@ public final class StagedOuter implements OuterOptimizer {
       int stage = stage();
       long round = counter / stages.count();
       pushes[j].scale(weights[j]);
-      result[0] = stages.answered(stage, round, parameters, pushes[j]);
+      result[0] = stages.reduce(stage, round, parameters, pushes[j]);
       counter++;
       if (stage == stages.count() - 1) {
         delegate.apply(parameters, result, ONE, 1);

@@ -173,7 +173,7 @@ public interface LocalSteps {
     @AutoService(LocalStepsProvider.class)
     public static final class Provider implements LocalStepsProvider {
       private static final Option<Integer> LEAST =
-          Option.whole("least", 1, Range.atLeast(1), "Fewest steps.");
+          Option.integer("least", 1, Range.atLeast(1), "Fewest steps.");
 
       @Override
       public MethodInfo methodInfo() {
@@ -310,7 +310,7 @@ public interface LocalSteps {
     @AutoService(LocalStepsProvider.class)
     public static final class Provider implements LocalStepsProvider {
       private static final Option<Integer> BATCHES =
-          Option.whole(
+          Option.integer(
               "batches",
               8,
               Range.atLeast(1),

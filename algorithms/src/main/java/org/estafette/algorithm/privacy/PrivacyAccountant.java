@@ -100,7 +100,7 @@ public final class PrivacyAccountant {
   }
 
   /** The smallest achievable ε: below it, no amount of noise suffices for even one round. */
-  public static double leastEpsilon(double delta) {
+  public static double minEpsilon(double delta) {
     // Slightly above the limit for infinite noise.
     return 1.01 * epsilon(i -> 0, delta);
   }
@@ -111,14 +111,14 @@ public final class PrivacyAccountant {
    * @throws IllegalArgumentException if no amount of noise suffices
    */
   public static double noiseFor(double epsilon, double delta, long rounds, double sampling) {
-    if (!(epsilon >= leastEpsilon(delta))) {
+    if (!(epsilon >= minEpsilon(delta))) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
               "epsilon=%s with delta=%s (expected >= %.3g)",
               epsilon,
               delta,
-              leastEpsilon(delta)));
+              minEpsilon(delta)));
     }
     double low = 0;
     double high = 1;

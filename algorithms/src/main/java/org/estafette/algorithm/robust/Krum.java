@@ -103,7 +103,7 @@ public final class Krum implements Aggregation {
   }
 
   private static final Option<Integer> BYZANTINE =
-      Option.whole(
+      Option.integer(
           "byzantine", 1, Range.atLeast(0), "f: faulty pushes to tolerate, of at least 2f + 3.");
 
   /** {@code outer.aggregation.rule = "krum"}. */
@@ -124,7 +124,8 @@ public final class Krum implements Aggregation {
   @AutoService(AggregationProvider.class)
   public static final class MultiProvider implements AggregationProvider {
     private static final Option<Optional<Integer>> KEEP =
-        Option.whole("keep", 1, Range.atLeast(1), "m: pushes to average. \"auto\": all but f + 2.")
+        Option.integer(
+                "keep", 1, Range.atLeast(1), "m: pushes to average. \"auto\": all but f + 2.")
             .or("auto");
 
     @Override

@@ -72,8 +72,8 @@ public final class DeviceTrainer implements LocalTrainer {
    * @param model used by this trainer only, and closed with it, even if this throws
    * @param batchSize samples per step
    * @param asynchronous whether to copy Δ and the parameters asynchronously during steps, which
-   *     takes one more vector. Otherwise {@link #rebase} must follow {@link #bring} before the next
-   *     step
+   *     takes one more vector. Otherwise {@link #rebase} must follow {@link #startBaseUpload}
+   *     before the next step
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public DeviceTrainer(
@@ -166,7 +166,7 @@ public final class DeviceTrainer implements LocalTrainer {
       return exchanged.withTokens((long) exchanged.steps() * batch.tokens());
     }
     if (order.stage() > 0) {
-      goOn(); // The optimizer has replaced the stage's input with parameters.
+      startProvisionalRound(); // The optimizer has replaced the stage's input with parameters.
     }
     step.beginRound();
     int since = 0;
@@ -303,12 +303,12 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   @Override
-  public void goOn() {
+  public void startProvisionalRound() {
     device.copy(parameters, start);
   }
 
   @Override
-  public PendingCopy bring(FlatVector x) {
+  public PendingCopy startBaseUpload(FlatVector x) {
     checkLength("parameters", x);
     if (x instanceof Float32Vector f) {
       return device.startUpload(f, newBase());

@@ -120,7 +120,7 @@ public record EntropySgd(
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Integer> WALK =
-        Option.whole("walk", 20, Range.within(0, 1000), "Gradients per step.");
+        Option.integer("walk", 20, Range.within(0, 1000), "Gradients per step.");
     private static final Option<Double> SPRING =
         Option.number(
             "spring", 0.03, Range.atLeast(0), "Pull towards the walk's start; grows by scoping.");

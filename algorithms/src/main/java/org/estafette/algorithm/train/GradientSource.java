@@ -20,8 +20,8 @@ public interface GradientSource extends MethodProvider {
   Optional<PortableOptimizer> create(OptionValues options);
 
   /**
-   * Whether it needs a model that {@linkplain org.estafette.algorithm.model.Model#learnsForward
-   * learns without a backward pass}.
+   * Whether it needs a model that {@linkplain
+   * org.estafette.algorithm.model.Model#trainsWithoutBackwardPass learns without a backward pass}.
    */
   default boolean forwardOnly() {
     return false;

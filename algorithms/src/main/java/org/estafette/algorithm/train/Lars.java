@@ -139,7 +139,7 @@ public record Lars(int parts, double momentum, double weightDecay) implements Po
   @AutoService(InnerOptimizerProvider.class)
   public static final class ClarsProvider implements InnerOptimizerProvider {
     private static final Option<Integer> PARTS =
-        Option.whole(
+        Option.integer(
             "parts", 8, Range.within(2, 100_000), "Batches that make the large batch of one step.");
 
     @Override

@@ -290,12 +290,12 @@ public record LocalNewton(
     }
 
     @Override
-    public FlatVector question(int stage) {
+    public FlatVector broadcast(int stage) {
       return question;
     }
 
     @Override
-    public FlatVector answered(int stage, long round, FlatVector parameters, FlatVector mean) {
+    public FlatVector reduce(int stage, long round, FlatVector parameters, FlatVector mean) {
       if (stage == stages() - 1 && search == Search.GLOBAL) {
         int best = 0;
         for (int i = 1; i < grid.length; i++) {
@@ -331,7 +331,7 @@ public record LocalNewton(
             "Who chooses the length of a step: \"none\", each worker (\"local\") or, for one more"
                 + " exchange, the server (\"global\").");
     private static final Option<Integer> ITERATIONS =
-        Option.whole(
+        Option.integer(
             "solver-iterations", 9, Range.within(1, 1000), "Conjugate-gradient iterations.");
     private static final Option<Double> RIDGE =
         Option.number(

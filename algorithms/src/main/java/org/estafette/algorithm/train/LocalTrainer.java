@@ -39,8 +39,8 @@ public interface LocalTrainer extends AutoCloseable {
 
   /**
    * Like {@link #pseudoGradient}, but asynchronous if the device can copy during computation: read
-   * {@code into} only after awaiting the copy. {@link #goOn} and steps may follow at once; another
-   * such copy only after this one is complete.
+   * {@code into} only after awaiting the copy. {@link #startProvisionalRound} and steps may follow
+   * at once; another such copy only after this one is complete.
    */
   default PendingCopy startPseudoGradient(FlatVector into) {
     pseudoGradient(into);
@@ -51,19 +51,19 @@ public interface LocalTrainer extends AutoCloseable {
    * Starts a provisional round from the current parameters y instead of {@link #load}; {@link
    * #rebase} completes it. Does not affect a pseudo-gradient that is being copied.
    */
-  void goOn();
+  void startProvisionalRound();
 
   /**
    * Starts copying the parameters x for {@link #rebase} to the device, during computation if the
    * device supports it. {@code x} must not change until the copy has been awaited. No copy of
    * {@link #startPseudoGradient} may be in progress.
    */
-  PendingCopy bring(FlatVector x);
+  PendingCopy startBaseUpload(FlatVector x);
 
   /**
-   * Moves the round to the base x copied by {@link #bring}: parameters += x − y, with y from {@link
-   * #goOn}; Δ is then relative to x. If x = y, nothing changes. May be called between two steps,
-   * from {@code interrupted} of {@link #train}.
+   * Moves the round to the base x copied by {@link #startBaseUpload}: parameters += x − y, with y
+   * from {@link #startProvisionalRound}; Δ is then relative to x. If x = y, nothing changes. May be
+   * called between two steps, from {@code interrupted} of {@link #train}.
    */
   void rebase();
 

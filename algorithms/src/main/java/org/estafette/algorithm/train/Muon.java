@@ -221,13 +221,13 @@ public record Muon(
   @AutoService(InnerOptimizerProvider.class)
   public static final class Provider implements InnerOptimizerProvider {
     private static final Option<Integer> ITERATIONS =
-        Option.whole(
+        Option.integer(
             "iterations",
             5,
             Range.within(1, NewtonSchulz.MAX_ITERATIONS),
             "Newton–Schulz iterations: fewer leave small singular values small.");
     private static final Option<Integer> PERIOD =
-        Option.whole(
+        Option.integer(
             "period",
             5,
             Range.within(1, 100),

@@ -123,7 +123,7 @@ public final class ReferenceTrainer implements LocalTrainer {
       return exchanged;
     }
     if (order.stage() > 0) {
-      goOn();
+      startProvisionalRound();
     }
     step.beginRound();
     while (taken < order.steps() && !interrupted.getAsBoolean()) {
@@ -160,12 +160,12 @@ public final class ReferenceTrainer implements LocalTrainer {
   }
 
   @Override
-  public void goOn() {
+  public void startProvisionalRound() {
     start.copyFrom(x);
   }
 
   @Override
-  public PendingCopy bring(FlatVector parameters) {
+  public PendingCopy startBaseUpload(FlatVector parameters) {
     newBase.copyFrom(parameters);
     return PendingCopy.DONE;
   }

@@ -19,7 +19,7 @@ public interface RoundStages {
   }
 
   /** The vector sent to the workers at a stage after 0. */
-  FlatVector question(int stage);
+  FlatVector broadcast(int stage);
 
   /**
    * Takes the mean of the answers.
@@ -29,7 +29,7 @@ public interface RoundStages {
    * @param mean may be changed
    * @return at the last stage, the pseudo-gradient for the outer optimizer; otherwise not used
    */
-  FlatVector answered(int stage, long round, FlatVector parameters, FlatVector mean);
+  FlatVector reduce(int stage, long round, FlatVector parameters, FlatVector mean);
 
   /** The vectors to save, by name. */
   SequencedMap<String, FlatVector> vectors();

@@ -261,12 +261,12 @@ public record Savic(
     }
 
     @Override
-    public FlatVector question(int stage) {
+    public FlatVector broadcast(int stage) {
       return d;
     }
 
     @Override
-    public FlatVector answered(int stage, long round, FlatVector parameters, FlatVector mean) {
+    public FlatVector reduce(int stage, long round, FlatVector parameters, FlatVector mean) {
       if (stage == 0) {
         updateDiagonal(each, d, mean, round);
       }
@@ -299,7 +299,7 @@ public record Savic(
         Option.number("least-scale", 1e-3, Range.above(0), "Smallest divisor of a gradient.");
     private static final Option<Double> DECAY = WEIGHT_DECAY.withDefault(0.0);
     private static final Option<Integer> BATCHES =
-        Option.whole(
+        Option.integer(
             "scaling-batches", 4, Range.atLeast(1), "Batches that a new scaling is measured on.");
 
     @Override

@@ -223,13 +223,13 @@ public record ZerothOrder(
   }
 
   private static final Option<Integer> COMPONENTS =
-      Option.whole(
+      Option.integer(
           "components",
           16,
           Range.within(1, 100_000),
           "Batches of a shard that are trained on, over and over.");
   private static final Option<Integer> DIRECTIONS =
-      Option.whole(
+      Option.integer(
           "directions",
           8,
           Range.atLeast(0),
@@ -272,7 +272,7 @@ public record ZerothOrder(
   @AutoService(GradientSource.class)
   public static final class Svrg implements GradientSource {
     private static final Option<Integer> EPOCH =
-        Option.whole("epoch", 16, Range.atLeast(1), "Steps between two snapshots.");
+        Option.integer("epoch", 16, Range.atLeast(1), "Steps between two snapshots.");
 
     @Override
     public MethodInfo methodInfo() {

@@ -48,13 +48,13 @@ final class RoundedTrainer implements LocalTrainer {
   }
 
   @Override
-  public void goOn() {
-    trainer.goOn();
+  public void startProvisionalRound() {
+    trainer.startProvisionalRound();
   }
 
   @Override
-  public PendingCopy bring(FlatVector x) {
-    return trainer.bring(x);
+  public PendingCopy startBaseUpload(FlatVector x) {
+    return trainer.startBaseUpload(x);
   }
 
   @Override

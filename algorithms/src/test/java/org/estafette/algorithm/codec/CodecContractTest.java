@@ -28,7 +28,7 @@ class CodecContractTest {
   private static final long KEY = 7;
 
   static Stream<CodecProvider> encoding() {
-    return CODECS.all().stream().filter(p -> codec(p, layout(16)).mostBytes() > 0);
+    return CODECS.all().stream().filter(p -> codec(p, layout(16)).maxBytes() > 0);
   }
 
   private static Layout layout(int... sizes) {
@@ -92,7 +92,7 @@ class CodecContractTest {
       long n = codec.encode(push, KEY, bytes);
       CodecProvider other = codec.writer();
       CodecProvider reader = other == null ? provider : other;
-      assertThat(n).isBetween(1L, codec.mostBytes());
+      assertThat(n).isBetween(1L, codec.maxBytes());
       Float32Vector received = random(layout, 99);
       reader.decode(bytes.asSlice(0, n), layout, received);
       assertThat(received.segment().mismatch(push.segment())).isEqualTo(-1);
@@ -108,7 +108,7 @@ class CodecContractTest {
   @MethodSource("encoding")
   void whateverArrivesShouldBeDecodedOrRefused(CodecProvider provider) {
     Layout layout = layout(5, 300);
-    long most = codec(provider, layout).mostBytes();
+    long most = codec(provider, layout).maxBytes();
     MemorySegment bytes = Float32Vector.allocate(layout.length()).segment();
     Random random = new Random(3);
     int refused = 0;
@@ -144,7 +144,7 @@ class CodecContractTest {
       Float32Vector before = Float32Vector.allocate(layout.length());
       before.copyFrom(rounded[0]);
       MemorySegment bytes = Float32Vector.allocate(layout.length()).segment();
-      assertThat(codec.encode(rounded[0], KEY, bytes)).isEqualTo(codec.mostBytes());
+      assertThat(codec.encode(rounded[0], KEY, bytes)).isEqualTo(codec.maxBytes());
       assertThat(rounded[0].segment().mismatch(before.segment())).isEqualTo(-1);
     }
   }
@@ -168,7 +168,7 @@ class CodecContractTest {
           public PushCodec create(Request request) {
             return new PushCodec() {
               @Override
-              public long mostBytes() {
+              public long maxBytes() {
                 return 65;
               }
 
@@ -185,7 +185,7 @@ class CodecContractTest {
     assertThatThrownBy(() ->
             PushEncoder.of(large, new CodecProvider.Request(layout(16), 1, OptionValues.none())))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("mostBytes=65")
+        .hasMessageContaining("maxBytes=65")
         .hasMessageContaining("expected 0 … 64");
   }
 

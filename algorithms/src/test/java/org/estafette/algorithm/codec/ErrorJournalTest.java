@@ -79,8 +79,8 @@ class ErrorJournalTest {
       PushCodec inner = codec.create(request);
       return new PushCodec() {
         @Override
-        public long mostBytes() {
-          return inner.mostBytes();
+        public long maxBytes() {
+          return inner.maxBytes();
         }
 
         @Override

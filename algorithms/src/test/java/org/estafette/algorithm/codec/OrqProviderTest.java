@@ -36,7 +36,7 @@ class OrqProviderTest {
     for (int round = 0; round < rounds; round++) {
       Float32Vector push = Float32Vector.allocate(LAYOUT.length());
       push.copyFrom(x);
-      assertThat(codec.encode(push, round, bytes)).isEqualTo(codec.mostBytes());
+      assertThat(codec.encode(push, round, bytes)).isEqualTo(codec.maxBytes());
       mean.axpy(1.0 / rounds, push);
     }
     mean.axpy(-1, x);

@@ -73,7 +73,7 @@ class TokenDatasetTest {
   @Test
   void validationShouldCoverAllWindows() {
     int[] tokens = IntStream.range(0, 10 * BLOCK).toArray();
-    TokenDataset dataset = TokenDataset.toMeasure(corpus(tokens, 2), many(tokens.length), T);
+    TokenDataset dataset = TokenDataset.forValidation(corpus(tokens, 2), many(tokens.length), T);
     Batch.Tokens batch = (Batch.Tokens) dataset.newBatch(1);
     Set<Integer> seen = new HashSet<>();
     for (long step = 0; step < dataset.validationBatches(1); step++) {

@@ -20,12 +20,12 @@ class StagedOuterTest {
         }
 
         @Override
-        public FlatVector question(int stage) {
+        public FlatVector broadcast(int stage) {
           return Float64Vector.zeros(1);
         }
 
         @Override
-        public FlatVector answered(int stage, long round, FlatVector parameters, FlatVector mean) {
+        public FlatVector reduce(int stage, long round, FlatVector parameters, FlatVector mean) {
           return mean;
         }
 

@@ -52,7 +52,7 @@ class PrivacyAccountantTest {
 
   @Test
   void anUnreachableEpsilonShouldBeRefused() {
-    double least = PrivacyAccountant.leastEpsilon(1e-5);
+    double least = PrivacyAccountant.minEpsilon(1e-5);
     double noise = PrivacyAccountant.noiseFor(least, 1e-5, 1000, 1);
     assertThat(new PrivacyAccountant(noise, 1).epsilon(1000, 1e-5)).isLessThanOrEqualTo(least);
     assertThatThrownBy(() -> PrivacyAccountant.noiseFor(0.98 * least, 1e-5, 1, 1))

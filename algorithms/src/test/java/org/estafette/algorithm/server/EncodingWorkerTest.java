@@ -122,14 +122,14 @@ class EncodingWorkerTest {
     assertThat(error()).containsExactly(3.0, 0.0);
     answer(1, new Outcome.Applied(6, 0, 1));
     assertThat(firstTwo(trained(1, 1).delta().vector())).containsExactly(4.0, 0.0);
-    assertThat(codec.fates).containsExactly((PushReturn) null);
+    assertThat(codec.outcomes).containsExactly((PushReturn) null);
   }
 
   @Test
   void aRefusedPushShouldGoBackToTheCodec() {
     trained(3, -5);
     answer(1, refused(Refusal.TOO_STALE));
-    assertThat(codec.fates).containsExactly(PushReturn.REFUSED);
+    assertThat(codec.outcomes).containsExactly(PushReturn.REFUSED);
     assertThat(error()).containsExactly(3.0, -5.0);
     assertThat(firstTwo(trained(0, -1).delta().vector())).containsExactly(0.0, -6.0);
   }
@@ -139,10 +139,10 @@ class EncodingWorkerTest {
     trained(3, -5);
     long question = effects.sent.getLast().message().header().sequence();
     answer(1, question - 1, refused(Refusal.TOO_STALE));
-    assertThat(codec.fates).as("of an earlier request").isEmpty();
+    assertThat(codec.outcomes).as("of an earlier request").isEmpty();
     answer(1, question, refused(Refusal.DUPLICATE));
     answer(1, question, refused(Refusal.TOO_STALE));
-    assertThat(codec.fates).containsExactly((PushReturn) null);
+    assertThat(codec.outcomes).containsExactly((PushReturn) null);
     assertThat(error()).containsExactly(3.0, 0.0);
   }
 
@@ -190,7 +190,7 @@ class EncodingWorkerTest {
     trained(3, -5);
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     answer(2, new Outcome.Welcome(1, 1));
-    assertThat(codec.fates).containsExactly(PushReturn.LOST);
+    assertThat(codec.outcomes).containsExactly(PushReturn.LOST);
     assertThat(error()).containsExactly(3.0, -5.0);
   }
 
@@ -200,7 +200,7 @@ class EncodingWorkerTest {
     trained(3, -5);
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     answer(2, new Outcome.Welcome(1, 2));
-    assertThat(codec.fates).containsExactly((PushReturn) null);
+    assertThat(codec.outcomes).containsExactly((PushReturn) null);
     assertThat(error()).containsExactly(3.0, 0.0);
   }
 
@@ -208,7 +208,7 @@ class EncodingWorkerTest {
   void aNewIncarnationShouldLearnTheOutcomeOfItsPredecessorsLastPush() {
     trained(3, -5);
     worker.close();
-    assertThat(codec.fates).isEmpty();
+    assertThat(codec.outcomes).isEmpty();
     for (boolean applied : new boolean[] {true, false}) {
       try (EncodingWorker next = new EncodingWorker(new LocalSgdWorker(7, 3, 0.5), encoder)) {
         next.on(
@@ -219,14 +219,14 @@ class EncodingWorkerTest {
         next.on(round(4, 0), effects);
       }
     }
-    assertThat(codec.fates).containsExactly(null, PushReturn.LOST);
+    assertThat(codec.outcomes).containsExactly(null, PushReturn.LOST);
   }
 
   @Test
   void whatCannotBeEncodedShouldBeSentUnencodedAndLeaveTheCodecAlone() {
     trained(3, -5);
     answer(1, new Outcome.Applied(6, 0, 1));
-    codec.fates.clear();
+    codec.outcomes.clear();
     // A worker that does not look at its pushes: LocalSgdWorker reports this one as diverged.
     try (EncodingWorker careless = new EncodingWorker(new UncheckedWorker(), encoder)) {
       careless.on(round(Double.NaN, 1), effects);
@@ -235,7 +235,7 @@ class EncodingWorkerTest {
       assertThat(firstTwo(push.delta().vector())).containsExactly(Double.NaN, 1.0);
       assertThat(error()).containsExactly(3.0, 0.0);
     }
-    assertThat(codec.fates).isEmpty();
+    assertThat(codec.outcomes).isEmpty();
   }
 
   @Test
@@ -255,7 +255,7 @@ class EncodingWorkerTest {
               1),
           effects);
     }
-    assertThat(codec.fates).containsExactly(PushReturn.SUPERSEDED, null);
+    assertThat(codec.outcomes).containsExactly(PushReturn.SUPERSEDED, null);
     assertThat(error()).containsExactly(0.0, -5.0);
   }
 
@@ -310,7 +310,7 @@ class EncodingWorkerTest {
                   null),
               1),
           effects);
-      assertThat(other.fates).containsExactly(PushReturn.REFUSED);
+      assertThat(other.outcomes).containsExactly(PushReturn.REFUSED);
       assertThat(firstTwo(restored.memory().firstEntry().getValue())).containsExactly(3.0, -5.0);
     }
   }

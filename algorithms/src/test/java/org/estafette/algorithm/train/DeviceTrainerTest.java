@@ -314,7 +314,7 @@ class DeviceTrainerTest {
       parts.train(order(5, 0), () -> false);
       FlatVector first = Precision.FLOAT32.zeros(parts.dimension());
       parts.startPseudoGradient(first).await();
-      parts.goOn();
+      parts.startProvisionalRound();
       // Reads the current parameters as their difference from zero.
       FlatVector base = Precision.FLOAT32.zeros(parts.dimension());
       base.difference(start(), first);
@@ -354,7 +354,7 @@ class DeviceTrainerTest {
         FlatVector y = download(trainer);
         FlatVector first = Precision.FLOAT32.zeros(trainer.dimension());
         trainer.startPseudoGradient(first).await();
-        trainer.goOn();
+        trainer.startProvisionalRound();
         FlatVector base = start();
         base.axpy(0.01, y);
         FlatVector[] around = new FlatVector[2];
@@ -364,7 +364,7 @@ class DeviceTrainerTest {
             () -> {
               if (asked.getAndIncrement() == 2) {
                 around[0] = download(trainer);
-                trainer.bring(base).await();
+                trainer.startBaseUpload(base).await();
                 trainer.rebase();
                 around[1] = download(trainer);
               }
@@ -379,8 +379,8 @@ class DeviceTrainerTest {
           assertThat(second.get(i)).isCloseTo(base.get(i) - end.get(i), within(1e-6));
         }
         // The same base again changes no bit.
-        trainer.goOn();
-        trainer.bring(end).await();
+        trainer.startProvisionalRound();
+        trainer.startBaseUpload(end).await();
         trainer.rebase();
         assertSameBits(download(trainer), end);
       }

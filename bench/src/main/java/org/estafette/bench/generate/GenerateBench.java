@@ -46,7 +46,7 @@ public final class GenerateBench {
             768,
             new LlamaConfig.Attention(6, 6, 48, false, false, false),
             Collections.nCopies(6, LlamaConfig.ALL),
-            Rotary.usual(),
+            Rotary.standard(),
             1e-5,
             false,
             true);

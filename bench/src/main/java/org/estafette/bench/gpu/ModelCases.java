@@ -92,7 +92,7 @@ final class ModelCases {
             inner,
             attention,
             List.of(window, LlamaConfig.ALL),
-            Rotary.usual(),
+            Rotary.standard(),
             1e-5,
             attention.bias(),
             !attention.bias());

@@ -66,7 +66,7 @@ final class OverlappedExchange {
       Lease lease = worker.pool.lease();
       download = trainer.startPseudoGradient(lease.vector());
       delta = lease;
-      trainer.goOn();
+      trainer.startProvisionalRound();
       rebased = false;
     }
     device.synchronize();
@@ -103,7 +103,7 @@ final class OverlappedExchange {
   private void uploadBase(Lease answer) {
     if (base == null) {
       base = answer;
-      upload = trainer.bring(answer.vector());
+      upload = trainer.startBaseUpload(answer.vector());
     }
   }
 

@@ -111,7 +111,7 @@ class EmulatedGpuTest extends GpuContract {
       trainer.train(Gpt2.order(3, 0), () -> false);
       Float32Vector first = Float32Vector.allocate(n);
       PendingCopy leaving = trainer.startPseudoGradient(first);
-      trainer.goOn();
+      trainer.startProvisionalRound();
       Float32Vector base = model.start(device);
       PendingCopy[] coming = {null};
       int[] step = {0};
@@ -122,7 +122,7 @@ class EmulatedGpuTest extends GpuContract {
             if (s == 1) {
               leaving.await();
               base.axpy(-0.5, first);
-              coming[0] = trainer.bring(base);
+              coming[0] = trainer.startBaseUpload(base);
             } else if (s == 2) {
               coming[0].await();
               trainer.rebase();
@@ -358,7 +358,7 @@ class EmulatedGpuTest extends GpuContract {
         trainer.train(Gpt2.order(2, 0), () -> false);
         Float32Vector host = Float32Vector.allocate(trainer.dimension());
         trainer.startPseudoGradient(host).await();
-        trainer.bring(host).await();
+        trainer.startBaseUpload(host).await();
         trainer.validate(1);
         assertThat(emulation.used()).isEqualTo(before);
         assertThat(emulation.allocations()).as("the lane's and the arena").isEqualTo(allocations);

@@ -404,8 +404,8 @@ public final class ScriptedRun implements RunView {
                 w.restarts,
                 false,
                 server && w.name.equals("worker-3")
-                    ? "cosine -0.71 with the sum of the 3 others, who agree by 0.42 (expected above"
-                        + " -0.23)"
+                    ? "cosine -0.71 with the sum of the 3 others, whose mean pairwise cosine is"
+                        + " 0.42 (expected above -0.23)"
                     : null))
         .toList();
   }

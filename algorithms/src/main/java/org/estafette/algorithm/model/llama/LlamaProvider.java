@@ -35,22 +35,22 @@ public final class LlamaProvider implements ModelProvider {
                   + " it.",
               String.join(", ", Size.ALL.keySet())));
   private static final Option<Optional<Integer>> LAYERS =
-      Option.whole("llama.layers", 1, Range.atLeast(1), "Transformer blocks.").or("auto");
+      Option.integer("llama.layers", 1, Range.atLeast(1), "Transformer blocks.").or("auto");
   private static final Option<Optional<Integer>> WIDTH =
-      Option.whole("llama.width", 1, Range.atLeast(1), "Width of a token's vector.").or("auto");
+      Option.integer("llama.width", 1, Range.atLeast(1), "Width of a token's vector.").or("auto");
   private static final Option<Optional<Integer>> HEADS =
-      Option.whole(
+      Option.integer(
               "llama.heads", 1, Range.atLeast(1), "Attention heads per block, a divisor of width.")
           .or("auto");
   private static final Option<Optional<Integer>> KEY_HEADS =
-      Option.whole(
+      Option.integer(
               "llama.key-heads",
               1,
               Range.atLeast(1),
               "Heads with keys and values of their own; the others share them. \"auto\": all.")
           .or("auto");
   private static final Option<Optional<Integer>> INNER_WIDTH =
-      Option.whole(
+      Option.integer(
               "llama.inner",
               1,
               Range.atLeast(1),
@@ -124,7 +124,7 @@ public final class LlamaProvider implements ModelProvider {
         new LlamaConfig.Attention(
             heads, o.get(KEY_HEADS).orElse(heads), width / heads, false, false, false),
         Collections.nCopies(o.get(LAYERS).orElse(size.layers), LlamaConfig.ALL),
-        Rotary.usual(),
+        Rotary.standard(),
         EPSILON,
         false,
         o.get(TIED));

@@ -54,7 +54,7 @@ public record Rotary(double base, Stretch stretch) {
   }
 
   /** The default for a new model: base 10,000 without scaling. */
-  public static Rotary usual() {
+  public static Rotary standard() {
     return new Rotary(10_000, new None());
   }
 

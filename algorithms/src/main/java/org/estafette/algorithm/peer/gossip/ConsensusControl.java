@@ -161,7 +161,7 @@ public final class ConsensusControl extends ForwardingPeerMethod {
             Range.above(0),
             "Distance at which they stop, as a share of how far a round moves a worker.");
     private static final Option<Integer> EXCHANGES =
-        Option.whole("exchanges", 50, Range.atLeast(1), "Maximum exchanges per round.");
+        Option.integer("exchanges", 50, Range.atLeast(1), "Maximum exchanges per round.");
 
     @Override
     public MethodInfo methodInfo() {

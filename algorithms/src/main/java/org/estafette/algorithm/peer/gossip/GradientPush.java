@@ -60,7 +60,7 @@ public final class GradientPush extends AveragingMethod {
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     private static final Option<Integer> AVERAGINGS =
-        Option.whole("averagings", 1, Range.atLeast(1), "Averagings per round.");
+        Option.integer("averagings", 1, Range.atLeast(1), "Averagings per round.");
 
     @Override
     public MethodInfo methodInfo() {

@@ -242,7 +242,7 @@ public final class LessBit implements PeerMethod {
   @AutoService(PeerProvider.class)
   public static final class Provider implements PeerMethodProvider {
     private static final Option<Integer> PARTS =
-        Option.whole(
+        Option.integer(
             "parts", 4, Range.within(1, 1000), "Exchanges in which each parameter is sent once.");
     private static final Option<Double> THETA =
         Option.number("theta", 0.3, Range.above(0), "How fast neighbours are drawn together.");

@@ -28,7 +28,7 @@ class LlamaGradientTest {
       boolean tied,
       Integer... windows) {
     return new LlamaConfig(
-        13, width, inner, attention, List.of(windows), Rotary.usual(), 1e-5, innerBias, tied);
+        13, width, inner, attention, List.of(windows), Rotary.standard(), 1e-5, innerBias, tied);
   }
 
   private void check(LlamaConfig config, TextLimits limits) {
@@ -100,7 +100,7 @@ class LlamaGradientTest {
     Attention attention = new Attention(4, 4, 16, false, false, false);
     List<Integer> eight = Collections.nCopies(8, LlamaConfig.ALL);
     LlamaConfig config =
-        new LlamaConfig(13, 64, 256, attention, eight, Rotary.usual(), 1e-5, false, true);
+        new LlamaConfig(13, 64, 256, attention, eight, Rotary.standard(), 1e-5, false, true);
     long all = memory(config, false);
     assertThat(memory(config, true)).isLessThan(all / 3);
   }

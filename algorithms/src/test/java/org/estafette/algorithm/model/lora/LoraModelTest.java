@@ -31,7 +31,7 @@ class LoraModelTest {
     LlamaConfig.Attention attention = new LlamaConfig.Attention(4, 2, 8, false, false, false);
     List<Integer> windows = List.of(LlamaConfig.ALL, LlamaConfig.ALL);
     LlamaConfig config =
-        new LlamaConfig(13, 16, 24, attention, windows, Rotary.usual(), 1e-5, false, true);
+        new LlamaConfig(13, 16, 24, attention, windows, Rotary.standard(), 1e-5, false, true);
     return new Llama(device, config, TextLimits.of(3, 9));
   }
 
