@@ -49,34 +49,31 @@ final class OneDnn {
     return Linker.nativeLinker().downcallHandle(Library.SYMBOLS.findOrThrow(name), descriptor);
   }
 
-  /** Limits OpenMP to one thread; it keeps that setting per calling thread. */
+  /**
+   * Limits OpenMP to one thread for the calling thread. Must precede every product, because ND4J
+   * shares the OpenMP runtime and raises the limit again. It only stores a number.
+   */
   static void ensureOneThread() {
-    if (!Library.ONE_THREAD.get()) {
-      throw new IllegalStateException("OpenMP could not be limited to one thread");
+    // Outside the try block, so that load() sees if the library cannot be initialised.
+    MethodHandle setThreads = Library.SET_THREADS;
+    try {
+      setThreads.invokeExact(1);
+    } catch (Throwable e) {
+      throw new IllegalStateException("omp_set_num_threads could not be called", e);
     }
   }
 
   private static final class Library {
     static final SymbolLookup SYMBOLS = open();
-    static final ThreadLocal<Boolean> ONE_THREAD = ThreadLocal.withInitial(Library::setOneThread);
 
     /** Looked up through oneDNN, to find the OpenMP runtime that it actually uses. */
-    private static final MethodHandle SET_THREADS =
+    static final MethodHandle SET_THREADS =
         function("omp_set_num_threads", FunctionDescriptor.ofVoid(JAVA_INT));
 
     private static SymbolLookup open() {
       // Found by oneDNN when it is loaded, unless the process has another libgomp.so.1 already.
       SymbolLookup.libraryLookup(libraries.resolve("libgomp.so.1"), Arena.global());
       return SymbolLookup.libraryLookup(libraries.resolve("libdnnl.so.3"), Arena.global());
-    }
-
-    private static Boolean setOneThread() {
-      try {
-        SET_THREADS.invokeExact(1);
-        return Boolean.TRUE;
-      } catch (Throwable e) {
-        throw new IllegalStateException("omp_set_num_threads could not be called", e);
-      }
     }
   }
 }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.SymbolLookup;
+import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +50,19 @@ final class OneThreadTest {
       long c = arena.allocate(4L * n * n, 64).address();
       long before = ofTheSameName();
       gemm.sgemm(false, false, n, n, n, 1f, a, n, a, n, 0f, c, n);
+      raiseThreadLimit();
+      gemm.sgemm(false, false, n, n, n, 1f, a, n, a, n, 0f, c, n);
       System.out.println("more threads: " + (ofTheSameName() - before));
+    }
+  }
+
+  /** As ND4J does on the thread that first uses it. */
+  private static void raiseThreadLimit() {
+    try {
+      OneDnn.function("omp_set_num_threads", FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT))
+          .invokeExact(4);
+    } catch (Throwable e) {
+      throw new IllegalStateException(e);
     }
   }
 
