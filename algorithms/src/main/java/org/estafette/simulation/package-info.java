@@ -3,7 +3,7 @@
  * and a virtual clock. Events are ordered by (time, sequence), so that a run is repeatable bit for
  * bit.
  *
- * <p>May enter: participants, mailbox policies, trainers. May not enter: threads, real clocks,
+ * <p>Allowed here: participants, mailbox policies, trainers. Not allowed: threads, real clocks,
  * files.
  */
 @NullMarked

@@ -2,7 +2,7 @@
  * Executes a fault plan in a real run: sends each fault to the affected nodes when it is due, and
  * records its effect.
  *
- * <p>May enter: fault plans, control messages. May not enter: joining a cluster. Nothing that
+ * <p>Allowed here: fault plans, control messages. Not allowed: joining a cluster. Nothing that
  * trains depends on this package.
  */
 @NullMarked

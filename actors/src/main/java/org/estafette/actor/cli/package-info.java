@@ -1,7 +1,7 @@
 /**
  * The command line: commands, exit statuses, and the output during a run.
  *
- * <p>May enter: everything else of the actors. Nothing depends on this package.
+ * <p>Allowed here: everything else of the actors. Nothing depends on this package.
  */
 @NullMarked
 package org.estafette.actor.cli;

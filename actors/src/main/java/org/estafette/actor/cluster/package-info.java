@@ -2,7 +2,7 @@
  * Nodes and how they form a cluster: bootstrap, joining, leaving, downing, failover of the server,
  * and the management of each node.
  *
- * <p>May enter: all that a node consists of. May not enter: what an algorithm decides, the command
+ * <p>Allowed here: all that a node consists of. Not allowed: what an algorithm decides, the command
  * line.
  */
 @NullMarked

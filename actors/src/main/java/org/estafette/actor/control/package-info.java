@@ -2,7 +2,7 @@
  * Run control: pausing and resuming, timers that stop during a pause, and live configuration
  * changes.
  *
- * <p>May enter: Akka, control messages, the monitor. May not enter: where the model comes from,
+ * <p>Allowed here: Akka, control messages, the monitor. Not allowed: where the model comes from,
  * local steps, joining a cluster.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 /**
  * Reads data: files, folders and zips become a corpus in memory or in cached token files.
  *
- * <p>May enter: files, and the datasets of {@code algorithms}. May not enter: Akka, splitting or
+ * <p>Allowed here: files, and the datasets of {@code algorithms}. Not allowed: Akka, splitting or
  * distributing data, configuration.
  */
 @NullMarked

@@ -3,7 +3,7 @@
  * on its workers' steps, and the places at which a test can crash the process. Without {@code
  * estafette.faults.enabled} and {@code estafette.halt-at} it costs only the check of a constant.
  *
- * <p>May enter: faults, frames of the tensor channel, a thread that delays frames. May not enter:
+ * <p>Allowed here: faults, frames of the tensor channel, a thread that delays frames. Not allowed:
  * actors, the files of fault plans.
  */
 @NullMarked

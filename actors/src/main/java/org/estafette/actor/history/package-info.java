@@ -2,8 +2,8 @@
  * The history of a real run on disk: one file per process with what it saw of each push, and the
  * check of all files together.
  *
- * <p>May enter: files, events of {@code org.estafette.history}, the thread that writes. May not
- * enter: actors, the tensor channel, anything that decides how a run goes.
+ * <p>Allowed here: files, events of {@code org.estafette.history}, the thread that writes. Not
+ * allowed: actors, the tensor channel, anything that decides how a run goes.
  */
 @NullMarked
 package org.estafette.actor.history;

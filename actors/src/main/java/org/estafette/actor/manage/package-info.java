@@ -5,7 +5,7 @@
  * <p>Every request first passes {@link RequestAuthorizer}, then a table of exact paths; described
  * routes of Akka Management come last. Every error is a problem document.
  *
- * <p>May enter: HTTP, metrics, the views and commands of {@code monitor}. May not enter: actors of
+ * <p>Allowed here: HTTP, metrics, the views and commands of {@code monitor}. Not allowed: actors of
  * a run, anything that decides how a run goes. Nothing here may block the thread that delivers a
  * run's events.
  */

@@ -1,7 +1,7 @@
 /**
  * Reads pretrained models from Hugging Face folders.
  *
- * <p>May enter: what their files mean, and the models of {@code algorithms}. May not enter: Akka,
+ * <p>Allowed here: what their files mean, and the models of {@code algorithms}. Not allowed: Akka,
  * datasets, what a run does with a model.
  */
 @NullMarked

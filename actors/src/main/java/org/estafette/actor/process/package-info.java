@@ -2,7 +2,7 @@
  * Users' training processes, in PyTorch or anything else: starting them, their protocol, and the
  * trainer that hands them a worker's rounds.
  *
- * <p>May enter: sockets, shared memory, child processes. May not enter: actors, runs.
+ * <p>Allowed here: sockets, shared memory, child processes. Not allowed: actors, runs.
  */
 @NullMarked
 package org.estafette.actor.process;

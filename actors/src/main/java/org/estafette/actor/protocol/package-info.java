@@ -3,8 +3,8 @@
  * marked {@link ControlMessage} are sent as CBOR: fields may be added, but never changed or
  * removed.
  *
- * <p>May enter: records of plain values, actor references, endpoints of the tensor channel. May not
- * enter: behaviour.
+ * <p>Allowed here: records of plain values, actor references, endpoints of the tensor channel. Not
+ * allowed: behaviour.
  */
 @NullMarked
 package org.estafette.actor.protocol;

@@ -2,7 +2,7 @@
  * Makes a run's parts from its configuration, and keeps its clock and checkpoints: the same for
  * simulated runs and for clusters.
  *
- * <p>May enter: configuration, models, data, participants, checkpoints, records. May not enter:
+ * <p>Allowed here: configuration, models, data, participants, checkpoints, records. Not allowed:
  * Akka.
  */
 @NullMarked

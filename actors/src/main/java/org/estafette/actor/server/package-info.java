@@ -2,7 +2,7 @@
  * The central actor of a run: it registers workers, schedules validations and checkpoints, and ends
  * the run. The model comes from the parameter server, or without one from the workers.
  *
- * <p>May enter: Akka, participants of {@code org.estafette.algorithm}, checkpoints. May not enter:
+ * <p>Allowed here: Akka, participants of {@code org.estafette.algorithm}, checkpoints. Not allowed:
  * local steps, joining a cluster, HTTP.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 /**
  * Loads, runs and trains tokenizers.
  *
- * <p>May enter: files, and the interfaces of {@code algorithms}. May not enter: Akka, datasets,
+ * <p>Allowed here: files, and the interfaces of {@code algorithms}. Not allowed: Akka, datasets,
  * models, configuration.
  */
 @NullMarked

@@ -2,7 +2,7 @@
  * A node's port for tensors: updates are sent through the tensor channel and delivered to the
  * participant that they are addressed to.
  *
- * <p>May enter: the tensor channel, the encoding of updates, injected faults. May not enter:
+ * <p>Allowed here: the tensor channel, the encoding of updates, injected faults. Not allowed:
  * control messages, what an update means.
  */
 @NullMarked

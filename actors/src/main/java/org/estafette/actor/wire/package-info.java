@@ -2,7 +2,7 @@
  * The format of messages between nodes: control messages are sent as CBOR through Akka, updates
  * through the tensor channel as a small binary head and a tensor.
  *
- * <p>May enter: the messages of the algorithms, endpoints. May not enter: actors' behaviour.
+ * <p>Allowed here: the messages of the algorithms, endpoints. Not allowed: actors' behaviour.
  */
 @NullMarked
 package org.estafette.actor.wire;

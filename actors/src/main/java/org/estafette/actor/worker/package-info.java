@@ -2,8 +2,8 @@
  * Workers as actors, each with its own training thread: registration, local steps, the exchange
  * with a server or with neighbours.
  *
- * <p>May enter: Akka, participants of {@code org.estafette.algorithm}, the tensor port. May not
- * enter: the server's side, joining a cluster.
+ * <p>Allowed here: Akka, participants of {@code org.estafette.algorithm}, the tensor port. Not
+ * allowed: the server's side, joining a cluster.
  */
 @NullMarked
 package org.estafette.actor.worker;

@@ -3,7 +3,7 @@
  * and the checks of both. A check relies only on a method's invariant, never on its code; the
  * replay relies only on its code.
  *
- * <p>May enter: messages, the inputs and outputs of methods, vectors. May not enter: simulators,
+ * <p>Allowed here: messages, the inputs and outputs of methods, vectors. Not allowed: simulators,
  * clocks, files, and the inside of a participant.
  */
 @NullMarked

@@ -2,7 +2,7 @@
  * Small simulated runs under random faults, each generated from a seed and checked against the
  * guarantees.
  *
- * <p>May enter: the simulator, faults, the history's checker. May not enter: clocks, files, what a
+ * <p>Allowed here: the simulator, faults, the history's checker. Not allowed: clocks, files, what a
  * command line prints.
  */
 @NullMarked

@@ -2,7 +2,7 @@
  * The client side of commands to a running cluster: finds its management, sends requests, explains
  * refusals, and formats the answers.
  *
- * <p>May enter: the monitor's records, keys, HTTP. May not enter: options and exit statuses, which
+ * <p>Allowed here: the monitor's records, keys, HTTP. Not allowed: options and exit statuses, which
  * belong to the command line; a run, which is reached over HTTP only.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 /**
  * The analysis behind {@code estafette topology}: computed once, shown as text or JSON.
  *
- * <p>May enter: graphs and their descriptions. May not enter: options, files, runs.
+ * <p>Allowed here: graphs and their descriptions. Not allowed: options, files, runs.
  */
 @NullMarked
 package org.estafette.actor.cli.topology;

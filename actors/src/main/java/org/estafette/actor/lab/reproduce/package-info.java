@@ -2,7 +2,7 @@
  * Repeats published experiments and writes their results: a folder with tables (CSV and Markdown),
  * a page with charts, and a verdict.
  *
- * <p>May enter: the list of experiments, and how their results are written. May not enter: the
+ * <p>Allowed here: the list of experiments, and how their results are written. Not allowed: the
  * experiments themselves (they are in {@code org.estafette.simulation.experiment}, if they can be
  * pure), and the command line.
  */

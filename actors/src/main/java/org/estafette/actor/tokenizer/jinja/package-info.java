@@ -1,7 +1,7 @@
 /**
  * The subset of Jinja that chat templates use, with Python's semantics.
  *
- * <p>May enter: templates and the values they are given. May not enter: files, models.
+ * <p>Allowed here: templates and the values they are given. Not allowed: files, models.
  */
 @NullMarked
 package org.estafette.actor.tokenizer.jinja;
