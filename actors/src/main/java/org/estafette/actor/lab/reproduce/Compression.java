@@ -146,7 +146,7 @@ final class Compression implements Experiment {
             bytesPerSecond() / 1000),
         List.of(
             "codec",
-            "bytes a token",
+            "bytes per token",
             "times fewer",
             "loss",
             "% above none",
@@ -168,7 +168,7 @@ final class Compression implements Experiment {
         progress.line(
             String.format(
                 Locale.ROOT,
-                "%-10s %s, %,.1f bytes a token",
+                "%-10s %s, %,.1f bytes per token",
                 run.curve().name(),
                 run,
                 run.bytesPerToken()));

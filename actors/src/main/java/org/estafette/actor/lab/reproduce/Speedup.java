@@ -24,9 +24,9 @@ import org.estafette.simulation.experiment.ExperimentResult.Series;
 import org.estafette.simulation.experiment.ExperimentResult.Table;
 
 /**
- * The speedup from several workers ("worth" in the tables): the time that a single worker needs to
- * reach their final validation loss, divided by their time. Runs use the defaults; the single
- * worker uses the best of several learning rates.
+ * The speedup from several workers: the time that a single worker needs to reach their final
+ * validation loss, divided by their time. Runs use the defaults; the single worker uses the best of
+ * several learning rates.
  */
 final class Speedup implements Experiment {
   private static final double[] ADAM_RATES = {0.0015, 0.003, 0.006};
@@ -221,9 +221,9 @@ final class Speedup implements Experiment {
             "time",
             "time to the loss of AdamW alone",
             "time to the loss of Muon alone",
-            "worth",
-            "least",
-            "most"),
+            "speedup",
+            "min",
+            "max"),
         rows);
   }
 
