@@ -12,6 +12,8 @@ import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.pace.LocalSteps;
+import org.estafette.algorithm.pace.LocalStepsProvider;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,20 @@ final class SharedOptionNamesTest {
     }
   }
 
+  /** Shares "least" with one other schedule only, the one that "auto" chooses. */
+  @AutoService(LocalStepsProvider.class)
+  public static final class ClashingSchedule implements LocalStepsProvider {
+    @Override
+    public MethodInfo methodInfo() {
+      return MethodInfo.of("a-clash", "Reuses a name.", Option.flag("least", true, "A flag."));
+    }
+
+    @Override
+    public LocalSteps create(int count, OptionValues options) {
+      return new GrowingSteps().create(count, options);
+    }
+  }
+
   private static RunConfig.Inner inner(String optimizer, String key, String value) {
     return ConfigReader.read(null, Map.of("inner.optimizer", optimizer, key, value)).inner();
   }
@@ -60,6 +76,14 @@ final class SharedOptionNamesTest {
     assertThat(inner("nesterov", "inner.clip", "5").clip()).isEqualTo(5);
     assertThatThrownBy(() -> inner("nesterov", "inner.momentum", "full"))
         .hasMessageContaining("expected a number, 0 <= momentum < 1");
+  }
+
+  @Test
+  void methodChosenByAutoShouldKeepItsDefaults() {
+    assertThat(ConfigReader.read(null, Map.of("tuning", "off")).number("local-steps.least"))
+        .isEqualTo(1);
+    RunConfig other = ConfigReader.read(null, Map.of("local-steps.schedule", "a-clash"));
+    assertThat(other.source().getBoolean("estafette.local-steps.least")).isTrue();
   }
 
   @Test

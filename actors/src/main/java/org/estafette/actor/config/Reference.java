@@ -63,6 +63,9 @@ final class Reference {
     StringBuilder own = new StringBuilder();
     for (MethodKind<?> kind : MethodKind.ALL) {
       String name = String.valueOf(all.getAnyRef("estafette." + kind.key()));
+      if (kind == MethodKind.LOCAL_STEPS && name.equals("auto")) {
+        name = "dylu"; // Or "fixed", which has no options.
+      }
       kind.methods()
           .find(name)
           .ifPresent(chosen -> {

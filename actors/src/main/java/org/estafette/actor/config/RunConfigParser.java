@@ -149,12 +149,14 @@ final class RunConfigParser {
   private RunConfig.Steps steps(StrategyKind strategy) {
     int count = v.count("local-steps.count", 1);
     boolean dynamic = v.flag("local-steps.dynamic");
-    v.integer("local-steps.least", 1, count);
     String name = v.text("local-steps.schedule");
     if (name.equals("auto")) {
       // Rounds wait for the slowest worker anyway, and giving it fewer steps would change the
       // algorithm.
       name = dynamic && strategy == StrategyKind.ASYNC ? "dylu" : "fixed";
+    }
+    if (name.equals("dylu")) {
+      v.integer("local-steps.least", 1, count);
     }
     return new RunConfig.Steps(count, MethodKind.LOCAL_STEPS.choose(v, strategy, name));
   }

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigValueFactory;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.estafette.algorithm.mailbox.QueueOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ final class ShortForms {
   static Config expand(Config config, String unit) {
     Config all = config;
     for (Map.Entry<String, ConfigValue> e : config.entrySet()) {
-      Object expanded = expand(e.getValue().unwrapped(), DEFAULTS.get(e.getKey()), unit);
+      Object expanded = expand(e.getValue().unwrapped(), defaultOf(e.getKey()), unit);
       if (expanded != null) {
         all =
             all.withValue(
@@ -39,6 +40,12 @@ final class ShortForms {
       }
     }
     return all;
+  }
+
+  private static @Nullable Object defaultOf(String key) {
+    return key.startsWith("estafette.mailboxes.") && key.endsWith(".capacity")
+        ? QueueOptions.CAPACITY.defaultValue()
+        : DEFAULTS.get(key);
   }
 
   /** Null if the value is not shorthand. The key's default shows its type. */

@@ -74,7 +74,7 @@ final class DecisionMetrics {
         r.worker(),
         Metric.Kind.RELEASED,
         (r.by().isEmpty() ? r.goodPushes() + " good pushes in a row" : "manually, by " + r.by())
-            + "; its next push will be accepted");
+            + "; its next round counts again");
   }
 
   static Metric of(double at, Decision.Outlier o) {

@@ -110,7 +110,7 @@ final class QuarantineReleaseTest {
         .singleElement()
         .satisfies(e -> {
           assertThat(e.worker()).isEqualTo("worker-2");
-          assertThat(e.reason()).isEqualTo("manually, by ada; its next push will be accepted");
+          assertThat(e.reason()).isEqualTo("manually, by ada; its next round counts again");
         });
     // The worker still sends NaN.
     await()

@@ -167,7 +167,7 @@ final class ConfigReaderTest {
         "model.mlp.hidden | [0] | each >= 1",
         "model.options | 5 | a section",
         "mailboxes.fifo.capacity | lots | a whole number",
-        "mailboxes.fifo.capacity | 0 | a whole number, 1",
+        "mailboxes.fifo.capacity | 0 | a whole number >= 1",
         "data.validation | 0 | 0 < validation < 1",
         "data.max-bytes | big | a size",
         "channel.term | 256KiB | 512KiB … 1GiB",
@@ -279,6 +279,12 @@ final class ConfigReaderTest {
     // As other releases read it, too.
     assertThat(ConfigFactory.parseString(ConfigReader.render(config)).getLong("estafette.tokens"))
         .isEqualTo(tokens);
+  }
+
+  @Test
+  void capacityOfAMailboxShouldAcceptASuffixToo() {
+    assertThat(with("mailbox", "fifo", "mailboxes.fifo.capacity", "4k").mailbox().section("fifo"))
+        .containsEntry("capacity", "4000");
   }
 
   @Test

@@ -226,7 +226,7 @@ final class LiveRunTest {
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e
                 && e.kind() == Metric.Kind.RELEASED
-                && e.reason().equals("manually, by ada; its next push will be accepted"));
+                && e.reason().equals("manually, by ada; its next round counts again"));
   }
 
   @Test

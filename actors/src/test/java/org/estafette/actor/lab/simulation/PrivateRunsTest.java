@@ -115,7 +115,7 @@ class PrivateRunsTest {
   void shouldRejectSettingsThatBreakPrivacy() {
     assertThatThrownBy(() -> factory("privacy.epsilon", "0.05"))
         .isInstanceOf(ConfigException.class)
-        .hasMessageContaining("privacy.epsilon = 0.05 with delta = 1.0E-5 (expected at most 0.1");
+        .hasMessageContaining("privacy.epsilon = 0.05 with delta = 1.0E-5 (expected at least 0.1");
     assertThatThrownBy(() -> factory("privacy.epsilon", "8", "strategy", "async"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("strategy = async (expected sync");
