@@ -78,9 +78,9 @@
     <test.argLine/>
     <!-- For the JVMs that tests start: most end before the work of the optimising compiler pays. -->
     <test.children>-XX:TieredStopAtLevel=1 ${test.startup}</test.children>
-    <!-- For the JVMs of tests: most code stays with the quick compiler, and kernels move on to the optimising one early.
-         Type profiles must stay on: without them vector kernels are several times slower. -->
-    <test.jit>${test.startup} -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json -XX:CompileCommand=CompileThresholdScaling,org/estafette/kernel/*.*,0.05</test.jit>
+    <!-- For the JVMs of tests: most code stays with the quick compiler, where type profiles only cost time. -->
+    <test.jit>${test.startup} ${test.profiles} -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=${estafette.root}/dev/test-jit.json</test.jit>
+    <test.profiles>-XX:-C1ProfileCalls -XX:-C1ProfileCheckcasts -XX:TypeProfileLevel=0</test.profiles>
     <test.startup>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:MetaspaceSize=256m -XX:+UseCompactObjectHeaders -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.startup>
     <!-- Each further JVM loads and compiles everything again. -->
     <test.forks>2</test.forks>

@@ -8,6 +8,10 @@
   </parent>
   <artifactId>estafette-algorithms</artifactId>
   <name>Estafette: algorithms</name>
+  <properties>
+    <!-- These tests compute for long enough: without type profiles some take four times as long. -->
+    <test.profiles/>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.estafette</groupId>
