@@ -54,9 +54,9 @@ final class ToyMethodsTest {
     "local-steps.schedule=growing, strategy=async",
     "gossip.method=toy, strategy=gossip",
     "relay.form=toy, strategy=relay",
-    "mailbox=lifo, mailbox=fifo simulation.server-seconds=3s",
-    "mailboxes.lifo.oldest-first=true, mailbox=lifo simulation.server-seconds=3s",
-    "data.blobs.radius=3, data.kind=blobs",
+    "mailbox=lifo, mailbox=fifo simulation.server-seconds=0.5s",
+    "mailboxes.lifo.oldest-first=true, mailbox=lifo simulation.server-seconds=0.5s",
+    "data.blobs.radius=5, data.kind=blobs",
     "model.kind=linear, model.kind=mlp"
   })
   void shouldLearnAndChangeTheResult(String toy, String baseline) throws Exception {

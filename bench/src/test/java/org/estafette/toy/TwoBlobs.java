@@ -13,7 +13,7 @@ import org.estafette.algorithm.method.Range;
 @AutoService(DatasetProvider.class)
 public final class TwoBlobs implements DatasetProvider {
   private static final Option<Double> RADIUS =
-      Option.number("blobs.radius", 2.0, Range.above(0), "Norm of each centre.");
+      Option.number("blobs.radius", 4.0, Range.above(0), "Norm of each centre.");
 
   @Override
   public MethodInfo methodInfo() {
