@@ -89,6 +89,12 @@ public final class RejoiningNode implements AutoCloseable {
       return e.getCause() instanceof RuntimeException why
           ? why
           : new IllegalStateException(e.getCause());
+    } catch (InterruptedException e) {
+      // Akka throws this too, undeclared, if leave() interrupts it while it starts.
+      if (leaveRequested.getCount() > 0) {
+        throw e;
+      }
+      return null;
     } catch (RuntimeException e) {
       if (Thread.interrupted() && leaveRequested.getCount() > 0) {
         throw new InterruptedException();

@@ -1,7 +1,15 @@
 package org.estafette.actor.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.device.DeviceLostException;
 import org.junit.jupiter.api.Test;
@@ -15,5 +23,41 @@ final class RejoiningNodeTest {
         .isTrue();
     assertThat(RejoiningNode.isPermanent(JoinException.temporary("the coordinator is gone")))
         .isFalse();
+  }
+
+  /** Remoting waits for its socket with Scala's Await, which throws when it is interrupted. */
+  private static boolean startsRemotingOrHasStarted(Thread thread) {
+    String stack = Arrays.toString(thread.getStackTrace());
+    return stack.contains("ArteryTransport.start")
+        || (stack.contains("CompletableFuture.get") && !stack.contains("WorkerNode.start"));
+  }
+
+  @Test
+  void leavingWhileAkkaStartsShouldNotBeAnError() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        RejoiningNode node =
+            new RejoiningNode(
+                new WorkerNode.Plan(
+                    "127.0.0.1:" + silent.getLocalPort(),
+                    "127.0.0.1",
+                    0,
+                    "leaving",
+                    1,
+                    0,
+                    Map.of("akka.loglevel", "OFF", "management.enabled", "false"),
+                    notice -> {}))) {
+      FutureTask<Boolean> returned =
+          new FutureTask<>(() -> {
+            node.run();
+            return true;
+          });
+      Thread thread = Thread.ofPlatform().start(returned);
+      await()
+          .pollInterval(Duration.ofMillis(1))
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> startsRemotingOrHasStarted(thread));
+      node.leave();
+      assertThat(returned.get(60, TimeUnit.SECONDS)).isTrue();
+    }
   }
 }
