@@ -10,6 +10,7 @@ import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.StrategyKind;
 import org.jspecify.annotations.Nullable;
 
 /** A mailbox policy in one file: the newest update first, or the oldest. */
@@ -56,7 +57,8 @@ final class LifoMailbox implements UpdateQueue {
   public static final class Provider implements MailboxProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("lifo", "The newest update first.", OLDEST_FIRST);
+      return MethodInfo.of("lifo", "The newest update first.", OLDEST_FIRST)
+          .only(StrategyKind.ASYNC, StrategyKind.SYNC);
     }
 
     @Override

@@ -72,10 +72,11 @@ final class ToyMethodsTest {
         "outer.rule=dampd | did you mean damped?",
         "outer.rule=damped outer.share=2 | 0 < share < 1",
         "mailbox=lifo mailboxes.lifo.oldest-first=maybe | expected true or false",
+        "strategy=gossip mailbox=lifo | one that works with strategy = gossip: fifo, gossip, relay",
         "strategy=gossip exchange.codec=sign | one that works with strategy = gossip: none"
       })
   void errorsShouldFollowFromTheDeclarations(String settings, String message) {
-    assertThatThrownBy(() -> open(settings))
+    assertThatThrownBy(() -> finalLoss(settings))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(message);
   }
