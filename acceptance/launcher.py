@@ -1,0 +1,102 @@
+"""Runs Estafette as users do: through its launcher, in processes of its own."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import signal
+import subprocess
+import time
+from collections.abc import Callable, Sequence
+from pathlib import Path
+from typing import Any
+
+ROOT = Path(__file__).resolve().parent.parent
+#: The launcher under test; ESTAFETTE names another, such as that of an unpacked release.
+LAUNCHER = os.environ.get("ESTAFETTE", str(ROOT / "estafette"))
+#: Seconds after which a command counts as hanging.
+TIMEOUT = 300
+
+
+class Command:
+    """A command that has been started, in a process group of its own as in a terminal."""
+
+    def __init__(self, arguments: Sequence[str], folder: Path, log: Path) -> None:
+        self.arguments = list(arguments)
+        self._out = log.with_suffix(".out")
+        self._err = log.with_suffix(".err")
+        with self._out.open("w") as out, self._err.open("w") as err:
+            self.process = subprocess.Popen(
+                arguments, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=err,
+                start_new_session=True,
+                # A shell's background job ignores Ctrl+C, and its children would inherit that.
+                preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
+            )
+
+    @property
+    def stdout(self) -> str:
+        return self._out.read_text(errors="replace")
+
+    @property
+    def screen(self) -> str:
+        """All that a user would have seen so far."""
+        return self.stdout + self._err.read_text(errors="replace")
+
+    def json(self) -> Any:
+        """What a command with --json printed."""
+        return json.loads(self.stdout)
+
+    def until(self, condition: Callable[[], Any], what: str) -> Any:
+        """Waits for a true value while the command runs, and returns it."""
+        deadline = time.monotonic() + TIMEOUT
+        while True:
+            running = self.process.poll() is None
+            if value := condition():
+                return value
+            assert running, f"ended before {what}: {self}"
+            assert time.monotonic() < deadline, f"timed out before {what}: {self}"
+            time.sleep(0.05)
+
+    def wait(self, status: int | None = 0) -> Command:
+        """Waits for the end, which must have that exit status unless it is None."""
+        self.until(lambda: self.process.poll() is not None, "its end")
+        assert status in (None, self.process.returncode), f"expected status {status}: {self}"
+        return self
+
+    def signal(self, number: int) -> None:
+        """Signals the command and its children, as a terminal does on Ctrl+C."""
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, number)
+
+    def __str__(self) -> str:
+        return f"{' '.join(self.arguments)}\nstatus {self.process.poll()}\n{self.screen}"
+
+
+class Estafette:
+    """Starts commands in a folder, and ends those that a test leaves behind."""
+
+    def __init__(self, folder: Path, prefix: Sequence[str] = ()) -> None:
+        """prefix: a command that runs the launcher, for example on another machine."""
+        self.folder = folder
+        self._prefix = list(prefix)
+        self._commands: list[Command] = []
+
+    def start(self, *arguments: object) -> Command:
+        log = self.folder / f"command-{id(self):x}-{len(self._commands)}"
+        command = Command([*self._prefix, LAUNCHER, *map(str, arguments)], self.folder, log)
+        self._commands.append(command)
+        return command
+
+    def run(self, *arguments: object, status: int | None = 0) -> Command:
+        return self.start(*arguments).wait(status)
+
+    def close(self) -> None:
+        for command in self._commands:
+            command.signal(signal.SIGKILL)
+            command.process.wait()
+
+
+def settings(values: dict[str, object]) -> list[str]:
+    """The --set options for these keys."""
+    return [word for key, value in values.items() for word in ("--set", f"{key}={value}")]
