@@ -37,4 +37,12 @@ enum ExitStatus {
   int code() {
     return code;
   }
+
+  /** Whether the replacement of a process that ended with this status would fail in the same way. */
+  static boolean isPermanent(int status) {
+    return status == USAGE.code
+        || status == DATA.code
+        || status == CHECKPOINT.code
+        || status == PORT.code;
+  }
 }

@@ -21,12 +21,15 @@ import picocli.CommandLine;
 
 /** Prints one clear message for each failure and returns its documented exit status. */
 final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
+  /** Begins every message about a failure. */
+  static final String PREFIX = "estafette: ";
+
   @Override
   public int handleExecutionException(
       Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
     Throwable cause = cause(thrown);
     ExitStatus status = status(cause);
-    System.err.println("estafette: " + message(cause, status));
+    System.err.println(PREFIX + message(cause, status));
     if (status == ExitStatus.UNEXPECTED) {
       LoggerFactory.getLogger(FailureHandler.class).error("unexpected", cause);
       if (Boolean.getBoolean("estafette.stacktraces")) {

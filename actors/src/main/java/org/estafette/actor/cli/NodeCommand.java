@@ -89,6 +89,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Nullable Path data;
 
   @Option(
+      names = "--base",
+      paramLabel = "DIR",
+      description =
+          "Folder of the run's --model on this machine, if it differs from the coordinator's.")
+  @Nullable Path base;
+
+  @Option(
       names = "--device",
       paramLabel = "D",
       description = "auto, cpu or cuda:N; several: cuda:0,cuda:1 or cuda:*.")
@@ -141,6 +148,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     Map<String, String> overrides = new LinkedHashMap<>(RunOptions.parse(set));
     if (data != null) {
       overrides.put("data.path", RunOptions.absolute(data));
+    }
+    if (base != null) {
+      overrides.put("model.init", RunOptions.absolute(base));
     }
     if (device != null) {
       overrides.put("device", RunOptions.quoted(device));

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -63,7 +64,8 @@ record ServerHostProcess(
     RunFolder folder = RunFolder.open(run);
     String hocon = Files.readString(folder.config());
     RunConfig config = ConfigReader.recorded(folder.config(), overrides);
-    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, line -> {})) {
+    List<String> notices = new CopyOnWriteArrayList<>();
+    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, notices::add)) {
       RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
       RunTakeover takeover = new RunTakeover(folder, factory, hocon, checkpoints, plain, out);
       RunResult ended;
@@ -80,7 +82,7 @@ record ServerHostProcess(
           boolean interrupted = host.result().get().reason().equals("interrupted");
           return (interrupted ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
         }
-        ended = serve(host, folder, config, factory, takeover);
+        ended = serve(host, folder, factory, takeover, notices);
         summary = takeover.record().finish(ended.checkpoint());
       }
       SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
@@ -108,15 +110,19 @@ record ServerHostProcess(
     }
   }
 
+  /**
+   * @param notices about the run's configuration and data; only its first server shows them
+   */
   private RunResult serve(
-      ServerHost host, RunFolder folder, RunConfig config, RunFactory factory, RunTakeover takeover)
+      ServerHost host, RunFolder folder, RunFactory factory, RunTakeover takeover, List<String> notices)
       throws Exception {
     ServerHost.TakenOver here = host.takenOver().get();
     boolean managed = false;
     try {
       String url = host.manage(here, takeover.display()::message);
-      managed = TrainCommand.writeManagement(folder, config, url, here.view());
+      managed = TrainCommand.writeManagement(folder, factory.config(), url, here.view());
       if (here.epoch() == 1) {
+        notices.forEach(line -> takeover.display().message("  " + line));
         RunPrinter.header(takeover.display(), folder, factory);
         RunPrinter.addresses(takeover.display(), join, url);
       } else if (join.isEmpty()) {

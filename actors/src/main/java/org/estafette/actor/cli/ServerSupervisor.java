@@ -110,7 +110,7 @@ final class ServerSupervisor implements AutoCloseable {
     int status = process.exitValue();
     boolean none = running.isEmpty();
     boolean over = Files.exists(folder.summary());
-    if (isPermanent(status) || (over && (none || wasLastServer(process)))) {
+    if (ExitStatus.isPermanent(status) || (over && (none || wasLastServer(process)))) {
       result.complete(status);
     } else if (over) {
       // A standby process or a superseded server. The current server's process determines the
@@ -175,14 +175,6 @@ final class ServerSupervisor implements AutoCloseable {
         },
         backoff,
         TimeUnit.SECONDS);
-  }
-
-  /** Whether a replacement would fail in the same way. */
-  private static boolean isPermanent(int status) {
-    return status == ExitStatus.USAGE.code()
-        || status == ExitStatus.DATA.code()
-        || status == ExitStatus.CHECKPOINT.code()
-        || status == ExitStatus.PORT.code();
   }
 
   /** Asks all processes to end; {@link #result} follows. */

@@ -16,6 +16,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
@@ -268,6 +269,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         managed = writeManagement(folder, config, coordinator.management(), coordinator.view());
         RunPrinter.addresses(display, coordinator.address(), coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));
+        children.onNoneAble(() -> {
+          if (coordinator.view().workers().stream().noneMatch(WorkerStatus::live)) {
+            coordinator.stop("no worker's process can start, for the reason above");
+          }
+        });
         if (processes && !nodesOnly) {
           children.start(config.workers().count());
         }

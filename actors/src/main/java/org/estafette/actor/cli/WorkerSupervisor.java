@@ -1,10 +1,13 @@
 package org.estafette.actor.cli;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +20,8 @@ import org.estafette.actor.config.RunConfig;
  * replacement gets its slot. After repeated failures the delay before a restart grows.
  */
 final class WorkerSupervisor implements AutoCloseable {
+  /** Starts in a row that a process must have refused before it counts as unable to start. */
+  private static final int REFUSED_STARTS = 2;
 
   private final String join;
   private final RunConfig config;
@@ -29,7 +34,10 @@ final class WorkerSupervisor implements AutoCloseable {
           Thread.ofPlatform().name("estafette-restarts").daemon().factory());
   private final Map<Integer, Process> running = new HashMap<>();
   private final Map<Process, Double> killed = new HashMap<>();
+  private final Set<Integer> unable = new HashSet<>();
+  private List<String> shownCause = List.of();
   private int restarting;
+  private Runnable noneAble = () -> {};
   private Runnable lastFinished = () -> {};
   private boolean closed;
   private volatile boolean ending;
@@ -61,6 +69,11 @@ final class WorkerSupervisor implements AutoCloseable {
     lastFinished = action;
   }
 
+  /** Calls {@code action} when all processes keep failing in a way that no restart will mend. */
+  synchronized void onNoneAble(Runnable action) {
+    noneAble = action;
+  }
+
   void start(int count) throws IOException {
     for (int i = 0; i < count; i++) {
       start(i, 0);
@@ -71,19 +84,27 @@ final class WorkerSupervisor implements AutoCloseable {
     if (closed || ending) {
       return;
     }
+    File output = output(index).toFile();
+    long offset = output.length();
     Process process =
         new ProcessBuilder(command(index))
             .redirectErrorStream(true)
-            .redirectOutput(
-                ProcessBuilder.Redirect.appendTo(
-                    logs.resolve("process-" + index + ".out").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(output))
             .start();
     running.put(index, process);
     long startedAt = System.nanoTime();
-    process.onExit().thenAccept(p -> ended(index, p, startedAt, failures));
+    process.onExit().thenAccept(p -> ended(index, p, startedAt, offset, failures));
   }
 
-  private synchronized void ended(int index, Process process, long startedAt, int failures) {
+  private Path output(int index) {
+    return logs.resolve("process-" + index + ".out");
+  }
+
+  /**
+   * @param offset where this process began to write to its output file
+   */
+  private synchronized void ended(
+      int index, Process process, long startedAt, long offset, int failures) {
     running.remove(index, process);
     Double downtime = killed.remove(process);
     if (closed || ending) {
@@ -126,7 +147,25 @@ final class WorkerSupervisor implements AutoCloseable {
             + process.exitValue()
             + "; its replacement starts "
             + (backoff == 0 ? "now" : "in " + backoff + " s"));
+    showCause(ExitCause.of(process.exitValue(), output(index), offset), output(index));
     restart(index, consecutive, TimeUnit.SECONDS.toNanos(backoff));
+    if (consecutive >= REFUSED_STARTS && ExitStatus.isPermanent(process.exitValue())) {
+      unable.add(index);
+    } else {
+      unable.remove(index);
+    }
+    if (unable.size() == running.size() + restarting) {
+      noneAble.run();
+    }
+  }
+
+  /** Processes tend to fail alike, so a cause is not repeated. */
+  private void showCause(List<String> cause, Path output) {
+    if (!cause.equals(shownCause)) {
+      shownCause = cause;
+      cause.forEach(line -> message.accept("            " + line));
+      message.accept("            all of its output is in " + output);
+    }
   }
 
   private synchronized void restart(int index, int failures, long nanos) {

@@ -26,7 +26,6 @@ public final class ConfigReader {
           "management",
           "security",
           "history.folder",
-          "model.init",
           "channel.host",
           "channel.port",
           "channel.advertise",
@@ -149,7 +148,21 @@ public final class ConfigReader {
         unknown.accept(String.join(".", ConfigUtil.splitPath(key)));
       }
     }
-    return of(settings(settings, RenamedKeys.ALL).withFallback(own));
+    return of(override(own, settings));
+  }
+
+  /** Applies settings to a run's keys. The tokenizer in a model's folder moves with the model. */
+  private static Config override(Config run, Map<String, String> settings) {
+    Config set = settings(settings, RenamedKeys.ALL);
+    String model = ROOT + ".model.init";
+    String tokenizer = ROOT + ".data.tokenizer";
+    if (set.hasPath(model)
+        && run.hasPath(model)
+        && run.hasPath(tokenizer)
+        && run.getValue(tokenizer).equals(run.getValue(model))) {
+      set = set.withFallback(set.getValue(model).atPath(tokenizer));
+    }
+    return set.withFallback(run);
   }
 
   /**

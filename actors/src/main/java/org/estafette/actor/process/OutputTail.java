@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param hung whether it has dumped its stack traces
  * @param lines the last ones, or the stack of the main thread
  */
-record OutputTail(String reason, boolean hung, List<String> lines) {
+public record OutputTail(String reason, boolean hung, List<String> lines) {
   private static final int BYTES = 16384;
   private static final int LINES = 12;
 
@@ -24,6 +24,11 @@ record OutputTail(String reason, boolean hung, List<String> lines) {
    * @param startOffset length of the file when the process was started
    */
   static OutputTail of(Path output, long startOffset) {
+    return of(read(output, startOffset));
+  }
+
+  /** The last lines that a process has written from that offset on, without blank ones. */
+  public static List<String> read(Path output, long startOffset) {
     String text;
     try (RandomAccessFile file = new RandomAccessFile(output.toFile(), "r")) {
       long from = Math.max(startOffset, file.length() - BYTES);
@@ -32,9 +37,9 @@ record OutputTail(String reason, boolean hung, List<String> lines) {
       file.readFully(end);
       text = new String(end, StandardCharsets.UTF_8);
     } catch (IOException e) {
-      return new OutputTail("", false, List.of("(cannot be read: " + e.getMessage() + ")"));
+      return List.of("(its output cannot be read: " + e.getMessage() + ")");
     }
-    return of(text.lines().filter(line -> !line.isBlank()).toList());
+    return text.lines().filter(line -> !line.isBlank()).toList();
   }
 
   static OutputTail of(List<String> lines) {
