@@ -74,7 +74,7 @@
     <google-java-format.commonmark.version>0.29.0</google-java-format.commonmark.version>
 
     <estafette.root>${maven.multiModuleProjectDirectory}</estafette.root>
-    <test.groups.excluded>nightly</test.groups.excluded>
+    <test.groups.excluded>nightly,acceptance</test.groups.excluded>
     <test.argLine/>
     <!-- For the JVMs that tests start: most end before the work of the optimising compiler pays. -->
     <test.children>-XX:TieredStopAtLevel=1 ${test.startup}</test.children>

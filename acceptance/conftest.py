@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from launcher import Estafette
+from machines import Network
 
 
 @pytest.fixture
@@ -16,3 +17,11 @@ def estafette(tmp_path: Path) -> Iterator[Estafette]:
     launcher = Estafette(tmp_path)
     yield launcher
     launcher.close()
+
+
+@pytest.fixture
+def network(tmp_path: Path) -> Iterator[Network]:
+    """A network to which a test adds machines."""
+    machines = Network(tmp_path)
+    yield machines
+    machines.close()

@@ -38,7 +38,9 @@ enum ExitStatus {
     return code;
   }
 
-  /** Whether the replacement of a process that ended with this status would fail in the same way. */
+  /**
+   * Whether the replacement of a process that ended with this status would fail in the same way.
+   */
   static boolean isPermanent(int status) {
     return status == USAGE.code
         || status == DATA.code

@@ -114,7 +114,11 @@ record ServerHostProcess(
    * @param notices about the run's configuration and data; only its first server shows them
    */
   private RunResult serve(
-      ServerHost host, RunFolder folder, RunFactory factory, RunTakeover takeover, List<String> notices)
+      ServerHost host,
+      RunFolder folder,
+      RunFactory factory,
+      RunTakeover takeover,
+      List<String> notices)
       throws Exception {
     ServerHost.TakenOver here = host.takenOver().get();
     boolean managed = false;

@@ -133,7 +133,7 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("acceptance")
   @Timeout(300)
   void shouldInjectPlannedFaultsIntoWorkerProcesses() throws Exception {
     Path plan =
@@ -175,7 +175,7 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("acceptance")
   void shouldPassTheKeysToWorkerProcesses() throws Exception {
     Path keys = dir.resolve("keys");
     org.estafette.actor.security.KeyFolderGenerator.create(keys, List.of(), 9, false);
@@ -186,7 +186,7 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("acceptance")
   void shouldRepairTheTreeAroundAnInnerWorkerThatIsKilledAndAttachItsReplacement()
       throws Exception {
     Path text = TinyRuns.text(dir);
@@ -245,7 +245,7 @@ final class ProcessesTest {
 
   /** By Ctrl+C, and then by closing the terminal. */
   @Test
-  @Tag("nightly")
+  @Tag("acceptance")
   void shouldCheckpointWhenInterruptedAndFinishWhenResumed() throws Exception {
     Path text = TinyRuns.text(dir);
     String[] command = train(text, "600000");

@@ -184,7 +184,7 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("acceptance")
   void shouldContinueWithTheServerOfAnotherProcessWhenOneIsKilledWithinAnApply() throws Exception {
     Process p = train("applied:20", "40000", "--standby");
     finishes(p);
@@ -263,7 +263,7 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("nightly")
+  @Tag("acceptance")
   void shouldEndAServerThatWasFrozenWhileAnotherTookOver() throws Exception {
     // Enough for the run to outlast the frozen server.
     Process p = train("", "600000", "--standby", "--set", "workers.speeds=[0.1]");

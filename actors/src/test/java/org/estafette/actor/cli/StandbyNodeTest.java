@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  * over: failover across machines, tested on one.
  */
 @Tag("process")
-@Tag("nightly")
 @Timeout(900)
+@Tag("acceptance")
 final class StandbyNodeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(240);
   private static final Pattern GOES_ON =

@@ -122,6 +122,7 @@ final class TrainingProgramTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldOverlapRoundsOfTheNumpyExample() throws Exception {
     InProcessCli.Result train =
         call(

@@ -9,6 +9,7 @@ import org.estafette.actor.manage.dashboard.Browser;
 import org.estafette.actor.manage.dashboard.ScriptedRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ class DashboardServedTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldSurviveANodeRestartAndSendCommands() throws Exception {
     ScriptedRun run = new ScriptedRun("e5", 4, true).go(100).withWrites();
     FakeRun control = new FakeRun();

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ final class GrafanaTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldPassPromtoolsChecks() throws Exception {
     assertThat(promtool("check", "rules", CONF.resolve("estafette-alerts.yml").toString()))
         .contains("SUCCESS");
@@ -100,6 +102,7 @@ final class GrafanaTest {
 
   /** Written as rules, which promtool can check, with Grafana's variables substituted. */
   @Test
+  @Tag("acceptance")
   void shouldHaveQueriesThatPrometheusReads() throws Exception {
     StringBuilder rules = new StringBuilder("groups:\n  - name: panels\n    rules:\n");
     int number = 0;

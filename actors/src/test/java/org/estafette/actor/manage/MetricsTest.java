@@ -17,6 +17,7 @@ import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.record.Metric;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Metrics in the Prometheus format, and the page that lists them. */
@@ -159,6 +160,7 @@ final class MetricsTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldPassPrometheussOwnChecker() throws Exception {
     Path promtool = Path.of("/usr/bin/promtool");
     assumeThat(promtool).as("promtool of the package prometheus").isExecutable();

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks exported folders with an independent numpy implementation, which must compute the same
  * logits.
  */
+@Tag("acceptance")
 class SavedFolderTest {
   private static final String LLAMA =
       "'vocab_size': 40, 'hidden_size': 24, 'intermediate_size': 36, 'num_hidden_layers': 3,"

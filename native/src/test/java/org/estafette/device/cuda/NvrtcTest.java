@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles the kernels with NVRTC, if it is installed. Needs no GPU. */
+@Tag("acceptance")
 class NvrtcTest {
   @BeforeEach
   void look() {
@@ -21,7 +22,6 @@ class NvrtcTest {
   }
 
   @Test
-  @Tag("nightly")
   void everyKernelShouldCompileForEveryArchitectureWithoutSpilling() {
     List<Integer> architectures = List.of(80, 90, 100);
     KernelReport report = KernelReport.of(architectures);

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the binding with the real cuBLAS, if it is installed. Needs no GPU. */
+@Tag("acceptance")
 class RealBlasTest {
   private CudaBlasLibrary blas;
 

@@ -1,0 +1,258 @@
+"""Features in pairs: each pair trains a model that has learned, or is refused with the reason.
+
+To add a feature, add its value to FACTORS and say below what it does.
+"""
+
+from __future__ import annotations
+
+import shutil
+import signal
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import peft
+import psutil
+import pytest
+import safetensors.torch
+import torch
+import transformers
+
+import bigram
+import pairwise
+import samples
+from launcher import Command, Estafette, settings
+from machines import Machine, Network
+from pairwise import Row
+from runs import RunFolder
+
+FACTORS = {
+    "model": ["own", "pretrained", "lora", "pytorch"],
+    "place": ["jvm", "processes", "namespaces"],
+    "strategy": ["async", "sync", "relay", "gossip"],
+    "codec": ["none", "8-bit", "fragments"],
+    "ending": ["finish", "interrupt", "kill-worker", "kill-server"],
+}
+SERVERLESS = ["relay", "gossip"]
+#: Pairs that Estafette refuses, each with a part of the reason that it gives.
+REFUSED = [
+    ({"strategy": strategy, "codec": codec}, f"one that works with strategy = {strategy}: none")
+    for strategy in SERVERLESS
+    for codec in FACTORS["codec"][1:]
+]
+
+STEP = 64
+#: Tokens of a run that finishes, and those that a resumed run adds.
+TOKENS = 100 * STEP
+#: Tokens of a run that is to be disturbed, so that it cannot end before.
+ENDLESS = 10**9
+INTERRUPTED = 130
+WORKERS = {"worker-0", "worker-1"}
+
+
+def possible(row: Row) -> bool:
+    if any(pair.items() <= row.items() for pair, _ in REFUSED):
+        return False
+    # In the coordinator's JVM only a PyTorch worker has a process that could be killed alone.
+    return (row["place"], row["ending"]) != ("jvm", "kill-worker") or row["model"] == "pytorch"
+
+
+def jvms(row: Row) -> float:
+    """Starting JVMs takes most of a row's time."""
+    return (1 if row["place"] == "jvm" else 3) * (1 if row["ending"] == "finish" else 2)
+
+
+def name(row: Row) -> str:
+    return " ".join(row.values())
+
+
+class Scenario:
+    """A run of two workers as a row describes it."""
+
+    def __init__(self, row: Row, coordinator: Estafette, machines: list[Machine]) -> None:
+        self.row = row
+        self.coordinator = coordinator
+        self.machines = machines
+        self.folder = RunFolder(coordinator.folder / "run")
+        self.standby = (
+            (row["place"], row["ending"]) == ("processes", "kill-server")
+            and row["strategy"] not in SERVERLESS
+        )
+        self.nodes: list[Command] = []
+        for machine in [coordinator, *machines]:
+            samples.write_text(machine.folder / "text.txt")
+            shutil.copytree(samples.STORIES, machine.folder / "base")
+
+    def _program(self) -> list[object]:
+        pytorch = self.row["model"] == "pytorch"
+        return ["--", sys.executable, bigram.__file__, "text.txt"] if pytorch else []
+
+    def _files(self, model_option: str) -> list[str]:
+        if self.row["model"] == "pytorch":
+            return []
+        return ["--data", "text.txt"] + ([] if self.row["model"] == "own" else [model_option, "base"])
+
+    def options(self) -> list[str]:
+        """Those that describe the run, and are not repeated when it is resumed."""
+        keys: dict[str, object] = {
+            "strategy": self.row["strategy"],
+            "exchange.codec": self.row["codec"],
+            "schedule.warmup": 0,
+            "checkpoint.every": "1s",
+            "evaluation.every": 1,
+            "management.port": 0,
+            "channel.mtu": 1408,
+        }
+        if self.row["model"] != "pytorch":
+            keys |= {"model.batch": 2, "model.context": STEP // 2, "evaluation.sample": 8}
+        if self.row["model"] == "own":
+            keys |= {"model.gpt.layers": 1, "model.gpt.width": 32, "model.gpt.heads": 2}
+        if self.row["model"] == "lora":
+            keys |= {"model.lora.rank": 4, "inner.rate": 0.003}
+        return self._files("--model") + settings(keys)
+
+    def start(self, tokens: int, *options: str) -> None:
+        place = {"jvm": [], "processes": ["--processes"]}.get(self.row["place"])
+        if isinstance(self.coordinator, Machine):
+            place = ["--nodes-only", "--host", self.coordinator.address, "--port", "25520"]
+        self.train = self.coordinator.start(
+            "train", "--plain", "--out", self.folder.path, "--tokens", tokens, *options,
+            *(place or []), *(["--standby"] if self.standby else []), *self._program(),
+        )
+        self.nodes = [self._join(machine) for machine in self.machines]
+
+    def _join(self, machine: Machine) -> Command:
+        assert isinstance(self.coordinator, Machine)
+        return machine.start(
+            "node", "--join", f"{self.coordinator.address}:25520", "--key", machine.folder.name,
+            *self._files("--base"), *self._program(),
+        )
+
+    def until_both_have_trained(self, since: int = 0) -> None:
+        def trained() -> bool:
+            assert all(node.process.poll() is None for node in self.nodes), self
+            pushes = self.folder.pushes(since)
+            enough = sum(push["tokens"] for push in pushes) >= TOKENS
+            return enough and {push["worker"] for push in pushes} == WORKERS
+
+        self.train.until(trained, "both workers have trained")
+
+    def until_saved(self) -> None:
+        before = self.folder.checkpoints()
+        self.train.until(lambda: set(self.folder.checkpoints()) - set(before), "a checkpoint")
+
+    def until_recorded(self, text: str) -> int:
+        """Returns the number of the first line of the metrics that has the text."""
+        def lines() -> list[int]:
+            return [i for i, metric in enumerate(self.folder.metrics()) if text in str(metric)]
+
+        return int(self.train.until(lines, f"the metrics say {text}")[0])
+
+    def interrupt(self) -> None:
+        self.train.signal(signal.SIGINT)
+        self.train.wait(INTERRUPTED)
+
+    def resume(self) -> None:
+        for node in self.nodes:
+            node.signal(signal.SIGKILL)
+        saved = self.folder.checkpoints()[-1]
+        tokens = sum(push["tokens"] for push in self.folder.pushes()) + TOKENS
+        self.start(tokens, "--resume")
+        self.train.wait()
+        assert f"resumed from {saved}" in self.train.screen
+        assert self.folder.summary()["tokens"] >= tokens
+        assert self.folder.model() > saved
+
+    def child(self, word: str) -> psutil.Process:
+        """A process of the run with that word on its command line."""
+        children = psutil.Process(self.train.process.pid).children(recursive=True)
+        return next(child for child in children if word in child.cmdline())
+
+    def kill_worker(self) -> None:
+        if self.nodes:
+            self.nodes[1].signal(signal.SIGKILL)
+            self.nodes[1] = self._join(self.machines[1])
+        else:
+            self.child(bigram.__file__ if self.row["place"] == "jvm" else "process-1").kill()
+
+    def __repr__(self) -> str:
+        return "\n".join(map(str, [self.train, *self.nodes]))
+
+
+@pytest.fixture
+def scenario(row: Row, estafette: Estafette, request: pytest.FixtureRequest) -> Iterator[Scenario]:
+    if row["place"] == "namespaces":
+        network: Network = request.getfixturevalue("network")
+        yield Scenario(row, network.add("a"), [network.add("b"), network.add("c")])
+    else:
+        yield Scenario(row, estafette, [])
+
+
+@pytest.mark.parametrize("row", pairwise.cover(FACTORS, possible, jvms), ids=name)
+def test_trains(row: Row, scenario: Scenario) -> None:
+    run = scenario
+    if row["ending"] == "finish":
+        run.start(TOKENS, *run.options())
+        run.train.wait()
+        assert run.folder.summary()["tokens"] >= TOKENS
+        assert run.folder.summary()["worker_restarts"] == 0
+    else:
+        run.start(ENDLESS, *run.options())
+        run.until_both_have_trained()
+    if row["ending"] == "interrupt":
+        run.interrupt()
+        run.resume()
+    elif row["ending"] == "kill-worker":
+        run.kill_worker()
+        run.until_both_have_trained(since=run.until_recorded("'incarnation': 2"))
+        run.interrupt()
+    elif row["ending"] == "kill-server" and run.standby:
+        run.until_saved()
+        run.child("server-0").kill()
+        run.until_both_have_trained(since=run.until_recorded("server of epoch 2 goes on from"))
+        run.interrupt()
+    elif row["ending"] == "kill-server":
+        run.until_saved()
+        run.train.process.kill()
+        run.train.wait(-signal.SIGKILL)
+        run.resume()
+
+    before, after = losses(row["model"], run.folder.model())
+    assert after < before - 0.1, run
+    # A worker that had begun from other weights than the run's would stand out.
+    assert max(push["loss"] for push in run.folder.pushes()) < before + 1.5, run
+
+
+def losses(kind: str, checkpoint: Path) -> tuple[float, float]:
+    """The loss on new text before and after the run, as PyTorch and transformers compute it."""
+    texts = samples.stories(20, seed=1)
+    with torch.no_grad():
+        if kind == "pytorch":
+            text = torch.tensor(list("\n".join(texts).encode()))
+            net = bigram.new_model()
+            before = bigram.loss(net, text).item()
+            net.load_state_dict(safetensors.torch.load_file(checkpoint / "model.safetensors"))
+            return before, bigram.loss(net, text).item()
+        load = transformers.AutoModelForCausalLM.from_pretrained
+        if kind == "own":
+            ids = torch.tensor([list(text.encode()[:32]) for text in texts])
+            return torch.tensor(256.0).log().item(), load(checkpoint)(ids, labels=ids).loss.item()
+        tokenizer = transformers.AutoTokenizer.from_pretrained(checkpoint)
+        ids = torch.tensor(tokenizer("\n".join(texts)).input_ids[:640]).view(-1, 32)
+        base = load(samples.STORIES)
+        before = base(ids, labels=ids).loss.item()
+        trained = peft.PeftModel.from_pretrained(base, checkpoint) if kind == "lora" else load(checkpoint)
+        return before, trained(ids, labels=ids).loss.item()
+
+
+@pytest.mark.parametrize(
+    ("row", "reason"),
+    [
+        pytest.param({key: values[0] for key, values in FACTORS.items()} | pair, why, id=name(pair))
+        for pair, why in REFUSED
+    ],
+)
+def test_is_refused_before_the_first_step(row: Row, reason: str, scenario: Scenario) -> None:
+    scenario.start(TOKENS, *scenario.options())
+    assert reason in scenario.train.wait(2).screen
+    assert not scenario.folder.path.exists()
