@@ -45,13 +45,14 @@
     <juniversalchardet.version>2.5.2</juniversalchardet.version>
     <hardwood.version>1.0.1.Final</hardwood.version>
     <!-- Decompressors for hardwood's Parquet reader. -->
+    <lz4.version>1.15.0</lz4.version>
     <snappy.version>1.1.10.8</snappy.version>
     <zstd.version>1.5.7-9</zstd.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <bouncycastle.version>1.82</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <selenium.version>4.36.0</selenium.version>
     <swagger.parser.version>2.1.34</swagger.parser.version>
     <json.schema.version>1.5.9</json.schema.version>
@@ -322,6 +323,11 @@
         <version>${hardwood.version}</version>
       </dependency>
       <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>${snappy.version}</version>
@@ -490,6 +496,23 @@
                     <exclude>com.typesafe.akka:akka-http*:(10.5.3,)</exclude>
                     <exclude>com.typesafe.akka:akka-parsing*:(10.5.3,)</exclude>
                     <exclude>com.lightbend.akka.management:*:(1.4.0,)</exclude>
+                  </excludes>
+                </bannedDependencies>
+              </rules>
+            </configuration>
+          </execution>
+          <execution>
+            <id>vulnerabilities</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>org.lz4 is abandoned and reads out of bounds (CVE-2025-12183); exclude it, as at.yawk.lz4 has the same classes.</message>
+                  <excludes>
+                    <exclude>org.lz4:*</exclude>
+                    <exclude>net.jpountz.lz4:*</exclude>
                   </excludes>
                 </bannedDependencies>
               </rules>

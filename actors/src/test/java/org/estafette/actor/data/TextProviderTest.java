@@ -71,6 +71,7 @@ class TextProviderTest {
             array,
             gzip,
             windows,
+            RESOURCES.resolve("data/lz4.parquet"),
             RESOURCES.resolve("data/snappy.parquet"),
             RESOURCES.resolve("data/zstd.parquet"))) {
       Dataset dataset = open(other, "tokenizer", LLAMA);
