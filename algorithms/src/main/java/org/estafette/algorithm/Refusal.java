@@ -35,7 +35,9 @@ public enum Refusal {
   /** It arrived after its round had ended. */
   ROUND_OVER("the synchronous round that the update belongs to is over"),
   /** The run is over. */
-  RUN_OVER("the run is over");
+  RUN_OVER("the run is over"),
+  /** The mailbox policy threw an exception when it was offered the update. */
+  MAILBOX_FAILED("the mailbox policy threw an exception");
 
   private final String sentence;
 

@@ -17,4 +17,7 @@ public interface UpdateEnvelope {
 
   /** The message that informs the actor of an update that its mailbox has refused. */
   Object refused(Header header, Refusal reason);
+
+  /** The message that informs the actor that its mailbox cannot deliver updates any more. */
+  Object failed(RuntimeException cause);
 }

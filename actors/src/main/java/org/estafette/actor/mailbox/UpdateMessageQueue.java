@@ -19,10 +19,15 @@ import org.slf4j.LoggerFactory;
 public final class UpdateMessageQueue implements MessageQueue {
   private static final Logger LOG = LoggerFactory.getLogger(UpdateMessageQueue.class);
 
+  /** A policy that fails on this many updates in a row would keep the run from ever ending. */
+  private static final int MAX_FAILURES = 16;
+
   private final ArrayDeque<Envelope> control = new ArrayDeque<>();
   private final UpdateQueue updates;
   private @Nullable UpdateEnvelope template;
   private long superseded;
+  private int failures;
+  private boolean broken;
 
   UpdateMessageQueue(UpdateQueue updates) {
     this.updates = updates;
@@ -52,11 +57,28 @@ public final class UpdateMessageQueue implements MessageQueue {
    */
   private Admission offer(Update update) {
     try {
-      return updates.offer(update);
+      Admission admission = updates.offer(update);
+      failures = 0;
+      return admission;
     } catch (RuntimeException e) {
       LOG.error("mailbox policy {} failed on {}", updates.getClass().getName(), update.header(), e);
       update.discard();
-      return new Admission.Refused(Refusal.WRONG_SHAPE);
+      if (++failures == MAX_FAILURES) {
+        fail("on " + MAX_FAILURES + " updates in a row", e);
+      }
+      return new Admission.Refused(Refusal.MAILBOX_FAILED);
+    }
+  }
+
+  /** Has the actor end with the cause, instead of waiting for updates that never come. */
+  private void fail(String when, RuntimeException cause) {
+    if (!broken && template != null) {
+      broken = true;
+      String message =
+          "the mailbox policy " + updates.getClass().getName() + " failed " + when + ": " + cause;
+      control.add(
+          new Envelope(
+              template.failed(new IllegalStateException(message, cause)), ActorRef.noSender()));
     }
   }
 
@@ -65,10 +87,16 @@ public final class UpdateMessageQueue implements MessageQueue {
   @Override
   public synchronized Envelope dequeue() {
     Envelope next = control.poll();
-    if (next != null) {
+    if (next != null || broken) {
       return next;
     }
-    Update update = updates.poll();
+    Update update;
+    try {
+      update = updates.poll();
+    } catch (RuntimeException e) {
+      fail("to hand out an update", e);
+      return control.poll();
+    }
     UpdateEnvelope envelope = template;
     if (update == null || envelope == null) {
       return null;
@@ -83,7 +111,12 @@ public final class UpdateMessageQueue implements MessageQueue {
 
   @Override
   public synchronized boolean hasMessages() {
-    return !control.isEmpty() || updates.ready();
+    try {
+      return !control.isEmpty() || (!broken && updates.ready());
+    } catch (RuntimeException e) {
+      fail("to say whether an update is ready", e);
+      return !control.isEmpty();
+    }
   }
 
   /** Tells the policy how many updates the actor has applied in total. */

@@ -213,7 +213,15 @@ public sealed interface ServerMessage {
     public Object refused(Header header, Refusal reason) {
       return new MailboxRefused(header, reason);
     }
+
+    @Override
+    public Object failed(RuntimeException cause) {
+      return new MailboxFailed(cause);
+    }
   }
+
+  /** The mailbox cannot deliver updates any more. */
+  record MailboxFailed(RuntimeException cause) implements ServerMessage {}
 
   /** The mailbox refused an update. */
   record MailboxRefused(Header header, Refusal reason) implements ServerMessage {}

@@ -142,6 +142,11 @@ public sealed interface WorkerMessage {
     public Object refused(Header header, Refusal reason) {
       return new MailboxRefused(header, reason);
     }
+
+    @Override
+    public Object failed(RuntimeException cause) {
+      return new TrainingFailed(String.valueOf(cause.getMessage()), cause);
+    }
   }
 
   /** The mailbox refused an update. */

@@ -187,6 +187,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.FaultOccurred m -> monitor.fault(setup.clock().getAsDouble(), m.event());
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
+      case ServerMessage.MailboxFailed m -> throw m.cause();
       case ServerMessage.StopRun m -> end(m.reason());
       default -> model.on(message);
     }

@@ -13,12 +13,16 @@ import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decodes the received tensor of an update. Pushes and answers may be encoded with any codec of
  * this node; everything else is float32. Used by the channel's thread.
  */
 public final class PayloadReader {
+  private static final Logger LOG = LoggerFactory.getLogger(PayloadReader.class);
+
   /**
    * The encodings that a node of an older release can decode. Those releases send no codec names
    * and tell the two apart by their length.
@@ -87,6 +91,10 @@ public final class PayloadReader {
       codec.decode(codec.decodesInPlace() ? from : copy(from), layout, into);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new UnreadableUpdateException("codec " + codec.encoding() + ": " + e.getMessage());
+    } catch (RuntimeException e) {
+      // Not the sender's fault, and the channel's thread must survive it.
+      LOG.error("codec {} failed on {}", codec.getClass().getName(), update.header(), e);
+      throw new UnreadableUpdateException("codec " + codec.encoding() + " threw " + e);
     }
   }
 

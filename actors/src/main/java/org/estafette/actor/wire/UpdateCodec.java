@@ -53,6 +53,12 @@ public final class UpdateCodec {
   /** A later exchange of a round that takes several. */
   private static final byte STAGE = 3;
 
+  /**
+   * Earlier releases drop an answer whose reason they do not know. So this one travels as a full
+   * mailbox, with a detail that begins with these words.
+   */
+  private static final String MAILBOX_FAILED = "its policy threw an exception: ";
+
   private UpdateCodec() {}
 
   /**
@@ -222,8 +228,9 @@ public final class UpdateCodec {
           b.put(APPLIED).putLong(a.version()).putLong(a.staleness()).putDouble(a.weight());
       case Outcome.Refused r -> {
         b.put(REFUSED);
-        text(b, r.reason().name());
-        text(b, r.detail());
+        boolean failed = r.reason() == Refusal.MAILBOX_FAILED;
+        text(b, (failed ? Refusal.BACKLOG : r.reason()).name());
+        text(b, failed ? MAILBOX_FAILED + r.detail() : r.detail());
       }
     }
   }
@@ -233,10 +240,16 @@ public final class UpdateCodec {
     return switch (kind) {
       case WELCOME -> new Outcome.Welcome();
       case APPLIED -> new Outcome.Applied(b.getLong(), b.getLong(), b.getDouble());
-      case REFUSED -> new Outcome.Refused(Refusal.valueOf(text(b)), text(b));
+      case REFUSED -> refused(Refusal.valueOf(text(b)), text(b));
       default ->
           throw new UnreadableUpdateException("outcome kind=" + kind + " (expected 0, 1 or 2)");
     };
+  }
+
+  private static Outcome refused(Refusal reason, String detail) {
+    return reason == Refusal.BACKLOG && detail.startsWith(MAILBOX_FAILED)
+        ? new Outcome.Refused(Refusal.MAILBOX_FAILED, detail.substring(MAILBOX_FAILED.length()))
+        : new Outcome.Refused(reason, detail);
   }
 
   private static byte kind(@Nullable Assignment a) {

@@ -74,7 +74,14 @@ final class UpdateMailboxTest {
     public Object refused(Header header, Refusal reason) {
       return new Refused(header.sequence(), reason);
     }
+
+    @Override
+    public Object failed(RuntimeException cause) {
+      return new Failed(cause.getMessage());
+    }
   }
+
+  private record Failed(String message) implements Command {}
 
   private record Refused(long sequence, Refusal reason) implements Command {}
 
@@ -97,6 +104,10 @@ final class UpdateMailboxTest {
 
     @Override
     public @Nullable Update poll() {
+      if (!waiting.isEmpty() && waiting.peek().header().sequence() == 14) {
+        waiting.poll().discard();
+        throw new ArithmeticException("14");
+      }
       return waiting.poll();
     }
 
@@ -134,6 +145,7 @@ final class UpdateMailboxTest {
           p.update().discard();
         }
         case Control c -> seen.add("control " + c.number());
+        case Failed f -> seen.add(f.message());
         case Refused r -> seen.add("refused " + r.sequence() + " " + r.reason());
       }
       return Behaviors.same();
@@ -230,7 +242,26 @@ final class UpdateMailboxTest {
     actor.tell(new Push(push(0, 13)));
     actor.tell(new Push(push(0, 2)));
     open(3);
-    assertThat(seen).containsExactly("refused 13 WRONG_SHAPE", "push 2", "push 1");
+    assertThat(seen).containsExactly("refused 13 MAILBOX_FAILED", "push 2", "push 1");
+    assertThat(pool.outstanding()).isZero();
+  }
+
+  @Test
+  void aPolicyThatCannotHandOutAnUpdateShouldBeReportedToTheActor() {
+    ActorRef<Command> actor = held(new NewestFirst());
+    actor.tell(new Push(push(0, 14)));
+    open(1);
+    assertThat(seen.peek()).asString().contains("NewestFirst failed", "ArithmeticException: 14");
+  }
+
+  @Test
+  void aPolicyThatFailsOnEveryUpdateShouldBeReportedToTheActor() {
+    ActorRef<Command> actor = held(new NewestFirst());
+    for (int i = 0; i < 16; i++) {
+      actor.tell(new Push(push(i, 13)));
+    }
+    open(17);
+    assertThat(seen.toString()).contains("16 updates in a row: java.lang.IllegalStateException");
     assertThat(pool.outstanding()).isZero();
   }
 

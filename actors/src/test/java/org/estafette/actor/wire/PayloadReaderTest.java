@@ -7,6 +7,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
@@ -20,6 +21,7 @@ import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.codec.PushCodec;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.OptionValues;
@@ -85,6 +87,27 @@ class PayloadReaderTest {
     assertThat(read.encoding()).isEqualTo(new Encoding(codec, 1));
     reader.decode(read.update(), read.encoding(), bytes(sent));
     assertThat(((PseudoGradient) read.update()).delta().vector().get(LENGTH - 1)).isEqualTo(-0.75);
+  }
+
+  @Test
+  void anExceptionInACodecShouldBeNamedAndCostOnlyThatUpdate() {
+    CodecProvider faulty =
+        new CodecProvider() {
+          @Override
+          public PushCodec create(Request request) {
+            throw new AssertionError("only decodes");
+          }
+
+          @Override
+          public void decode(MemorySegment from, Layout layout, Float32Vector into) {
+            throw new ArithmeticException("/ by zero");
+          }
+        };
+    Lease arrived = Lease.unpooled(Float32Vector.allocate(LENGTH));
+    assertThatThrownBy(() ->
+            new PayloadReader(LAYOUT, List.of(faulty)).decode(push(arrived), faulty.encoding(), 8))
+        .isInstanceOf(UnreadableUpdateException.class)
+        .hasMessageContaining("threw java.lang.ArithmeticException: / by zero");
   }
 
   @Test

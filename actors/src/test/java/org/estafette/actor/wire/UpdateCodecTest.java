@@ -1,5 +1,6 @@
 package org.estafette.actor.wire;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -67,6 +68,16 @@ final class UpdateCodecTest {
     assertThat(head).hasSizeLessThanOrEqualTo(UpdateCodec.MAX_BYTES);
     assertThat(UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update()).isEqualTo(update);
     assertThat(UpdateCodec.payload(update)).isSameAs(PAYLOAD);
+  }
+
+  @Test
+  void aFailedMailboxShouldTravelUnderANameThatOlderReleasesKnow() throws Exception {
+    Header header = new Header(1, PeerId.SERVER, 0, 2, 3, 4, 5);
+    Outcome failed = new Outcome.Refused(Refusal.MAILBOX_FAILED, "refused by the mailbox");
+    Update answer = new GlobalModel(header, PAYLOAD, 11, failed, null);
+    byte[] head = UpdateCodec.write(answer);
+    assertThat(head).asString(ISO_8859_1).contains("BACKLOG").doesNotContain("MAILBOX_FAILED");
+    assertThat(UpdateCodec.read(ByteBuffer.wrap(head), PAYLOAD).update()).isEqualTo(answer);
   }
 
   /** The last field, which older releases ignore. */
