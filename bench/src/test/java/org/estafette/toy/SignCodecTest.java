@@ -43,6 +43,8 @@ final class SignCodecTest {
                 "{ layers = 1, heads = 2, width = 16, context = 16 }",
                 "model.batch",
                 "2",
+                "tuning",
+                "off",
                 "local-steps.count",
                 "5",
                 "inner.rate",

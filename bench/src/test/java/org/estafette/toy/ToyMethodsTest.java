@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ToyMethodsTest {
   private static final String TASK =
       "data.kind=blobs model.kind=linear workers.count=4 local-steps.count=4 tokens=10000"
-          + " inner.rate=0.02 evaluation.every=1";
+          + " inner.rate=0.02 evaluation.every=1 tuning=off";
 
   /** Opens a run with settings of the form "key=value key=value". */
   private static RunFactory open(String settings) throws Exception {

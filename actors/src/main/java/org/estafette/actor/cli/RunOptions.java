@@ -175,20 +175,21 @@ final class RunOptions {
    * @param recorded that of the run to be resumed; null for a new run
    */
   RunConfig read(@Nullable Path recorded) {
-    Path file = conf == null ? recorded : conf;
     Map<String, String> own = new LinkedHashMap<>(defaults);
-    own.keySet().removeIf(key -> file != null && ConfigReader.sets(file, key));
+    for (Path file : new Path[] {conf, recorded}) {
+      own.keySet().removeIf(key -> file != null && ConfigReader.sets(file, key));
+    }
+    if (conf == null) {
+      own.remove("tuning"); // It is on anyway, and by name it would change what a count means.
+    }
     own.putAll(settings());
     if (conf == null) {
       return recorded == null ? ConfigReader.read(null, own) : ConfigReader.recorded(recorded, own);
     }
-    Map<String, String> settings = new LinkedHashMap<>();
-    if (recorded != null) {
-      settings.putAll(ConfigReader.kept(recorded));
-    }
-    settings.putAll(own);
     try {
-      return ConfigReader.read(conf, settings);
+      return recorded == null
+          ? ConfigReader.read(conf, own)
+          : ConfigReader.resumed(recorded, conf, own);
     } catch (ConfigException e) {
       if (Files.exists(conf) && !conf.toString().matches(".*\\.(conf|json|hocon)")) {
         throw new ConfigException(e.getMessage() + "\n  to train on it as data: --data " + conf, e);

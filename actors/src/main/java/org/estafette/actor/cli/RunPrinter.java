@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.cli.progress.ProgressDisplay;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
@@ -54,7 +53,7 @@ final class RunPrinter {
         .forEach(
             (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
     String label = "  chosen    ";
-    for (String choice : ConfigReader.choices(factory.config())) {
+    for (String choice : factory.choices()) {
       display.message(label + choice);
       label = " ".repeat(label.length());
     }

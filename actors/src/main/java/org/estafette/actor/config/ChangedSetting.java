@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A setting of a run that differs from the default.
@@ -30,6 +31,7 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
     Config reference = Reference.CONFIG;
     Config now = ShortForms.expand(RenamedKeys.ALL.current(own), "ms");
     Config defaults = Reference.defaults(now.withFallback(reference)).withFallback(reference);
+    Set<String> chosen = Tuning.chosenPaths(now);
     List<ChangedSetting> changed = new ArrayList<>();
     for (Map.Entry<String, ConfigValue> e : now.withOnlyPath(ROOT).entrySet()) {
       String path = e.getKey();
@@ -42,7 +44,7 @@ public record ChangedSetting(String key, String value, String defaultValue, bool
                 path.substring(ROOT.length() + 1),
                 text(e.getValue()),
                 before == null ? "" : text(before),
-                Tuning.chose(now, path)));
+                chosen.contains(path)));
       }
     }
     changed.sort(Comparator.comparing(ChangedSetting::key));

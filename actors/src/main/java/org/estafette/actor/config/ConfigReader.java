@@ -10,7 +10,10 @@ import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigReader {
   private static final String ROOT = "estafette";
+
+  /** Begins the origin of a value from the command line. */
+  private static final String TYPED = "--set ";
 
   /** Keys that concern one node only, such as its addresses; other nodes have their own values. */
   private static final List<String> NODE_LOCAL =
@@ -56,35 +62,46 @@ public final class ConfigReader {
    * @param settings as for {@link #read}
    */
   public static RunConfig recorded(Path file, Map<String, String> settings) {
-    Config own = FormerDefaults.complete(HoconFile.parse(file, "configuration", ""));
-    return of(settings(settings, RenamedKeys.ALL).withFallback(own));
+    return of(ChangedRun.of(recorded(file), checked(settings(settings, RenamedKeys.ALL))));
   }
 
-  /** Settings that a run keeps even if it is resumed with another configuration. */
-  public static Map<String, String> kept(Path recorded) {
-    Config own = FormerDefaults.complete(HoconFile.parse(recorded, "configuration", ""));
-    return FormerDefaults.in(own);
+  private static Config recorded(Path file) {
+    return checked(FormerDefaults.complete(HoconFile.parse(file, "configuration", "")));
+  }
+
+  /**
+   * Reads the configuration of a run that is resumed with a file. The settings override the file,
+   * which overrides the run's own configuration.
+   *
+   * @param settings as for {@link #read}
+   */
+  public static RunConfig resumed(Path recorded, Path file, Map<String, String> settings) {
+    Config run = recorded(recorded);
+    Config set = settings(settings, RenamedKeys.ALL);
+    Config own = set.withFallback(FormerDefaults.in(run)).withFallback(file(file, RenamedKeys.ALL));
+    return of(ChangedRun.withFile(run, checked(own)));
   }
 
   static RunConfig read(@Nullable Path file, Map<String, String> settings, RenamedKeys renamed) {
-    Config own = ConfigFactory.empty();
-    if (file != null) {
-      own = HoconFile.parse(file, "configuration", "");
-      for (String top : own.root().keySet()) {
-        if (!top.equals(ROOT) && !top.equals("akka")) {
-          throw new ConfigException(
-              "unknown key "
-                  + top
-                  + " ("
-                  + own.root().get(top).origin().description()
-                  + "); a run's keys belong in the section 'estafette { … }'");
-        }
+    Config own = file == null ? ConfigFactory.empty() : file(file, renamed);
+    Config set = settings(settings, renamed);
+    return of(
+        set.withFallback(own), set, file == null ? Tuning.Source.SETTINGS : Tuning.Source.FILE);
+  }
+
+  private static Config file(Path file, RenamedKeys renamed) {
+    Config own = HoconFile.parse(file, "configuration", "");
+    for (String top : own.root().keySet()) {
+      if (!top.equals(ROOT) && !top.equals("akka")) {
+        throw new ConfigException(
+            "unknown key "
+                + top
+                + " ("
+                + own.root().get(top).origin().description()
+                + "); a run's keys belong in the section 'estafette { … }'");
       }
     }
-    Config set = settings(settings, renamed);
-    return file == null
-        ? of(Tuning.suggest(set))
-        : of(set.withFallback(renamed.written(own, file)));
+    return renamed.written(own, file);
   }
 
   /** Today's name of a key, without {@code estafette.}. */
@@ -104,7 +121,29 @@ public final class ConfigReader {
 
   /** The settings that tuning chose, each with its reason. */
   public static List<String> choices(RunConfig config) {
-    return config.tuned() ? Tuning.reasons(config) : List.of();
+    return config.tuned() ? Tuning.reasons(config.source()) : List.of();
+  }
+
+  /** What a user should know about how the configuration was read, a sentence each. */
+  public static List<String> notes(RunConfig config) {
+    return Stream.of(
+            formerNames(config), Tuning.offers(config.source()), ChangedRun.notes(config.source()))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** Whether a value of a configuration was set on the command line. */
+  public static boolean isTyped(ConfigValue value) {
+    return value.origin().description().startsWith(TYPED);
+  }
+
+  /** The keys whose values tuning has chosen, relative to {@code estafette}. */
+  public static Set<String> chosenKeys(RunConfig config) {
+    Set<String> usual = Tuning.chosenPaths(config.source());
+    return config.source().entrySet().stream()
+        .filter(e -> usual.contains(e.getKey()) || Tuning.isChosen(e.getValue()))
+        .map(e -> e.getKey().substring(ROOT.length() + 1))
+        .collect(Collectors.toSet());
   }
 
   /** Whether a file gives this key a value, relative to {@code estafette}. */
@@ -149,7 +188,7 @@ public final class ConfigReader {
         unknown.accept(String.join(".", ConfigUtil.splitPath(key)));
       }
     }
-    return of(settings(settings, RenamedKeys.ALL).withFallback(own));
+    return of(ChangedRun.of(checked(own), checked(settings(settings, RenamedKeys.ALL))));
   }
 
   /**
@@ -214,7 +253,7 @@ public final class ConfigReader {
   }
 
   private static Config value(String key, String text) {
-    String origin = "--set " + key.replaceFirst("^estafette\\.", "");
+    String origin = TYPED + key.replaceFirst("^estafette\\.", "");
     checkPath(key, origin + "=" + text);
     // Paths and other plain words with special characters are taken literally: HOCON would treat
     // "//" and "#" as the beginning of a comment and drop the rest.
@@ -259,17 +298,36 @@ public final class ConfigReader {
             + "): this key is a section, not a value");
   }
 
-  private static RunConfig of(Config own) {
-    Config reference = reference();
+  /** Checks the keys, and resolves references to other keys and to defaults. */
+  private static Config checked(Config own) {
     ConfigObject given = section(own);
     if (given != null) {
-      UnknownKeyCheck.check(given, reference.getConfig(ROOT));
+      UnknownKeyCheck.check(given, reference().getConfig(ROOT));
     }
-    Config released = resolve(own.withFallback(reference));
-    Config tuned = Tuning.choose(given, released, own);
-    Config chosen = resolve(tuned.withFallback(reference));
-    Config all = resolve(tuned.withFallback(Reference.defaults(chosen)).withFallback(reference));
-    Config plain = ShortForms.expand(all, "s");
+    if (own.isResolved()) {
+      return own;
+    }
+    Config all = resolve(own.withFallback(reference()));
+    for (Map.Entry<String, ConfigValue> e : reference().entrySet()) {
+      if (Reference.isOwn(all, e.getKey())) {
+        all = all.withoutPath(e.getKey());
+      }
+    }
+    return all;
+  }
+
+  /** The configuration of a run that has begun. */
+  private static RunConfig of(Config own) {
+    return of(own, ConfigFactory.empty(), Tuning.Source.RUN);
+  }
+
+  private static RunConfig of(Config written, Config typed, Tuning.Source source) {
+    Config own = checked(written);
+    Config chosen =
+        Tuning.choose(own.withFallback(reference()), typed.isResolved() ? typed : own, source);
+    Config tuned = chosen.withFallback(own);
+    Config defaults = Reference.defaults(tuned.withFallback(reference())).withFallback(reference());
+    Config plain = ShortForms.expand(tuned.withFallback(defaults), "s");
     return new RunConfigParser(new SectionReader(plain.getConfig(ROOT))).parse(plain);
   }
 }

@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * Keys added since release 0.1.0 whose default changes its behaviour. Its run folders and
@@ -52,9 +51,11 @@ final class FormerDefaults {
   }
 
   /** The values of these keys in a complete configuration. */
-  static Map<String, String> in(Config complete) {
-    Map<String, String> values = new TreeMap<>();
-    ALL.keySet().forEach(key -> values.put(key, complete.getString(key)));
+  static Config in(Config complete) {
+    Config values = ConfigFactory.empty();
+    for (String path : ALL.keySet()) {
+      values = values.withValue(path, complete.getValue(path));
+    }
     return values;
   }
 

@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -36,6 +37,14 @@ final class Reference {
   /** The whole text as a valid configuration file. */
   static String text() {
     return TEMPLATE.lines().map(Reference::expanded).collect(Collectors.joining("\n"));
+  }
+
+  /** Whether a value is the reference's own, so that nobody has set it, not even to the same. */
+  static boolean isOwn(Config all, String path) {
+    ConfigValue own = CONFIG.getValue(path);
+    return all.hasPath(path)
+        && all.getValue(path).equals(own)
+        && all.getValue(path).origin().equals(own.origin());
   }
 
   private static String template() {

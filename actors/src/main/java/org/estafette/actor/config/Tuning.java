@@ -2,229 +2,227 @@ package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
-import java.math.BigDecimal;
-import java.math.MathContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.estafette.algorithm.method.StrategyKind;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * What {@code estafette.tuning} chooses for a run: Muon, few local steps, pushes that weigh by
- * speed, and compression where the link is slow. The defaults of the reference configuration are
- * those of the first release, so that files written for it keep their meaning.
+ * Applies {@link TuningRules} to the keys that the user left open. The defaults of the reference
+ * configuration are those of the first release, so that files written for it keep their meaning.
  */
 final class Tuning {
-  private static final String KEY = "estafette.tuning";
-  private static final String COUNT = "estafette.local-steps.count";
-  private static final String SCHEDULE = "estafette.local-steps.schedule";
+  private static final String ROOT = "estafette.";
+  private static final String KEY = ROOT + "tuning";
+  private static final String COUNT = ROOT + TuningRules.COUNT;
 
-  /** Setting a key in one of these sections turns tuning off. */
-  private static final List<String> MANUAL =
-      List.of("local-steps", "outer", "staleness", "grace", "inner");
+  /** Begins the origin of a chosen value, which goes on with the reason. */
+  private static final String CHOSEN = "chosen by tuning";
 
-  /** AdamW's usual beta1 would have a slow worker follow gradients of many rounds ago. */
-  private static final Config INNER =
-      ConfigFactory.parseString(
-          "estafette.inner { optimizer = muon, momentum = 0.9, beta1 = 0.7 }");
-
-  /** The learning rate of one worker alone, with a model up to {@link #WIDTH} wide. */
-  private static final double RATE = 0.02;
-
-  private static final int WIDTH = 64;
-
-  private static final Config WITH_SERVER =
-      ConfigFactory.parseString(
-          """
-          estafette {
-            local-steps { count = 3, schedule = by-cost }
-            outer { rule = sgd, weight = by-speed }
-            grace.window = auto
-            exchange.codec = auto
-          }
-          """);
-
-  /** Synchronous rounds do not overlap. */
-  private static final Config ASYNC =
-      ConfigFactory.parseString("estafette.exchange.overlap = auto").withFallback(WITH_SERVER);
-
-  private static final Config WITHOUT_SERVER =
-      ConfigFactory.parseString("estafette.local-steps { count = 2, schedule = by-cost }");
-
-  /**
-   * Averaging whole models of distant workers, which are rounds old, undoes much of each step. All
-   * nodes must relay alike, so those of the first release get this choice too.
-   */
-  private static final Config RELAY =
-      ConfigFactory.parseString("estafette.relay { form = mix, mix = 0.8 }");
+  /** Begins the origin of {@code tuning = off} if a file is the only reason for it. */
+  private static final String OFFER = "a file keeps the defaults; tuning = on would choose ";
 
   /** Where a joining node finds values that the first release does not know. */
-  private static final String SENT = "estafette.tuned";
+  private static final String SENT = ROOT + "tuned";
 
-  /** The reason for each choice, in display order. */
-  private static final List<Map.Entry<String, String>> REASONS =
-      List.of(
-          Map.entry("inner.optimizer", "needs at most half of AdamW's steps"),
-          Map.entry("inner.rate", "higher with more workers, lower for wider models"),
-          Map.entry(
-              "local-steps.schedule",
-              "short rounds learn best, so they are as short as the network allows"),
-          Map.entry("outer.rule", "momentum overshoots in rounds this short"),
-          Map.entry("outer.weight", "more workers make a step better, not longer"),
-          Map.entry("grace.window", "workers that finish together continue from the same model"),
-          Map.entry("relay.form", "stale models of distant workers slow training less"),
-          Map.entry("exchange.codec", "compresses only on slow links"));
+  /** Where a configuration comes from, which decides what {@code tuning = auto} means. */
+  enum Source {
+    /** A new run without a file: tuned. */
+    SETTINGS,
+    /** A new run from a file: tuned only if it says so. */
+    FILE,
+    /** A run that has begun: nothing is chosen anew. */
+    RUN
+  }
 
   private Tuning() {}
 
-  /** The chosen settings, each with its reason. */
-  static List<String> reasons(RunConfig config) {
-    Config all = config.source();
-    return REASONS.stream()
-        // External processes bring their own optimizers.
-        .filter(r -> !config.model().external() || !r.getKey().startsWith("inner."))
-        .filter(r -> chose(all, "estafette." + r.getKey()))
-        .map(r ->
-            r.getKey() + " = " + all.getAnyRef("estafette." + r.getKey()) + ": " + r.getValue())
-        .toList();
-  }
-
   /**
-   * The optimizer. The mean of more workers is less noisy and tolerates a higher learning rate.
-   * Wider models need a lower one: the spectral norm of Muon's step grows with √width.
+   * The values that tuning puts over a configuration, with {@code tuning} resolved to on or off.
+   *
+   * @param given the user's configuration, resolved, with the reference as its fallback
+   * @param typed the part of it that is from the command line
    */
-  private static Config inner(Config all) {
-    double exact =
-        RATE
-            * Math.pow(workers(all), 0.2)
-            * Math.sqrt((double) WIDTH / Math.max(WIDTH, width(all)));
-    double rate = BigDecimal.valueOf(exact).round(new MathContext(2)).doubleValue();
-    return INNER.withValue("estafette.inner.rate", ConfigValueFactory.fromAnyRef(rate));
+  static Config choose(Config given, Config typed, Source source) {
+    String tuning =
+        new SectionReader(given.getConfig("estafette")).oneOf("tuning", "auto", "on", "off");
+    boolean on = tuning.equals("on") || (tuning.equals("auto") && source == Source.SETTINGS);
+    // "auto" is resolved even without tuning; other nodes and the run's folder get a number.
+    Config counted = automaticSteps(given);
+    Config all = counted.withFallback(given);
+    Predicate<String> open = key -> Reference.isOwn(all, ROOT + key);
+    Config steering = counted.isEmpty() ? typed : typed.withoutPath(COUNT);
+    if (on && source != Source.RUN) {
+      return apply(TuningRules.ALL, new TuningDraft(all, steering, open, true))
+          .withFallback(counted)
+          .withValue(KEY, ConfigValueFactory.fromAnyRef("on"));
+    }
+    ConfigValue state =
+        ConfigValueFactory.fromAnyRef(
+            on ? "on" : "off", given.getValue(KEY).origin().description());
+    if (tuning.equals("auto") && source == Source.FILE) {
+      state = offer(all, steering, open);
+    }
+    return counted.withValue(KEY, state);
   }
 
-  /**
-   * With more workers, one's unsent steps predict the mean less well: 1 for one, 0.5 for four or
-   * more.
-   */
-  private static Config stepAhead(Config all) {
-    double share = Math.max(0.5, Math.round(10 / Math.sqrt(workers(all))) / 10.0);
-    return ConfigValueFactory.fromAnyRef(share).atPath("estafette.exchange.step-ahead");
+  private static Config apply(List<TuningRule> rules, TuningDraft run) {
+    for (TuningRule rule : rules) {
+      if (run.isOpen(rule.key()) && rule.applies().test(run)) {
+        run.choose(rule.key(), ConfigValueFactory.fromAnyRef(rule.value().apply(run), mark(rule)));
+      }
+    }
+    return run.chosen();
   }
 
-  private static int workers(Config all) {
-    return values(all).count("workers.count", 1);
+  private static String mark(TuningRule rule) {
+    return rule.reason().isEmpty() ? CHOSEN : CHOSEN + ": " + rule.reason();
   }
 
-  private static int width(Config all) {
-    SectionReader v = values(all);
-    return MethodKind.MODEL
-        .methods()
-        .find(v.text("model.kind"))
-        .map(model -> {
-          StrategyKind any = model.methodInfo().strategies().iterator().next();
-          return model.width(MethodKind.MODEL.choose(v, any).values());
-        })
-        .orElse(0);
-  }
-
-  private static SectionReader values(Config all) {
-    return new SectionReader(
-        ShortForms.expand(all, "s").withFallback(ConfigReader.reference()).getConfig("estafette"));
-  }
-
-  /** All values that tuning may choose for this configuration. */
-  private static Config choices(Config all) {
-    return inner(all).withFallback(ASYNC).withFallback(stepAhead(all));
-  }
-
-  /** Local steps and merging for the run's strategy. */
-  private static Config exchange(Config all) {
-    return switch (String.valueOf(all.getAnyRef("estafette.strategy"))) {
-      case "async" -> ASYNC.withFallback(stepAhead(all));
-      case "relay" -> WITHOUT_SERVER.withFallback(RELAY);
-      case "gossip" -> WITHOUT_SERVER;
-      default -> WITH_SERVER.withFallback(stepAhead(all));
-    };
+  private static Config automaticSteps(Config given) {
+    if (!isAuto(given, COUNT)) {
+      return ConfigFactory.empty();
+    }
+    Predicate<String> open = key -> isAuto(given, ROOT + key);
+    return apply(
+        TuningRules.SHORT_ROUNDS, new TuningDraft(given, ConfigFactory.empty(), open, true));
   }
 
   private static boolean isAuto(Config config, String path) {
     return config.hasPath(path) && config.getAnyRef(path).equals("auto");
   }
 
-  /**
-   * Switches tuning on for a run without a file, unless its settings set {@code tuning} or a key of
-   * the {@link #MANUAL} sections.
-   */
-  static Config suggest(Config settings) {
-    Config steering = isAuto(settings, COUNT) ? settings.withoutPath(COUNT) : settings;
-    boolean decided =
-        settings.hasPath(KEY) && !settings.getString(KEY).equals("auto")
-            || MANUAL.stream()
-                .anyMatch(
-                    section -> !steering.withOnlyPath("estafette." + section).entrySet().isEmpty());
-    return decided ? settings : settings.withValue(KEY, ConfigValueFactory.fromAnyRef("on"));
+  /** The value "off", whose origin lists the main choices that "on" would bring. */
+  private static ConfigValue offer(Config all, Config typed, Predicate<String> open) {
+    Config asked = all.withValue(KEY, ConfigValueFactory.fromAnyRef("on"));
+    TuningDraft run = new TuningDraft(asked, typed, open, true);
+    Config choices = apply(TuningRules.ALL, run);
+    String offer =
+        TuningRules.ALL.stream()
+            .filter(rule -> !rule.reason().isEmpty())
+            .map(TuningRule::key)
+            .distinct()
+            // External processes bring their own optimizers.
+            .filter(key -> !key.startsWith("inner.") || !run.is("model.kind", "process"))
+            .filter(key -> choices.hasPath(ROOT + key) && !same(choices, all, ROOT + key))
+            .map(key -> key + " = " + run.text(key))
+            .collect(Collectors.joining(", "));
+    return ConfigValueFactory.fromAnyRef("off", offer.isEmpty() ? "a file" : OFFER + offer);
   }
 
-  /**
-   * The user's configuration with the chosen values as its fallback, and {@code tuning} resolved to
-   * on or off.
-   *
-   * @param given what the user has set in the section {@code estafette}
-   * @param all the user's configuration with the reference as its fallback
-   */
-  static Config choose(@Nullable ConfigObject given, Config all, Config own) {
-    Config chosen = chosen(given, all);
-    Config counted = own;
-    if (isAuto(all, COUNT)) {
-      // "auto" is resolved even without tuning; other nodes and the run's folder get a number.
-      counted =
-          (isAuto(all, SCHEDULE) ? own.withoutPath(SCHEDULE) : own)
-              .withoutPath(COUNT)
-              .withFallback(exchange(all).withOnlyPath("estafette.local-steps"));
+  /** What {@code tuning = on} would change, for a file that does not mention tuning. */
+  static List<String> offers(Config all) {
+    String origin = all.getValue(KEY).origin().description();
+    return origin.startsWith(OFFER) ? List.of(origin) : List.of();
+  }
+
+  /** What a run of this strategy, size and model gets if nothing else is set. */
+  static Config usual(Config config) {
+    Config given = Reference.CONFIG;
+    for (String kept : List.of("strategy", "workers", "model")) {
+      given = config.withOnlyPath(ROOT + kept).withFallback(given);
     }
-    return counted
-        .withValue(KEY, ConfigValueFactory.fromAnyRef(chosen.isEmpty() ? "off" : "on"))
-        .withFallback(chosen);
+    return apply(TuningRules.ALL, new TuningDraft(given, ConfigFactory.empty(), key -> true, true));
   }
 
-  private static Config chosen(@Nullable ConfigObject given, Config all) {
-    String tuning =
-        new SectionReader(all.getConfig("estafette")).oneOf("tuning", "auto", "on", "off");
-    if (!tuning.equals("on")) {
+  /**
+   * The paths of a complete configuration whose values were chosen for the run. A run's folder does
+   * not record that, so a value counts as chosen if it is the usual choice.
+   */
+  static Set<String> chosenPaths(Config all) {
+    Set<String> paths = new TreeSet<>();
+    if (all.hasPath(KEY) && all.getString(KEY).equals("on")) {
+      Config usual = usual(all);
+      usual.entrySet().stream()
+          .map(Map.Entry::getKey)
+          .filter(path -> same(all, usual, path) && !ConfigReader.isTyped(all.getValue(path)))
+          .forEach(paths::add);
+    }
+    return paths;
+  }
+
+  /** Whether tuning has just chosen this value. */
+  static boolean isChosen(ConfigValue value) {
+    return value.origin().description().startsWith(CHOSEN);
+  }
+
+  /** The chosen settings, each with its reason. */
+  static List<String> reasons(Config all) {
+    Config usual = usual(all);
+    Set<String> recorded = chosenPaths(all);
+    List<String> lines = new ArrayList<>();
+    for (TuningRule rule : TuningRules.ALL) {
+      String path = ROOT + rule.key();
+      ConfigValue value = all.getValue(path);
+      ConfigValue marked =
+          !isChosen(value) && recorded.contains(path) ? usual.getValue(path) : value;
+      if (!rule.reason().isEmpty() && marked.origin().description().equals(mark(rule))) {
+        lines.add(rule.key() + " = " + value.unwrapped() + ": " + rule.reason());
+      }
+    }
+    return lines;
+  }
+
+  /**
+   * Values that replace the choices of a run that has begun, where new settings leave them
+   * unsuitable: Muon's rate for another optimizer, overlap for another strategy. More workers
+   * change nothing, so that the learning rate does not jump.
+   *
+   * @param run its configuration, with the reference as its fallback
+   * @param changes the settings that differ from it
+   */
+  static Config refit(Config run, Config changes) {
+    Set<String> chosen = chosenPaths(run);
+    Config typed = changes.withoutPath(ROOT + "workers").withoutPath(ROOT + "model");
+    if (chosen.isEmpty() || typed.entrySet().isEmpty()) {
       return ConfigFactory.empty();
     }
-    Config exchange = exchange(all);
-    if (given != null && given.toConfig().hasPath("exchange.bits")) {
-      exchange = exchange.withoutPath("estafette.exchange.codec");
+    Config base = run;
+    for (String path : chosen) {
+      base = base.withValue(path, Reference.CONFIG.getValue(path));
     }
-    if (given != null && given.containsKey("relay")) {
-      exchange = exchange.withoutPath("estafette.relay");
+    Config rest = base;
+    // A key with its default's value was left open: a folder lists them all.
+    Predicate<String> wasOpen = key -> same(rest, Reference.CONFIG, ROOT + key);
+    Config before =
+        apply(TuningRules.ALL, new TuningDraft(rest, ConfigFactory.empty(), wasOpen, false));
+    Config after =
+        apply(
+            TuningRules.ALL,
+            new TuningDraft(
+                typed.withFallback(rest),
+                typed,
+                wasOpen.and(key -> !typed.hasPath(ROOT + key)),
+                false));
+    Config fitted = ConfigFactory.empty();
+    for (String path : chosen) {
+      if (before.hasPath(path) && !same(before, after, path)) {
+        fitted = fitted.withValue(path, after.withFallback(Reference.CONFIG).getValue(path));
+      }
     }
-    // The tuned learning rate suits only the tuned optimizer.
-    boolean ownOptimizer = given != null && given.toConfig().hasPath("inner.optimizer");
-    return ownOptimizer ? exchange : exchange.withFallback(inner(all));
+    return fitted;
   }
 
-  /** Whether a value of a complete configuration is one that was chosen for the run. */
-  static boolean chose(Config all, String path) {
-    if (!all.hasPath(KEY) || !all.getString(KEY).equals("on")) {
-      return false;
-    }
-    Config choices = choices(all).withFallback(RELAY);
-    return choices.hasPath(path) && choices.getValue(path).equals(all.getValue(path));
+  private static boolean same(Config a, Config b, String path) {
+    return a.hasPath(path) && b.hasPath(path) && a.getValue(path).equals(b.getValue(path));
   }
 
-  /** Moves chosen values to their own section, which joining nodes of the first release ignore. */
+  /**
+   * Moves chosen values to their own section, which joining nodes of the first release ignore. They
+   * still get the form of a relay, as all nodes must relay alike.
+   */
   static Config isolateChoices(Config sent) {
     Config choices =
-        choices(sent)
-            .withValue("estafette.compute.precision", ConfigValueFactory.fromAnyRef("auto"));
+        usual(sent.withoutPath(ROOT + "strategy"))
+            .withValue(ROOT + "compute.precision", ConfigValueFactory.fromAnyRef("auto"));
     Config rest = sent;
     for (Map.Entry<String, ConfigValue> e : sent.entrySet()) {
-      if (choices.hasPath(e.getKey()) && choices.getValue(e.getKey()).equals(e.getValue())) {
+      if (same(choices, sent, e.getKey())) {
         rest =
             rest.withoutPath(e.getKey())
                 .withValue(SENT + e.getKey().substring("estafette".length()), e.getValue());
@@ -232,7 +230,7 @@ final class Tuning {
     }
     if (rest.hasPath(SENT + ".exchange.overlap")) {
       // Workers on those nodes may get prefetched rounds too, and need the buffers.
-      rest = rest.withValue("estafette.exchange.overlap", ConfigValueFactory.fromAnyRef(true));
+      rest = rest.withValue(ROOT + "exchange.overlap", ConfigValueFactory.fromAnyRef(true));
     }
     return rest.withValue(KEY, ConfigValueFactory.fromAnyRef("off"));
   }
@@ -240,7 +238,10 @@ final class Tuning {
   /** The reverse of {@link #isolateChoices}. */
   static Config mergeChoices(Config sent) {
     return sent.hasPath(SENT)
-        ? sent.getConfig(SENT).atPath("estafette").withFallback(sent.withoutPath(SENT))
+        ? sent.getConfig(SENT)
+            .atPath("estafette")
+            .withFallback(sent.withoutPath(SENT))
+            .withValue(KEY, ConfigValueFactory.fromAnyRef("on"))
         : sent;
   }
 }

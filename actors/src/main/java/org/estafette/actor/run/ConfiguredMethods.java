@@ -211,6 +211,13 @@ final class ConfiguredMethods {
         preparation);
   }
 
+  /** What takes the local steps, for users. */
+  static String optimizerName(RunConfig config) {
+    return ConfiguredPeers.optimizer(config).isPresent()
+        ? "the optimizer of " + config.peers().method().name()
+        : config.inner().optimizer().name();
+  }
+
   private static InnerOptimizer optimizer(RunConfig config) {
     MethodChoice choice = config.inner().optimizer();
     InnerOptimizer optimizer =

@@ -148,7 +148,7 @@ public final class RunFactory implements AutoCloseable {
       ConfiguredMethods.check(config);
     }
     ConfiguredMethods.checkRounds(config, processes != null);
-    ConfigReader.formerNames(config).forEach(hint -> notices.accept("note      " + hint));
+    ConfigReader.notes(config).forEach(hint -> notices.accept("note      " + hint));
     UnusedKeys.report(config, notices);
     ConfigAdvice.advise(config, notices);
     WorkerDevices devices =
@@ -613,6 +613,13 @@ public final class RunFactory implements AutoCloseable {
     return model.saved();
   }
 
+  /** The settings that tuning chose and the run uses, each with its reason. */
+  public List<String> choices() {
+    return ConfigReader.choices(config).stream()
+        .filter(line -> !UnusedKeys.isUnused(line.substring(0, line.indexOf(' ')), config))
+        .toList();
+  }
+
   /** What the run is made of, as text for users: one line per fact. */
   public Map<String, String> describe() {
     Map<String, String> facts = new LinkedHashMap<>();
@@ -631,7 +638,7 @@ public final class RunFactory implements AutoCloseable {
             "%s, %d local steps (%s)",
             validatedByWorkers()
                 ? "as the processes do"
-                : inner.optimizer().name() + " at rate " + inner.rate(),
+                : ConfiguredMethods.optimizerName(config) + " at rate " + inner.rate(),
             config.localSteps().count(),
             config.localSteps().schedule().name()));
     if (config.withoutServer()) {

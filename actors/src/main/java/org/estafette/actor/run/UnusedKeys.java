@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -18,12 +19,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds configured keys that have no effect in this run, such as {@code outer.rate} for a relay,
- * which has no outer step. Only values that differ from the default are reported, as a default may
- * not have been set by the user.
+ * which has no outer step. A default is reported only if it was set on the command line, as a run's
+ * folder lists them all; what tuning chose is not reported.
  */
 final class UnusedKeys {
-  /** Keys with this prefix have an effect only if the condition holds. */
-  private record Rule(String prefix, String needs, Predicate<RunConfig> holds) {}
+  /** This key, or the keys of this section, have an effect only if the condition holds. */
+  private record Rule(String prefix, String needs, Predicate<RunConfig> holds) {
+    boolean covers(String key) {
+      return key.equals(prefix) || key.startsWith(prefix.endsWith(".") ? prefix : prefix + ".");
+    }
+  }
 
   private static final List<Rule> RULES =
       List.of(
@@ -33,6 +38,44 @@ final class UnusedKeys {
           new Rule("outer.", "a server", c -> !c.withoutServer()),
           new Rule("staleness.", "a server", c -> !c.withoutServer()),
           new Rule("grace.", "strategy = async", c -> c.strategyKind() == StrategyKind.ASYNC),
+          new Rule("staleness.", "strategy = async", c -> !c.synchronous()),
+          new Rule(
+              "staleness.exponent",
+              "staleness.policy = polynomial",
+              c -> is(c, "staleness.policy", "polynomial")),
+          new Rule(
+              "staleness.critical",
+              "staleness.policy = critical",
+              c -> is(c, "staleness.policy", "critical")),
+          new Rule("outer.weight", "strategy = async", c -> !c.synchronous()),
+          new Rule(
+              "outer.averaging",
+              "strategy = sync",
+              c -> c.strategyKind() != StrategyKind.ASYNC || c.ownStrategy().named()),
+          new Rule(
+              "grace.predictive",
+              "a duration as grace.window",
+              c -> !is(c, "grace.window", "auto") && !is(c, "grace.window", "slack")),
+          new Rule(
+              "local-steps.dynamic",
+              "local-steps.schedule = auto",
+              c -> is(c, "local-steps.schedule", "auto")),
+          new Rule(
+              "local-steps.least",
+              "local-steps.schedule = dylu",
+              c -> !c.localSteps().schedule().name().equals("fixed")),
+          new Rule(
+              "inner.",
+              "workers that are not your own program, which brings its optimizer",
+              c -> !c.model().external()),
+          new Rule(
+              "inner.rate",
+              "an inner.optimizer that does not find its own",
+              c -> !is(c, "inner.optimizer", "delta-sgd") && !is(c, "inner.optimizer", "newton")),
+          new Rule(
+              "inner.optimizer",
+              "a gossip.method that has no optimizer of its own",
+              c -> ConfiguredPeers.optimizer(c).isEmpty()),
           new Rule("strategy-options", "a custom strategy", c -> c.ownStrategy().named()),
           new Rule(
               "topology.",
@@ -50,6 +93,10 @@ final class UnusedKeys {
 
   private UnusedKeys() {}
 
+  private static boolean is(RunConfig config, String key, String value) {
+    return config.source().getString("estafette." + key).equalsIgnoreCase(value);
+  }
+
   private static boolean kind(RunConfig config, String prefix) {
     return config.topology().kind().startsWith(prefix);
   }
@@ -62,17 +109,18 @@ final class UnusedKeys {
   static void report(RunConfig config, Consumer<String> notices) {
     Config given = config.source().getConfig("estafette");
     Config reference = ConfigReader.reference().getConfig("estafette");
+    Set<String> chosen = ConfigReader.chosenKeys(config);
     Map<String, TreeSet<String>> unused = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
       String key = e.getKey();
-      if (same(e.getValue(), reference.hasPath(key) ? reference.getValue(key) : null)) {
+      boolean isDefault =
+          same(e.getValue(), reference.hasPath(key) ? reference.getValue(key) : null);
+      boolean typed = ConfigReader.isTyped(e.getValue());
+      if (chosen.contains(key) || (isDefault && !typed)) {
         continue;
       }
-      RULES.stream()
-          .filter(r -> key.startsWith(r.prefix()) && !r.holds().test(config))
-          .map(Rule::needs)
-          .findFirst()
-          .or(() -> Optional.ofNullable(MethodKind.neededBy(key, given)))
+      needs(key, config)
+          .filter(needs -> typed || !reference.hasPath(key) || !ConfigReader.isDefault(config, key))
           .ifPresent(needs -> unused.computeIfAbsent(needs, n -> new TreeSet<>()).add(key));
     }
     unused.forEach((needs, keys) ->
@@ -82,6 +130,22 @@ final class UnusedKeys {
                 + " (needs "
                 + needs
                 + ")"));
+  }
+
+  /** Whether a key, relative to {@code estafette}, has no effect in this run. */
+  static boolean isUnused(String key, RunConfig config) {
+    return needs(key, config).isPresent();
+  }
+
+  private static Optional<String> needs(String key, RunConfig config) {
+    return RULES.stream()
+        .filter(r -> r.covers(key) && !r.holds().test(config))
+        .map(Rule::needs)
+        .findFirst()
+        .or(() ->
+            Optional.ofNullable(
+                MethodKind.neededBy(
+                    key.replace(".options.", "."), config.source().getConfig("estafette"))));
   }
 
   private static boolean same(ConfigValue given, @Nullable ConfigValue reference) {

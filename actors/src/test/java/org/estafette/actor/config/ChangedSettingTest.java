@@ -38,7 +38,7 @@ final class ChangedSettingTest {
 
   @Test
   void shouldCompareWithTheDefaultsOfTheChosenMethod() {
-    assertThat(changed(Map.of("inner.optimizer", "sgd", "data.path", "a <b>")))
+    assertThat(changed(Map.of("inner.optimizer", "sgd", "data.path", "a <b>", "tuning", "off")))
         .containsExactly("data.path=a <b> ()", "inner.optimizer=sgd (adamw)");
   }
 

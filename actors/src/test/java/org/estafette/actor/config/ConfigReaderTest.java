@@ -70,7 +70,7 @@ final class ConfigReaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "strategy=async,outer.aggregation.rule=median | outer.aggregation.rule | strategy = sync",
+        "outer.rule=sgd,outer.aggregation.rule=median | outer.aggregation.rule | strategy = sync",
         "strategy=relay,outer.aggregation.rule=krum | outer.aggregation.rule | buffered-nesterov",
         "strategy=sync,outer.aggregation.rule=mode | outer.aggregation.rule | mean, median",
         "strategy=sync,outer.aggregation.rule=median,outer.averaging=tokens | outer.averaging |"
@@ -262,7 +262,7 @@ final class ConfigReaderTest {
     assertThat(averaging.outer().workers()).isEqualTo(4);
     assertThat(averaging.outer().weight()).isEqualTo(1);
     assertThat(averaging.shards().count()).isEqualTo(4);
-    RunConfig each = with("workers.count", "4", "outer.rule", "nesterov");
+    RunConfig each = with("workers.count", "4", "outer.rule", "nesterov", "tuning", "off");
     assertThat(each.outer().weight()).isEqualTo(0.5);
     RunConfig sync = with("workers.count", "4", "outer.rule", "nesterov", "strategy", "sync");
     assertThat(sync.outer().weight()).isEqualTo(1);

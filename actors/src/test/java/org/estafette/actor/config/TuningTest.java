@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -54,23 +56,128 @@ final class TuningTest {
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "inner.rate=0.003",
-        "outer.momentum=0.5",
-        "local-steps.count=20",
-        "grace.window=0s",
-        "staleness.max=off",
-        "tuning=off"
-      })
-  void shouldLeaveARunAloneThatIsSteeredByHand(String setting) {
-    RunConfig config = with(setting);
+  @Test
+  void shouldLeaveARunAloneIfItIsOff() {
+    RunConfig config = with("tuning=off");
     assertThat(config.tuned()).isFalse();
     assertThat(inner(config)).isEqualTo("adamw 0.003");
     assertThat(config.outer().rule().name()).isEqualTo("delayed-nesterov");
     assertThat(config.localSteps().count()).isEqualTo(20);
     assertThat(config.grace().window().open()).isFalse();
+  }
+
+  @Test
+  void aRateWithoutAnOptimizerShouldBeAdamWsAndTheRestStillChosen() {
+    RunConfig config = with("inner.rate=0.001");
+    assertThat(inner(config)).isEqualTo("adamw 0.001");
+    assertThat(config.outer()).isEqualTo(with().outer());
+    assertThat(config.localSteps()).isEqualTo(with().localSteps());
+    assertThat(ConfigReader.choices(config))
+        .anyMatch(line -> line.startsWith("inner.optimizer = adamw: an inner.rate without"));
+    assertThat(inner(with("inner.rate=0.01", "inner.optimizer=muon"))).isEqualTo("muon 0.01");
+    assertThat(inner(with("inner.rate=0.01", "tuning=on"))).isEqualTo("muon 0.01");
+  }
+
+  @Test
+  void namingWhatWouldBeChosenShouldChangeNothing() {
+    assertThat(with("inner.optimizer=muon", "outer.rule=sgd").source()).isEqualTo(with().source());
+    assertThat(with("strategy=relay", "relay.form=mix").source())
+        .isEqualTo(with("strategy=relay").source());
+  }
+
+  @Test
+  void privateRoundsShouldBeFewAndEqual() {
+    RunConfig config = with("strategy=sync", "privacy.epsilon=8");
+    assertThat(config.localSteps().count()).isEqualTo(20);
+    assertThat(config.localSteps().schedule().name()).isEqualTo("fixed");
+  }
+
+  @Test
+  void aFileShouldBeToldWhatTuningWouldBring(@TempDir Path dir) throws Exception {
+    Path file = Files.writeString(dir.resolve("a.conf"), "estafette.local-steps.count = 9");
+    RunConfig config = ConfigReader.read(file, Map.of());
+    assertThat(ConfigReader.notes(ConfigReader.with(config, Map.of("seed", "2"))))
+        .singleElement()
+        .asString()
+        .contains("tuning = on would choose", "inner.optimizer = muon", "outer.rule = sgd")
+        .doesNotContain("local-steps.count");
+    assertThat(ConfigReader.notes(ConfigReader.read(file, Map.of("tuning", "off")))).isEmpty();
+    assertThat(ConfigReader.notes(ConfigReader.recorded(record(config, dir), Map.of()))).isEmpty();
+  }
+
+  @Test
+  void keysInATunedFileShouldOnlyReplaceTheirChoice(@TempDir Path dir) throws Exception {
+    Path file =
+        Files.writeString(
+            dir.resolve("a.conf"),
+            """
+            estafette { tuning = on, inner.rate = 0.01, outer.momentum = 0.9, local-steps.count = 8 }
+            """);
+    RunConfig config = ConfigReader.read(file, Map.of());
+    assertThat(inner(config)).isEqualTo("muon 0.01");
+    assertThat(config.strategy()).isEqualTo(with().strategy());
+    assertThat(config.outer().rate()).isEqualTo(1);
+  }
+
+  private static Path record(RunConfig config, Path dir) throws IOException {
+    return Files.writeString(dir.resolve("config.conf"), ConfigReader.render(config));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "seed=1",
+        "inner.rate=0.001",
+        "outer.momentum=0.9",
+        "local-steps.count=20",
+        "strategy=relay",
+        "tuning=off"
+      })
+  void resumedRunsAndJoiningNodesShouldHaveTheSameSettings(String setting, @TempDir Path dir)
+      throws Exception {
+    RunConfig config = with(setting);
+    Map<String, String> again = Map.of(setting.split("=", 2)[0], setting.split("=", 2)[1]);
+    for (Map<String, String> settings : List.of(Map.<String, String>of(), again)) {
+      assertThat(ConfigReader.recorded(record(config, dir), settings).source())
+          .isEqualTo(config.source());
+      RunConfig node = ConfigReader.parse(ConfigReader.renderForNodes(config), settings, k -> {});
+      assertThat(node.source().withoutPath("estafette.tuning"))
+          .isEqualTo(config.source().withoutPath("estafette.tuning"));
+    }
+  }
+
+  @Test
+  void aRunThatHasBegunShouldLoseOnlyTheChoicesThatNoLongerFit(@TempDir Path dir) throws Exception {
+    Path run = record(with(), dir);
+    String sent = ConfigReader.renderForNodes(with());
+    Map<String, String> adam = Map.of("inner.optimizer", "adamw");
+    assertThat(inner(ConfigReader.recorded(run, adam))).isEqualTo("adamw 0.003");
+    assertThat(inner(ConfigReader.parse(sent, adam, key -> {}))).isEqualTo("adamw 0.003");
+    assertThat(inner(ConfigReader.recorded(run, Map.of("inner.rate", "0.01"))))
+        .isEqualTo("muon 0.01");
+    assertThat(inner(ConfigReader.recorded(run, Map.of("workers.count", "8"))))
+        .isEqualTo("muon 0.016");
+    assertThat(ConfigReader.recorded(run, Map.of("privacy.epsilon", "16")).localSteps())
+        .as("a larger budget")
+        .isEqualTo(with().localSteps());
+    assertThat(ConfigReader.recorded(run, Map.of("outer.rule", "adamw")).outer().rate())
+        .isEqualTo(0.01);
+    assertThat(ConfigReader.recorded(run, Map.of("exchange.bits", "8")).exchange().codec().name())
+        .isEqualTo("8-bit");
+  }
+
+  @Test
+  void aRunThatIsResumedWithItsFileShouldKeepItsOptions(@TempDir Path dir) throws Exception {
+    Path file = Files.writeString(dir.resolve("a.conf"), "estafette { tuning = on, tokens = 5 }");
+    RunConfig first = ConfigReader.read(file, Map.of("data.path", "book", "workers.count", "8"));
+    Files.writeString(file, "estafette { tuning = on, tokens = 9 }");
+    RunConfig resumed = ConfigReader.resumed(record(first, dir), file, Map.of());
+    assertThat(resumed.source())
+        .isEqualTo(ConfigReader.with(first, Map.of("tokens", "9")).source());
+    assertThat(ConfigReader.notes(resumed))
+        .singleElement()
+        .asString()
+        .endsWith("the file does not set them: data.path, workers.count");
   }
 
   @Test
@@ -121,9 +228,8 @@ final class TuningTest {
   @Test
   void automaticLocalStepsShouldGoByCostWithAndWithoutTuning() {
     assertThat(with("local-steps.count=auto").tuned()).isTrue();
-    RunConfig byHand =
-        with("local-steps.count=auto", "local-steps.schedule=auto", "inner.rate=0.001");
-    assertThat(inner(byHand)).isEqualTo("adamw 0.001");
+    RunConfig byHand = with("local-steps.count=auto", "local-steps.schedule=auto", "tuning=off");
+    assertThat(inner(byHand)).isEqualTo("adamw 0.003");
     assertThat(byHand.localSteps()).isEqualTo(with().localSteps());
     assertThat(
             with("local-steps.count=auto", "local-steps.schedule=qsr")
@@ -156,10 +262,14 @@ final class TuningTest {
   }
 
   @Test
-  void allNodesShouldRelayInTheChosenFormUnlessTheUserHasSetUpTheRelay() {
+  void allNodesShouldRelayInTheChosenFormUnlessAFileSetsUpTheRelay(@TempDir Path dir)
+      throws Exception {
     String sent = ConfigReader.renderForNodes(with("strategy=relay"));
     assertThat(ConfigFactory.parseString(sent).getString("estafette.relay.form")).isEqualTo("mix");
-    assertThat(with("strategy=relay", "relay.form=mix").source().getDouble("estafette.relay.mix"))
+    Path file = Files.writeString(dir.resolve("a.conf"), "estafette.relay.form = mix");
+    assertThat(
+            ConfigReader.read(file, Map.of("strategy", "relay", "tuning", "on"))
+                .number("relay.mix"))
         .isEqualTo(0.5);
   }
 }

@@ -184,7 +184,7 @@ final class NeighbourPlansTest {
   }
 
   @Test
-  void shouldNotWarnOfDefaultOrEffectiveKeys() throws Exception {
+  void shouldNotWarnOfEffectiveKeys() throws Exception {
     assertThat(
             open(
                 "strategy", "gossip",
@@ -192,8 +192,7 @@ final class NeighbourPlansTest {
                 "gossip.method", "qg",
                 "gossip.momentum", "0.8",
                 "topology.kind", "random-regular",
-                "topology.degree", "2",
-                "relay.form", "model"))
+                "topology.degree", "2"))
         .noneMatch(line -> line.contains("no effect"));
     assertThat(open("strategy", "gossip", "workers.count", "4", "gossip.method", "sgp"))
         .anyMatch(line -> line.startsWith("exponential of 4"));

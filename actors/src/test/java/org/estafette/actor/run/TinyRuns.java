@@ -32,6 +32,7 @@ public final class TinyRuns {
     s.put("model.gpt.width", "16");
     s.put("model.context", "16");
     s.put("model.batch", "2");
+    s.put("tuning", "off");
     s.put("local-steps.count", "5");
     s.put("inner.rate", "0.01");
     s.put("tokens", "12800");

@@ -149,6 +149,7 @@ public final class RelayBench {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("strategy", strategy);
     settings.put("topology.kind", strategy.equals("relay") ? "chain" : "ring");
+    settings.put("tuning", "off");
     settings.put("workers.count", Integer.toString(WORKERS));
     settings.put("local-steps.count", Integer.toString(LOCAL_STEPS));
     settings.put("tokens", Long.toString((long) WORKERS * steps * TOKENS_PER_STEP));

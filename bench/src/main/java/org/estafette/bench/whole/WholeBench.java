@@ -117,6 +117,7 @@ public final class WholeBench implements Callable<Integer> {
 
   private RunConfig config() {
     Map<String, String> settings = new LinkedHashMap<>();
+    settings.put("tuning", "off");
     settings.put("workers.count", Integer.toString(workers));
     settings.put("local-steps.count", Integer.toString(localSteps));
     // Both sides must take the same number of steps, regardless of their speed.

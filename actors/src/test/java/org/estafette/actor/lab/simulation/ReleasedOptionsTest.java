@@ -44,6 +44,7 @@ final class ReleasedOptionsTest {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("data.path", RELEASED.resolve("run-folders/text.txt").toString());
     settings.put("data.rules", "1"); // As when a run of that release is resumed or joined.
+    settings.put("tuning", "off"); // That release chose nothing.
     for (String pair : (lines().getFirst() + " " + line).split(" ")) {
       int at = pair.indexOf('=');
       settings.put(pair.substring(0, at), pair.substring(at + 1));

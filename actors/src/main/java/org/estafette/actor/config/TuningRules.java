@@ -1,0 +1,288 @@
+package org.estafette.actor.config;
+
+import static org.estafette.actor.config.TuningRule.choose;
+import static org.estafette.actor.config.TuningRule.keep;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.outer.OuterProvider;
+import org.estafette.memory.Precision;
+
+/**
+ * What tuning chooses: Muon, few local steps, pushes that weigh by speed, and compression where the
+ * link is slow. The first rule that applies to an open key fills it, and later rules see its value.
+ */
+final class TuningRules {
+  /** The learning rate of one worker alone, with a model up to {@link #WIDTH} wide. */
+  private static final double RATE = 0.02;
+
+  private static final int WIDTH = 64;
+
+  /** The largest rate / (1 − momentum) that does not overshoot in rounds of a few steps. */
+  private static final double GAIN = 2;
+
+  static final String COUNT = "local-steps.count";
+  static final String SCHEDULE = "local-steps.schedule";
+
+  /** Also what {@code local-steps.count = auto} means. */
+  static final List<TuningRule> SHORT_ROUNDS =
+      List.of(
+          choose(COUNT, 3, TuningRules::hasServer, ""),
+          choose(COUNT, 2, run -> !hasServer(run), ""),
+          choose(
+              SCHEDULE,
+              "by-cost",
+              run -> true,
+              "short rounds learn best, so they are as short as the network allows"));
+
+  private static final List<TuningRule> OTHER_ROUNDS =
+      List.of(
+          keep(COUNT, TuningRules::isPrivate, "every round adds noise for privacy"),
+          keep(
+              COUNT,
+              run -> run.typed("inner.state") && resets(run),
+              "moments that are reset need rounds this long"),
+          keep(
+              COUNT,
+              run -> run.asksFor("local-steps.least") && isAsync(run),
+              "leaves room above local-steps.least"),
+          keep(SCHEDULE, TuningRules::isPrivate, "the noise is planned for equal rounds"),
+          keep(
+              SCHEDULE,
+              run ->
+                  run.asksFor("local-steps.dynamic")
+                      || (run.asksFor("local-steps.least") && isAsync(run)),
+              "by-cost would not use what you set in local-steps"),
+          keep(
+              SCHEDULE,
+              run -> run.meantForDefault(COUNT) && !run.typed("local-steps.share"),
+              "keeps your local-steps.count, which by-cost would raise on slow links"));
+
+  private static final List<TuningRule> OPTIMIZER =
+      List.of(
+          keep(
+              "inner.optimizer",
+              run -> run.meantForDefault("inner.rate"),
+              "an inner.rate without an optimizer is AdamW's; inner.optimizer = muon needs half"
+                  + " the steps"),
+          keep(
+              "inner.optimizer",
+              run ->
+                  resets(run)
+                      && run.values().count(COUNT, 1) < run.values().count("inner.period", 1),
+              "Muon needs rounds of inner.period steps if its state is reset"),
+          choose("inner.optimizer", "muon", run -> true, "needs at most half of AdamW's steps"),
+          new TuningRule(
+              "inner.rate",
+              TuningRules::tunesMuon,
+              TuningRules::muonRate,
+              "higher with more workers, lower for wider models"),
+          choose("inner.momentum", 0.9, TuningRules::tunesMuon, ""),
+          // AdamW's usual beta1 would have a slow worker follow gradients of many rounds ago.
+          choose("inner.beta1", 0.7, TuningRules::tunesMuon, ""));
+
+  private static final List<TuningRule> MERGING =
+      List.of(
+          choose(
+              "outer.rule",
+              "fedbuff",
+              run ->
+                  run.asksFor("outer.aggregation.rule")
+                      && !run.is("outer.aggregation.rule", "mean")
+                      && isAsync(run),
+              "collects the pushes that outer.aggregation.rule combines"),
+          keep(
+              "outer.rule",
+              run ->
+                  hasServer(run)
+                      && Stream.of("outer.momentum", "outer.period", "outer.spread")
+                          .anyMatch(run::asksFor),
+              "sgd would not use what you set in outer"),
+          choose(
+              "outer.rule",
+              "sgd",
+              TuningRules::hasServer,
+              "momentum overshoots in rounds this short"),
+          new TuningRule(
+              "outer.rate",
+              run -> outerMomentum(run) > 1 - 1 / GAIN && !run.typed("outer.weight"),
+              run -> twoDigits(GAIN * (1 - outerMomentum(run))),
+              "a higher one would overshoot with this much momentum"),
+          keep(
+              "outer.weight",
+              run ->
+                  isAsync(run)
+                      && !run.inFile("outer.rule")
+                      && outerRule(run).map(OuterProvider::averages).orElse(false),
+              "this outer.rule already takes the mean of the pushes"),
+          keep("outer.weight", TuningRules::typedOwnStrategy, ""),
+          choose(
+              "outer.weight",
+              "by-speed",
+              TuningRules::answersEachPush,
+              "more workers make a step better, not longer"),
+          choose(
+              "grace.window",
+              "auto",
+              TuningRules::answersEachPush,
+              "workers that finish together continue from the same model"),
+          // Averaging whole models of distant workers, which are rounds old, undoes much of a step.
+          choose(
+              "relay.form",
+              "mix",
+              TuningRules::tunesRelay,
+              "stale models of distant workers slow training less"),
+          choose("relay.mix", 0.8, run -> tunesRelay(run) && run.is("relay.form", "mix"), ""));
+
+  private static final List<TuningRule> EXCHANGE =
+      List.of(
+          keep("exchange.codec", run -> !run.isOpen("exchange.bits"), ""),
+          keep("exchange.codec", TuningRules::typedOwnStrategy, ""),
+          keep(
+              "exchange.codec",
+              run -> run.values().flag("privacy.secure-aggregation"),
+              "masked pushes cannot be compressed"),
+          keep("exchange.codec", TuningRules::mayExchangeInStages, ""),
+          choose("exchange.codec", "auto", TuningRules::hasServer, "compresses only on slow links"),
+          keep(
+              "exchange.overlap",
+              run ->
+                  isAsync(run)
+                      && run.typed("staleness.max")
+                      && !run.is("staleness.max", "off")
+                      && !run.is("grace.window", "slack"),
+              "overlap would make pushes staler, and staleness.max refuse more of them"),
+          choose("exchange.overlap", "auto", TuningRules::isAsync, ""),
+          new TuningRule(
+              "exchange.step-ahead", TuningRules::hasServer, TuningRules::stepAhead, ""));
+
+  static final List<TuningRule> ALL =
+      Stream.of(OTHER_ROUNDS, SHORT_ROUNDS, OPTIMIZER, MERGING, EXCHANGE)
+          .flatMap(List::stream)
+          .toList();
+
+  private TuningRules() {}
+
+  private static boolean hasServer(TuningDraft run) {
+    return !strategy(run, "relay") && !strategy(run, "gossip");
+  }
+
+  private static boolean isAsync(TuningDraft run) {
+    return strategy(run, "async");
+  }
+
+  /** Synchronous rounds have neither weights nor a grace window. */
+  private static boolean answersEachPush(TuningDraft run) {
+    return hasServer(run) && !strategy(run, "sync");
+  }
+
+  private static boolean strategy(TuningDraft run, String name) {
+    return run.values().text("strategy").equalsIgnoreCase(name);
+  }
+
+  /** A user's server may know neither encoded pushes nor a weight that is not a number. */
+  private static boolean typedOwnStrategy(TuningDraft run) {
+    return run.typed("strategy") && run.values().text("strategy").contains(".");
+  }
+
+  private static boolean isPrivate(TuningDraft run) {
+    return run.asksFor("privacy.epsilon") && !run.is("privacy.epsilon", "off");
+  }
+
+  private static boolean resets(TuningDraft run) {
+    return run.values().oneOf("inner.state", "keep", "reset").equals("reset");
+  }
+
+  private static boolean tunesMuon(TuningDraft run) {
+    return run.is("inner.optimizer", "muon") && !run.inFile("inner.optimizer");
+  }
+
+  private static boolean tunesRelay(TuningDraft run) {
+    return strategy(run, "relay")
+        && Reference.CONFIG.getObject("estafette.relay").keySet().stream()
+            .noneMatch(key -> run.inFile("relay." + key));
+  }
+
+  /** Such vectors cannot be compressed. A user's class is not loaded to find out. */
+  private static boolean mayExchangeInStages(TuningDraft run) {
+    if (!strategy(run, "sync")) {
+      return false;
+    }
+    MethodChoice inner = run.method(MethodKind.INNER, StrategyKind.SYNC);
+    return MethodKind.INNER
+        .methods()
+        .find(inner.name())
+        .map(known -> known.stages(inner.values(), 1, Precision.FLOAT32).isPresent())
+        .orElseGet(() -> run.typed("inner.optimizer"));
+  }
+
+  private static Optional<OuterProvider> outerRule(TuningDraft run) {
+    return MethodKind.OUTER.methods().find(run.values().text("outer.rule"));
+  }
+
+  /** The momentum that the command line brings to a rule whose steps it lengthens; otherwise 0. */
+  private static double outerMomentum(TuningDraft run) {
+    boolean typed =
+        run.typed("outer.momentum") || (run.typed("outer.rule") && run.isOpen("outer.momentum"));
+    if (!typed || !hasServer(run) || outerRule(run).isEmpty()) {
+      return 0;
+    }
+    OptionValues values =
+        run.method(MethodKind.OUTER, strategy(run, "sync") ? StrategyKind.SYNC : StrategyKind.ASYNC)
+            .values();
+    Map<String, Object> options = new HashMap<>();
+    for (Option<?> option : outerRule(run).orElseThrow().methodInfo().options()) {
+      options.put(option.name(), values.get(option));
+    }
+    // Adaptive rules normalise their steps, and have a small rate of their own.
+    boolean plain = options.get("rate") instanceof Double rate && rate == 1;
+    return plain && options.get("momentum") instanceof Double momentum ? momentum : 0;
+  }
+
+  /**
+   * The mean of more workers is less noisy and tolerates a higher learning rate. Wider models need
+   * a lower one: the spectral norm of Muon's step grows with √width.
+   */
+  private static double muonRate(TuningDraft run) {
+    return twoDigits(
+        RATE
+            * Math.pow(workers(run), 0.2)
+            * Math.sqrt((double) WIDTH / Math.max(WIDTH, width(run))));
+  }
+
+  /**
+   * With more workers, one's unsent steps predict the mean less well: 1 for one, 0.5 for four or
+   * more.
+   */
+  private static double stepAhead(TuningDraft run) {
+    return Math.max(0.5, Math.round(10 / Math.sqrt(workers(run))) / 10.0);
+  }
+
+  private static int workers(TuningDraft run) {
+    return run.values().count("workers.count", 1);
+  }
+
+  private static int width(TuningDraft run) {
+    SectionReader v = run.values();
+    return MethodKind.MODEL
+        .methods()
+        .find(v.text("model.kind"))
+        .map(model -> {
+          StrategyKind any = model.methodInfo().strategies().iterator().next();
+          return model.width(MethodKind.MODEL.choose(v, any).values());
+        })
+        .orElse(0);
+  }
+
+  private static double twoDigits(double exact) {
+    return BigDecimal.valueOf(exact).round(new MathContext(2)).doubleValue();
+  }
+}
