@@ -14,9 +14,10 @@ import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.Measurement;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,6 +40,9 @@ import picocli.CommandLine.Parameters;
       "  estafette evaluate models/SmolLM2-135M --data book.txt",
     })
 final class EvaluateCommand implements Callable<Integer> {
+  /** Batches that suffice for an estimate; a run's validation data may take hours. */
+  private static final int SAMPLE = 100;
+
   @Parameters(
       paramLabel = "MODEL",
       description = "A checkpoint of a run, a run folder for its newest, or a model's folder.")
@@ -53,8 +57,11 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--batches",
       paramLabel = "N",
-      description = "Maximum number of validation batches. Default: ${DEFAULT-VALUE}.")
-  int batches = 100;
+      description =
+          "Maximum number of batches. Default: all of --data, or "
+              + SAMPLE
+              + " of the run's validation data.")
+  @Nullable Integer batches;
 
   @Option(
       names = "--set",
@@ -74,7 +81,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    RunOptions.atLeast(1, "--batches", batches);
+    RunOptions.atLeast(1, "--batches", limit(false));
     if (StoredModel.isExternal(path)) {
       return evaluateFolder();
     }
@@ -88,16 +95,24 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig config = ConfigReader.recorded(conf, settings(Map.of()));
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
     boolean other = !config.data().path().equals(trained);
+    if (data != null && !other) {
+      System.err.println(data + " is the run's own data: measuring only its validation part");
+    }
     try (RunFactory factory = open(config, other)) {
       Float32Vector parameters = RunCheckpoints.parameters(checkpoint, factory);
       measure(
           factory,
+          limit(other),
           parameters,
           RunCheckpoints.average(checkpoint, factory).orElse(null),
           checkpoint.path());
       if (gradients) {
+        if (factory.dataset() instanceof CountedValidation c && c.validationSamples() == 0) {
+          throw new ConfigException(
+              "--gradients with a text shorter than model.context (expected a full sequence)");
+        }
         long used =
-            Math.min(batches, factory.dataset().validationBatches(config.model().stepBatch()));
+            Math.min(limit(false), factory.dataset().validationBatches(config.model().stepBatch()));
         GradientAdvice.print(
             json ? System.err : System.out,
             config,
@@ -126,9 +141,13 @@ final class EvaluateCommand implements Callable<Integer> {
     settings.put("inner.optimizer", "sgd");
     settings.put("model.recompute", "true");
     try (RunFactory factory = open(ConfigReader.read(null, settings(settings)), true)) {
-      measure(factory, factory.initialParameters(), null, path);
+      measure(factory, limit(true), factory.initialParameters(), null, path);
     }
     return ExitStatus.OK.code();
+  }
+
+  private long limit(boolean allByDefault) {
+    return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
   }
 
   private Map<String, String> settings(Map<String, String> defaults) {
@@ -152,26 +171,31 @@ final class EvaluateCommand implements Callable<Integer> {
    * @param average the running mean of the parameters; null if there is none
    */
   private void measure(
-      RunFactory factory, Float32Vector parameters, @Nullable Float32Vector average, Path of) {
+      RunFactory factory,
+      long limit,
+      Float32Vector parameters,
+      @Nullable Float32Vector average,
+      Path of) {
     try (DeviceTrainer trainer = factory.newTrainer()) {
       trainer.load(parameters);
-      Score score = trainer.score(batches);
+      Measurement measured = trainer.measure(limit);
       double ofAverage = Double.NaN;
       if (average != null) {
         trainer.load(average);
-        ofAverage = trainer.score(batches).loss();
+        ofAverage = trainer.measure(limit).score().loss();
       }
-      int size = factory.config().model().stepBatch();
       Dataset dataset = factory.dataset();
       boolean text = dataset.newBatch(1) instanceof Batch.Tokens;
       EvaluationReport report =
           new EvaluationReport(
               of,
-              score,
+              measured,
               text ? dataset.bytesPerToken() : 0,
-              Math.min(batches, dataset.validationBatches(size)),
+              measured.batches() == limit,
               ofAverage);
       System.out.println(json ? report.toJson() : report.toString());
+    } catch (IllegalArgumentException unsuitableData) {
+      throw new ConfigException(String.valueOf(unsuitableData.getMessage()), unsuitableData);
     }
   }
 }

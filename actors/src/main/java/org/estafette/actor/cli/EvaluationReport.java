@@ -4,20 +4,22 @@ import java.nio.file.Path;
 import java.util.Locale;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.train.Measurement;
 
 /**
  * The result of {@code evaluate}.
  *
  * @param model that was measured
  * @param bytesPerToken bytes of text that a token stands for; 0 for models of other data
- * @param batches that were used
+ * @param limited whether the limit on batches was reached
  * @param ofAverage loss of the running mean of the parameters; NaN if there is none
  */
 record EvaluationReport(
-    Path model, Score score, double bytesPerToken, long batches, double ofAverage) {
+    Path model, Measurement measured, double bytesPerToken, boolean limited, double ofAverage) {
   private static final double BIT = Math.log(2);
 
   String toJson() {
+    Score score = measured.score();
     StringBuilder json = new StringBuilder();
     json.append(
         String.format(
@@ -39,11 +41,19 @@ record EvaluationReport(
     if (!Double.isNaN(ofAverage)) {
       json.append(String.format(Locale.ROOT, " \"validation_loss_of_average\": %.6f,", ofAverage));
     }
-    return json.append(" \"batches\": ").append(batches).append("}").toString();
+    json.append(
+        String.format(
+            Locale.ROOT,
+            " \"tokens\": %d, \"tokens_available\": %d, \"batches\": %d}",
+            measured.tokens(),
+            measured.available(),
+            measured.batches()));
+    return json.toString();
   }
 
   @Override
   public String toString() {
+    Score score = measured.score();
     double loss = score.loss();
     String text = String.format(Locale.ROOT, "validation loss %.4f nats", loss);
     if (bytesPerToken > 0 && bytesPerToken != 1) {
@@ -60,7 +70,20 @@ record EvaluationReport(
     if (score.classifies()) {
       text += ", " + NumberFormats.percent(score.accuracy()) + " correct";
     }
-    text += " over " + batches + " batches, " + model;
+    String unit = bytesPerToken > 0 ? "tokens" : "samples";
+    text += String.format(Locale.ROOT, " over %,d %s, %s", measured.tokens(), unit, model);
+    if (measured.tokens() < measured.available()) {
+      text +=
+          String.format(
+              Locale.ROOT,
+              "%nmeasured only %,d of %,d %s: %s",
+              measured.tokens(),
+              measured.available(),
+              unit,
+              limited
+                  ? "the limit is --batches " + measured.batches()
+                  : "this model reads only full sequences");
+    }
     return Double.isNaN(ofAverage)
         ? text
         : text

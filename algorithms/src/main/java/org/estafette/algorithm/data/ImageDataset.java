@@ -11,7 +11,7 @@ import org.estafette.algorithm.random.CounterRandom;
  *
  * <p>Filling a batch allocates nothing.
  */
-public final class ImageDataset implements Images {
+public final class ImageDataset implements Images, CountedValidation {
   private static final long AUGMENTATION_KEY = CounterRandom.key("augmentation");
 
   private final ImageTable training;
@@ -176,6 +176,11 @@ public final class ImageDataset implements Images {
       rows.labels()[i] = validation.labels()[row];
       copy(validation, row, rows.features(), i);
     }
+  }
+
+  @Override
+  public long validationSamples() {
+    return validation.rows();
   }
 
   @Override

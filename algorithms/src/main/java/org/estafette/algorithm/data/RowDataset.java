@@ -7,7 +7,7 @@ package org.estafette.algorithm.data;
  *
  * <p>Filling a batch allocates nothing.
  */
-public final class RowDataset implements Dataset {
+public final class RowDataset implements CountedValidation {
   private final RowTable training;
   private final RowTable validation;
   private final int validationRows;
@@ -94,6 +94,11 @@ public final class RowDataset implements Dataset {
       long position = (step * rows.size() + i) % validationRows;
       validation.copyRow(RowShards.validationRow(validation.rows(), position), rows, i);
     }
+  }
+
+  @Override
+  public long validationSamples() {
+    return validationRows;
   }
 
   @Override

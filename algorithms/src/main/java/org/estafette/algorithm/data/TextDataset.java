@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
@@ -48,6 +49,15 @@ public final class TextDataset extends WindowDataset {
    * @throws IllegalArgumentException if there is too little text, or too much for one array
    */
   public static TextDataset of(Corpus corpus, TextOptions options) {
+    return partition(corpus, options, false);
+  }
+
+  /** As {@link #of}, but iid shards are about equally large even if the text has few pieces. */
+  public static TextDataset balanced(Corpus corpus, TextOptions options) {
+    return partition(corpus, options, true);
+  }
+
+  private static TextDataset partition(Corpus corpus, TextOptions options, boolean balanced) {
     TextSplit split = options.split().resolve(corpus.documents());
     int pieceSize = pieceSize(corpus, options);
     List<TextChunk> training = new ArrayList<>();
@@ -57,20 +67,16 @@ public final class TextDataset extends WindowDataset {
       TextChunk.cut(document, 0, end, pieceSize, training);
       TextChunk.cut(document, end, document.size(), Integer.MAX_VALUE / 2, kept);
     }
-    int minimum = options.sequenceLength() + 1;
     byte[] validation = TextChunk.join(kept, SEPARATOR);
-    requireText("validation", validation.length, minimum, corpus);
-    requireText("training", training.stream().mapToLong(TextChunk::size).sum(), minimum, corpus);
-    int[] shardOf = assign(training, options, minimum);
+    Optional<int[]> shardOf = assign(training, options, balanced);
+    requireValidation(validation.length);
     byte[][] shards = new byte[options.shards()][];
     List<Map<String, Long>> sources = new ArrayList<>();
     for (int shard = 0; shard < shards.length; shard++) {
-      List<TextChunk> own = new ArrayList<>();
-      for (int i = 0; i < shardOf.length; i++) {
-        if (shardOf[i] == shard) {
-          own.add(training.get(i));
-        }
-      }
+      List<TextChunk> own =
+          shardOf.isPresent()
+              ? assigned(training, shardOf.get(), shard)
+              : equalPart(training, shard, shards.length);
       shards[shard] = TextChunk.join(own, SEPARATOR);
       sources.add(sources(own));
     }
@@ -88,7 +94,7 @@ public final class TextDataset extends WindowDataset {
       TextChunk.cut(document, 0, document.size(), Integer.MAX_VALUE / 2, all);
     }
     byte[] text = TextChunk.join(all, SEPARATOR);
-    requireText("validation", text.length, sequenceLength + 1, corpus);
+    requireValidation(text.length);
     return new TextDataset(
         TextOptions.iid(sequenceLength, 1, 0),
         TextSplit.BY_DOCUMENT,
@@ -168,7 +174,8 @@ public final class TextDataset extends WindowDataset {
     return (int) Math.clamp(wanted, 4L * (options.sequenceLength() + 1), 1 << 30);
   }
 
-  private static int[] assign(List<TextChunk> pieces, TextOptions options, int minimum) {
+  private static Optional<int[]> assign(
+      List<TextChunk> pieces, TextOptions options, boolean balanced) {
     Map<String, Integer> sourceIds = new LinkedHashMap<>();
     long[] weights = new long[pieces.size()];
     long[] hashes = new long[pieces.size()];
@@ -180,15 +187,47 @@ public final class TextDataset extends WindowDataset {
       String source = piece.document().source();
       sources[i] = sourceIds.computeIfAbsent(source, s -> sourceIds.size());
     }
-    return ShardAssigner.assign(
-        options.partition(),
+    return SmallText.assign(
         weights,
-        hashes,
-        sources,
-        sourceIds.size(),
-        options.shards(),
-        minimum,
-        options.seed());
+        options,
+        balanced,
+        () ->
+            ShardAssigner.assign(
+                options.partition(),
+                weights,
+                hashes,
+                sources,
+                sourceIds.size(),
+                options.shards(),
+                options.sequenceLength() + 1,
+                options.seed()));
+  }
+
+  private static List<TextChunk> assigned(List<TextChunk> pieces, int[] shardOf, int shard) {
+    List<TextChunk> own = new ArrayList<>();
+    for (int i = 0; i < shardOf.length; i++) {
+      if (shardOf[i] == shard) {
+        own.add(pieces.get(i));
+      }
+    }
+    return own;
+  }
+
+  private static List<TextChunk> equalPart(List<TextChunk> pieces, int shard, int shards) {
+    long total = pieces.stream().mapToLong(TextChunk::size).sum();
+    long begin = SmallText.start(total, shard, shards);
+    long end = SmallText.start(total, shard + 1, shards);
+    List<TextChunk> own = new ArrayList<>();
+    long at = 0;
+    for (TextChunk piece : pieces) {
+      int from = piece.from() + Math.clamp(begin - at, 0, piece.size());
+      int to = piece.from() + Math.clamp(end - at, 0, piece.size());
+      if (from < to) {
+        own.add(new TextChunk(piece.document(), from, to, piece.last() && to == piece.to()));
+      }
+      at += piece.size();
+    }
+    return own;
   }
 
   private static Map<String, Long> sources(List<TextChunk> pieces) {
@@ -197,19 +236,5 @@ public final class TextDataset extends WindowDataset {
       sizes.merge(piece.document().source(), (long) piece.size(), Long::sum);
     }
     return Map.copyOf(sizes);
-  }
-
-  private static void requireText(String side, long bytes, int minimum, Corpus corpus) {
-    if (bytes < minimum) {
-      throw new IllegalArgumentException(
-          side
-              + " text="
-              + bytes
-              + " bytes of "
-              + corpus
-              + " (expected at least "
-              + minimum
-              + ", one sequence and its last target): use more text or shorter sequences");
-    }
   }
 }

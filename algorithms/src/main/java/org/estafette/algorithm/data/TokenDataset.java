@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
@@ -46,9 +47,18 @@ public final class TokenDataset extends WindowDataset {
    * @throws IllegalArgumentException if there is too little text
    */
   public static TokenDataset of(TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
+    return partition(corpus, tokenizer, options, false);
+  }
+
+  /** As {@link #of}, but iid shards are about equally large even if the text has few pieces. */
+  public static TokenDataset balanced(
+      TokenCorpus corpus, Tokenizer tokenizer, TextOptions options) {
+    return partition(corpus, tokenizer, options, true);
+  }
+
+  private static TokenDataset partition(
+      TokenCorpus corpus, Tokenizer tokenizer, TextOptions options, boolean balanced) {
     int minimum = options.sequenceLength() + 1;
-    require("training", corpus.training().length(), minimum);
-    require("validation", corpus.validation().length(), minimum);
     long wanted = corpus.training().length() / ((long) options.shards() * PIECES_PER_SHARD);
     int[] pieces = pieces(corpus, Math.max(wanted, 4L * minimum));
     long[] weights = new long[pieces.length];
@@ -59,19 +69,28 @@ public final class TokenDataset extends WindowDataset {
       hashes[i] = CounterRandom.key(options.seed(), corpus.keys()[pieces[i]]);
       sources[i] = corpus.sourceOf()[pieces[i]];
     }
-    int[] shardOf =
-        ShardAssigner.assign(
-            options.partition(),
+    Optional<int[]> shardOf =
+        SmallText.assign(
             weights,
-            hashes,
-            sources,
-            corpus.sources().size(),
-            options.shards(),
-            minimum,
-            options.seed());
+            options,
+            balanced,
+            () ->
+                ShardAssigner.assign(
+                    options.partition(),
+                    weights,
+                    hashes,
+                    sources,
+                    corpus.sources().size(),
+                    options.shards(),
+                    minimum,
+                    options.seed()));
+    requireValidation(corpus.validation().length());
     Shard[] shards = new Shard[options.shards()];
     for (int shard = 0; shard < shards.length; shard++) {
-      shards[shard] = shard(corpus, pieces, weights, shardOf, shard);
+      shards[shard] =
+          shardOf.isPresent()
+              ? shard(corpus, pieces, weights, shardOf.get(), shard)
+              : equalPart(corpus.training().length(), shard, shards.length);
     }
     return new TokenDataset(corpus, tokenizer, options.sequenceLength(), options.seed(), shards);
   }
@@ -83,7 +102,7 @@ public final class TokenDataset extends WindowDataset {
    */
   public static TokenDataset forValidation(
       TokenCorpus corpus, Tokenizer tokenizer, int sequenceLength) {
-    require("validation", corpus.validation().length(), sequenceLength + 1);
+    requireValidation(corpus.validation().length());
     Shard none = new Shard(new long[0], new long[1]);
     return new TokenDataset(corpus, tokenizer, sequenceLength, 0, new Shard[] {none});
   }
@@ -127,6 +146,12 @@ public final class TokenDataset extends WindowDataset {
       at[i + 1] = at[i] + weights[own.get(i)];
     }
     return new Shard(from, at);
+  }
+
+  private static Shard equalPart(long total, int shard, int shards) {
+    long from = SmallText.start(total, shard, shards);
+    long to = SmallText.start(total, shard + 1, shards);
+    return new Shard(new long[] {from}, new long[] {0, to - from});
   }
 
   @Override
@@ -208,18 +233,6 @@ public final class TokenDataset extends WindowDataset {
               + tokenizer.vocabulary()
               + ", the vocabulary size): set data.tokenizer to the tokenizer that produced the"
               + " data");
-    }
-  }
-
-  private static void require(String side, long tokens, int minimum) {
-    if (tokens < minimum) {
-      throw new IllegalArgumentException(
-          side
-              + " text="
-              + tokens
-              + " tokens (expected at least "
-              + minimum
-              + ", one sequence and its last target): use more text or shorter sequences");
     }
   }
 }

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.data;
 
+import java.util.Optional;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.Permutations;
 
@@ -8,7 +9,7 @@ import org.estafette.algorithm.random.Permutations;
  * (seed, shard, step, row); validation iterates over non-overlapping windows, in an order that is
  * shuffled once, so that the first few batches are a sample of the whole.
  */
-abstract class WindowDataset implements Dataset {
+abstract class WindowDataset implements CountedValidation {
   /** For partitioning, text is cut into about this many pieces per shard. */
   static final int PIECES_PER_SHARD = 32;
 
@@ -57,7 +58,15 @@ abstract class WindowDataset implements Dataset {
   @Override
   public final void fillValidation(Batch batch, long step) {
     Batch.Tokens tokens = check(batch);
-    long windows = validationWindows();
+    long windows = validationSamples();
+    if (windows == 0) {
+      throw new IllegalArgumentException(
+          "validation text="
+              + validationTokens()
+              + " tokens (expected at least "
+              + (length + 1)
+              + " to fill a batch): use more text or a shorter model.context");
+    }
     for (int row = 0; row < tokens.size(); row++) {
       long index = (step * tokens.size() + row) % windows;
       copyValidation(Permutations.at(VALIDATION_KEY, windows, index) * length, tokens, row);
@@ -66,11 +75,33 @@ abstract class WindowDataset implements Dataset {
 
   @Override
   public final long validationBatches(int batchSize) {
-    return Math.max(1, validationWindows() / batchSize);
+    return Math.max(1, validationSamples() / batchSize);
   }
 
-  private long validationWindows() {
+  @Override
+  public final long validationSamples() {
     return (validationTokens() - 1) / length;
+  }
+
+  @Override
+  public final Optional<Batch.Tokens> validationTail() {
+    int left = (int) ((validationTokens() - 1) % length);
+    if (left == 0) {
+      return Optional.empty();
+    }
+    Batch.Tokens tail = Batch.Tokens.of(1, left);
+    copyValidation(validationSamples() * length, tail, 0);
+    return Optional.of(tail);
+  }
+
+  /** Refuses a validation text in which there is nothing to predict. */
+  static void requireValidation(long tokens) {
+    if (tokens < 2) {
+      throw new IllegalArgumentException(
+          "validation text="
+              + tokens
+              + " tokens (expected at least 2, one to read and one to predict): use more text");
+    }
   }
 
   private Batch.Tokens check(Batch batch) {

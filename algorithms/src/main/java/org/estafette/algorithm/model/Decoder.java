@@ -64,6 +64,11 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
   }
 
   @Override
+  public final boolean acceptsSmallerBatches() {
+    return true;
+  }
+
+  @Override
   public final int context() {
     return limits.length();
   }

@@ -51,6 +51,14 @@ public interface Model extends AutoCloseable {
     return Score.of(loss(batch, parameters));
   }
 
+  /**
+   * Whether {@link #score} also takes batches with fewer samples or shorter sequences than the
+   * model was made for. Otherwise the end of a text that fills no sequence cannot be evaluated.
+   */
+  default boolean acceptsSmallerBatches() {
+    return false;
+  }
+
   /** Memory for its activations; by default the model allocates its own. */
   default ModelMemory memory() {
     return ModelMemory.ITS_OWN;

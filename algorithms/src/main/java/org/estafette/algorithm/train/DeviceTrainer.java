@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
@@ -252,18 +253,19 @@ public final class DeviceTrainer implements LocalTrainer {
     return score(batches).loss();
   }
 
-  /** Mean loss over the first validation batches, and accuracy if the model classifies. */
+  /**
+   * Mean loss over the first validation batches, and accuracy if the model classifies. Only full
+   * batches count, unless the data fills none.
+   */
   public Score score(long batches) {
-    long count = Math.min(batches, data.validationBatches(batch.size()));
-    double loss = 0;
-    double accuracy = 0;
-    for (long b = 0; b < count; b++) {
-      data.fillValidation(batch, b);
-      Score score = model.score(batch, parameters);
-      loss += score.loss();
-      accuracy += score.accuracy();
-    }
-    return new Score(loss / count, accuracy / count);
+    boolean small = data instanceof CountedValidation c && c.validationSamples() < batch.size();
+    long full = data.validationBatches(batch.size());
+    return measure(small ? Long.MAX_VALUE : Math.min(batches, full)).score();
+  }
+
+  /** As {@link #score}, but with enough batches it covers every token or row exactly once. */
+  public Measurement measure(long batches) {
+    return new ValidationPass(model, data, batch, parameters).measure(batches);
   }
 
   @Override

@@ -272,15 +272,15 @@ class TextDatasetTest {
   @Test
   void shouldSayWhatIsMissingWhenTextIsTooShort() {
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> TextDataset.of(Corpus.of("t", new byte[20]), TextOptions.iid(T, 1, 1)))
-        .withMessageContaining("validation text=3 bytes of Corpus[1 documents, 20 bytes]")
-        .withMessageContaining("expected at least 17");
+        .isThrownBy(() -> TextDataset.forValidation(new Corpus(List.of()), T))
+        .withMessageContaining("validation text=0 tokens (expected at least 2");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TextDataset.of(noise(1000), TextOptions.iid(T, 100, 1)))
-        .withMessageContaining("use fewer shards or more data");
+        .withMessageContaining("expected at least 1700")
+        .withMessageContaining("use more text, fewer workers");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> TextDataset.of(new Corpus(List.of()), TextOptions.iid(T, 1, 1)))
-        .withMessageContaining("0 documents");
+        .withMessageContaining("training text=0 tokens");
   }
 
   @Test

@@ -136,6 +136,11 @@ public final class LoraModel implements Model {
   }
 
   @Override
+  public boolean acceptsSmallerBatches() {
+    return base.acceptsSmallerBatches();
+  }
+
+  @Override
   public ModelMemory memory() {
     return workspace;
   }
