@@ -47,6 +47,8 @@
     <!-- Decompressors for hardwood's Parquet reader. -->
     <snappy.version>1.1.10.8</snappy.version>
     <zstd.version>1.5.7-9</zstd.version>
+    <!-- The last release built with ND4J's FlatBuffers, 1.12; it reads the files of later ones. -->
+    <arrow.version>14.0.2</arrow.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.6</logback.version>
@@ -325,6 +327,11 @@
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>${snappy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.arrow</groupId>
+        <artifactId>arrow-format</artifactId>
+        <version>${arrow.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

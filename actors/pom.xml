@@ -112,7 +112,10 @@
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
       <classifier>linux_amd64</classifier>
-      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.arrow</groupId>
+      <artifactId>arrow-format</artifactId>
     </dependency>
     <dependency>
       <groupId>com.github.albfernandez</groupId>

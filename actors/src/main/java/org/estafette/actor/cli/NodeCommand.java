@@ -89,6 +89,12 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Nullable Path data;
 
   @Option(
+      names = "--validation",
+      paramLabel = "PATH",
+      description = "The same for the run's validation data.")
+  @Nullable Path validation;
+
+  @Option(
       names = "--device",
       paramLabel = "D",
       description = "auto, cpu or cuda:N; several: cuda:0,cuda:1 or cuda:*.")
@@ -141,6 +147,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     Map<String, String> overrides = new LinkedHashMap<>(RunOptions.parse(set));
     if (data != null) {
       overrides.put("data.path", RunOptions.absolute(data));
+    }
+    if (validation != null) {
+      overrides.put("data.validation", RunOptions.absolute(validation));
     }
     if (device != null) {
       overrides.put("device", RunOptions.quoted(device));

@@ -27,9 +27,16 @@ final class RunOptions {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "Text: a file, a folder or a zip, JSON lines or Parquet. Default: the Java sources of the"
-              + " running JDK.")
+          "Text, JSON, CSV, Parquet or Arrow: a file, a folder or a zip. Default: the Java sources"
+              + " of the running JDK.")
   @Nullable Path data;
+
+  @Option(
+      names = "--validation",
+      paramLabel = "PATH",
+      description =
+          "Validation data, or a share of --data. Default: its validation files, or else 0.1.")
+  @Nullable String validation;
 
   @Option(
       names = "--model",
@@ -110,6 +117,7 @@ final class RunOptions {
   Map<String, String> settings() {
     Map<String, String> settings = new LinkedHashMap<>(modelSettings);
     put(settings, "data.path", data == null ? null : absolute(data));
+    put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
@@ -161,6 +169,12 @@ final class RunOptions {
   /** The absolute path, quoted. */
   static String absolute(Path path) {
     return quoted(path.toAbsolutePath().normalize());
+  }
+
+  /** A number as it is, anything else as an absolute path. */
+  private static String shareOrPath(String given) {
+    boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
+    return number ? given : absolute(Path.of(given));
   }
 
   private static void put(Map<String, String> map, String key, @Nullable Object value) {

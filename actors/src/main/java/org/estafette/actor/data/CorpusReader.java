@@ -147,7 +147,7 @@ public final class CorpusReader {
         StreamReader.read(
             file,
             (int) Math.min(size, limit),
-            () -> DataFile.unpacked(() -> Files.newInputStream(path)));
+            () -> DataFile.unpacked(() -> Files.newInputStream(path), false));
     int binaryAt = binaryAt(content);
     if (binaryAt >= 0) {
       throw notText(path, binaryAt);

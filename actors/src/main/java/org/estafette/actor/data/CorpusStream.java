@@ -13,14 +13,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import org.estafette.algorithm.data.TextSplit;
 import org.estafette.algorithm.data.UnicodeText;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the documents of a file, a folder or a zip one after another, so that they need not fit in
- * memory: whole texts, and the records of JSON lines and Parquet files. Gzip is decompressed on the
- * fly.
+ * memory: whole texts, and the records of JSON and of tables. Files are decompressed on the fly.
  */
 final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
@@ -35,8 +36,16 @@ final class CorpusStream implements AutoCloseable {
   private final List<String> notices;
   private final Map<String, StreamedDocument> largeDocuments = new HashMap<>();
 
+  private final String encoding;
+
+  /** The format of each file; null for what data.rules 2 makes of its name. */
+  private final @Nullable Function<DocumentCandidate, DataFile> formats;
+
   /** Encoding of non-Unicode texts. Unless it is configured, the first such text decides. */
   private @Nullable Charset fallback;
+
+  /** Names of the encodings other than Unicode that files were read in. */
+  private final Set<String> converted = new TreeSet<>();
 
   private long maxBytes = Long.MAX_VALUE;
   private long read;
@@ -53,7 +62,10 @@ final class CorpusStream implements AutoCloseable {
       String encoding,
       @Nullable ZipScanner zip,
       List<DocumentCandidate> files,
-      List<String> notices) {
+      List<String> notices,
+      @Nullable Function<DocumentCandidate, DataFile> formats) {
+    this.encoding = encoding;
+    this.formats = formats;
     this.path = path;
     this.single = single;
     this.field = field;
@@ -79,11 +91,12 @@ final class CorpusStream implements AutoCloseable {
     if (Files.isDirectory(path)) {
       FolderScanner folder = FolderScanner.of(path, true, excluded);
       return new CorpusStream(
-          path, false, field, encoding, null, folder.candidates(), folder.notices());
+          path, false, field, encoding, null, folder.candidates(), folder.notices(), null);
     }
     if (Files.isRegularFile(path) && CorpusReader.isZip(path)) {
       ZipScanner zip = ZipScanner.open(path);
-      return new CorpusStream(path, false, field, encoding, zip, zip.candidates(false), List.of());
+      return new CorpusStream(
+          path, false, field, encoding, zip, zip.candidates(false), List.of(), null);
     }
     long size = CorpusReader.size(path);
     StreamReader.Opener stream = () -> Files.newInputStream(path);
@@ -94,11 +107,27 @@ final class CorpusStream implements AutoCloseable {
             path.toFile().lastModified(),
             () -> StreamReader.read(path.toString(), (int) size, stream),
             stream);
-    return new CorpusStream(path, true, field, encoding, null, List.of(file), List.of());
+    return new CorpusStream(path, true, field, encoding, null, List.of(file), List.of(), null);
+  }
+
+  /** Some of the files, in the given formats. It can be read while this stream is open. */
+  CorpusStream only(List<String> names, Function<DocumentCandidate, DataFile> formats) {
+    Set<String> chosen = Set.copyOf(names);
+    List<DocumentCandidate> some = files.stream().filter(f -> chosen.contains(f.name())).toList();
+    return new CorpusStream(path, single, field, encoding, zip, some, notices, formats);
   }
 
   Path path() {
     return path;
+  }
+
+  List<DocumentCandidate> files() {
+    return files;
+  }
+
+  /** Whether the path is one file, not a folder or a zip. */
+  boolean isSingle() {
+    return single;
   }
 
   /** Limits the bytes of text to read; files are chosen by a hash of their names. */
@@ -111,9 +140,13 @@ final class CorpusStream implements AutoCloseable {
 
   /** Whether all files are plain text that {@link CorpusReader} can read. */
   boolean isPlain() {
-    return single
-        ? DataFile.of(path) == DataFile.TEXT
-        : files.stream().allMatch(f -> DataFile.isPlain(f.name()));
+    return files.stream().allMatch(file -> format(file) == DataFile.TEXT && !needsUnpacking(file));
+  }
+
+  /** {@link CorpusReader} unpacks only gzip, and only a single file. */
+  private boolean needsUnpacking(DocumentCandidate file) {
+    boolean gzip = file.name().toLowerCase(Locale.ROOT).endsWith(".gz");
+    return gzip ? !single : formats != null && DataFile.isPacked(file.name());
   }
 
   /** Estimated bytes of text, without reading it. */
@@ -144,7 +177,7 @@ final class CorpusStream implements AutoCloseable {
 
   /** Whether there are enough documents to hold out whole ones for validation. */
   boolean hasManyDocuments() throws UnreadableDataException {
-    if (single && DataFile.of(path) == DataFile.TEXT) {
+    if (single && format(files.getFirst()) == DataFile.TEXT) {
       return false;
     }
     int[] count = {0};
@@ -174,9 +207,22 @@ final class CorpusStream implements AutoCloseable {
     }
   }
 
+  /** The failure for files in which no document was found. */
+  UnreadableDataException withoutText() {
+    List<String> names = files.stream().map(DocumentCandidate::name).toList();
+    return new UnreadableDataException(
+        path.toString(),
+        "there is no text in "
+            + (single || names.isEmpty() ? "it" : SplitFiles.listed(names))
+            + " (expected text, JSON, CSV, Parquet or Arrow)");
+  }
+
   /** Notices for the user about the last read, one sentence each. */
   List<String> notices() {
     List<String> all = new ArrayList<>(notices);
+    for (String charset : converted) {
+      all.add("text was converted from " + charset + "; set data.encoding if that is wrong");
+    }
     if (binaryFiles > 0) {
       all.add(String.format(Locale.ROOT, "skipped %,d files that are not text", binaryFiles));
     }
@@ -220,6 +266,7 @@ final class CorpusStream implements AutoCloseable {
             });
       } catch (UnreadableDataException e) {
         if (found[0] || isMostlyRecords()) {
+          UnsupportedFormats.checkDownloaded(label(file), file);
           throw e;
         }
         // A stray file among texts, such as test data in a source tree: read it as text.
@@ -231,6 +278,9 @@ final class CorpusStream implements AutoCloseable {
   }
 
   private DataFile format(DocumentCandidate file) {
+    if (formats != null) {
+      return formats.apply(file);
+    }
     return single ? DataFile.of(path) : DataFile.within(file.name());
   }
 
@@ -249,32 +299,34 @@ final class CorpusStream implements AutoCloseable {
 
   private boolean records(DocumentCandidate file, String source, StreamedDocument.Sink sink)
       throws UnreadableDataException {
-    if (format(file) == DataFile.PARQUET) {
-      return parquet(file, source, sink);
-    }
-    JsonRecords records = new JsonRecords(label(file), field);
-    try (InputStream in = stream(file)) {
-      boolean more = records.read(in, source, sink);
-      recordsWithoutText += records.recordsWithoutText();
+    RecordTexts texts = new RecordTexts(label(file), field);
+    try (InputStream in = stream(file);
+        Records records =
+            format(file) == DataFile.PARQUET
+                ? parquet(file)
+                : format(file)
+                    .open(label(file), in, TextDecoder.charset(encoding), Set.of(field))) {
+      if (records instanceof CsvRecords csv && !csv.charset().name().startsWith("UTF-")) {
+        converted.add(csv.charset().name());
+      }
+      boolean more = texts.read(records, source, sink);
+      recordsWithoutText += texts.recordsWithoutText();
       return more;
     } catch (IOException e) {
-      throw UnreadableDataException.wrap(label(file), read, e);
+      throw UnreadableDataException.wrap(label(file), 0, e);
     }
   }
 
-  private boolean parquet(DocumentCandidate file, String source, StreamedDocument.Sink sink)
-      throws UnreadableDataException {
+  private Records parquet(DocumentCandidate file) throws UnreadableDataException {
     if (zip != null) {
       throw new UnreadableDataException(
           label(file), "Parquet files cannot be read from a zip; extract it first");
     }
     long before = read;
-    return ParquetRecords.read(
+    return ParquetRecords.open(
         single ? path : path.resolve(file.name()),
-        field,
-        source,
-        share -> read = before + (long) (share * file.size()),
-        sink);
+        Set.of(field),
+        share -> read = before + (long) (share * file.size()));
   }
 
   /** The text of a file; null if it has none. */
@@ -315,6 +367,7 @@ final class CorpusStream implements AutoCloseable {
     if (fallback == null) {
       fallback = TextDecoder.detect(List.of(text));
     }
+    converted.add(fallback.name());
     return fallback;
   }
 
@@ -346,7 +399,7 @@ final class CorpusStream implements AutoCloseable {
   }
 
   private InputStream stream(DocumentCandidate file) throws IOException {
-    return DataFile.unpacked(() -> new CountingStream(file.stream().open()));
+    return DataFile.unpacked(() -> new CountingStream(file.stream().open()), formats != null);
   }
 
   private String label(DocumentCandidate file) {

@@ -34,7 +34,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
    * Lists the files.
    *
    * @param links whether symbolic links are followed
-   * @param excluded absolute paths of folders below the root that are left out
+   * @param excluded absolute paths of files and folders below the root that are left out
    */
   static FolderScanner of(Path root, boolean links, Set<Path> excluded)
       throws UnreadableDataException {
@@ -75,9 +75,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
     boolean skip =
         !folder.equals(root)
-            && (isHidden(name(folder))
-                || SKIPPED.contains(name(folder))
-                || excluded.contains(folder.toAbsolutePath().normalize()));
+            && (isHidden(name(folder)) || SKIPPED.contains(name(folder)) || isExcluded(folder));
     return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
   }
 
@@ -85,7 +83,7 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
   public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
     if (attributes.isSymbolicLink() && links) {
       notices.add("skipped the link " + root.relativize(file) + ": its target does not exist");
-    } else if (attributes.isRegularFile() && !isHidden(name(file))) {
+    } else if (attributes.isRegularFile() && !isHidden(name(file)) && !isExcluded(file)) {
       String name = root.relativize(file).toString().replace(File.separatorChar, '/');
       int size = (int) Math.min(attributes.size(), StreamReader.MAX_BYTES);
       StreamReader.Opener stream = () -> Files.newInputStream(file);
@@ -106,6 +104,10 @@ final class FolderScanner extends SimpleFileVisitor<Path> {
       return FileVisitResult.CONTINUE; // A link to an ancestor folder.
     }
     throw UnreadableDataException.wrap(file.toString(), 0, failure);
+  }
+
+  private boolean isExcluded(Path path) {
+    return excluded.contains(path.toAbsolutePath().normalize());
   }
 
   private static boolean isHidden(String name) {

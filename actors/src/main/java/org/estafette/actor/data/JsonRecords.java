@@ -5,123 +5,98 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one text field from each JSON object, in JSON Lines or an array. */
-final class JsonRecords {
-  /** Strings may have any length; Jackson's limits on names and nesting still apply. */
+/** The objects of JSON lines, or of an array. */
+final class JsonRecords implements Records {
+  /**
+   * Strings may have any length; Jackson's limits on names and nesting still apply. Python writes
+   * NaN for a missing number.
+   */
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
           .build();
-
-  /** Reading fails early if this many records at the start all lack the text field. */
-  private static final int MAX_WITHOUT_TEXT = 1000;
 
   /** Maximum number of field names to list in a message: some objects have thousands. */
   private static final int MAX_NAMES = 20;
 
   private final String file;
-  private final String field;
-  private long records;
-  private long recordsWithoutText;
-
-  /** Thrown if no record has the text field. */
-  private @Nullable UnreadableDataException missing;
+  private final Set<String> wanted;
+  private final JsonParser json;
+  private final Map<String, String> texts = new HashMap<>();
+  private final List<String> fields = new ArrayList<>();
 
   /**
    * @param file for messages
-   * @param field name of the text field
    */
-  JsonRecords(String file, String field) {
+  JsonRecords(String file, InputStream in, Set<String> wanted) throws IOException {
     this.file = file;
-    this.field = field;
+    this.wanted = wanted;
+    this.json = JSON.createParser(in);
   }
 
-  long recordsWithoutText() {
-    return recordsWithoutText;
-  }
-
-  /**
-   * Reads all records.
-   *
-   * @param source of the documents
-   * @return whether more documents are wanted
-   * @throws UnreadableDataException with the line, if it is not valid JSON or no record has a text
-   */
-  boolean read(InputStream in, String source, StreamedDocument.Sink sink)
-      throws UnreadableDataException {
-    try (JsonParser json = JSON.createParser(in)) {
+  @Override
+  public boolean next() throws IOException {
+    try {
       for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
         if (token == JsonToken.START_OBJECT) {
-          String text = text(json);
-          if (text != null && !text.isEmpty() && !sink.accept(StreamedDocument.of(source, text))) {
-            return false;
-          }
+          readObject();
+          return true;
         } else if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
-          throw unreadable(json, "found " + token + " (expected the start of a record)");
+          throw new UnreadableDataException(
+              file, position() + ": found " + token + " (expected the start of a record)");
         }
       }
-      checkTexts();
-      return true;
+      return false;
     } catch (JsonProcessingException e) {
       throw new UnreadableDataException(
-          file,
-          0,
-          "line " + e.getLocation().getLineNr() + " is not valid JSON: " + e.getOriginalMessage(),
-          e);
-    } catch (IOException e) {
-      throw UnreadableDataException.wrap(file, 0, e);
+          file, 0, position() + " is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
-  private @Nullable String text(JsonParser json) throws IOException {
-    String text = null;
-    List<String> others = new ArrayList<>();
+  private void readObject() throws IOException {
+    texts.clear();
+    fields.clear();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
-      JsonToken value = json.nextToken();
-      if (name.equals(field) && value == JsonToken.VALUE_STRING) {
-        text = json.getText();
-      } else {
-        if (others.size() < MAX_NAMES) {
-          others.add(name);
-        }
-        json.skipChildren();
+      if (json.nextToken() == JsonToken.VALUE_STRING && wanted.contains(name)) {
+        texts.put(name, json.getText());
+      }
+      json.skipChildren();
+      if (fields.size() < MAX_NAMES) {
+        fields.add(name);
       }
     }
-    if (text == null && recordsWithoutText == 0) {
-      missing =
-          unreadable(
-              json,
-              "there is no text in \""
-                  + field
-                  + "\" (expected one of "
-                  + others
-                  + " in data.field)");
-    }
-    records++;
-    recordsWithoutText += text == null ? 1 : 0;
-    if (recordsWithoutText == MAX_WITHOUT_TEXT) {
-      checkTexts();
-    }
-    return text;
   }
 
-  /** Fails if all records so far lack the text field; it is fine if only some do. */
-  private void checkTexts() throws UnreadableDataException {
-    if (missing != null && recordsWithoutText == records) {
-      throw missing;
-    }
+  @Override
+  public @Nullable String text(String field) {
+    return texts.get(field);
   }
 
-  private UnreadableDataException unreadable(JsonParser json, String reason) {
-    return new UnreadableDataException(
-        file, "line " + json.currentLocation().getLineNr() + ": " + reason);
+  @Override
+  public List<String> fields() {
+    return List.copyOf(fields);
+  }
+
+  @Override
+  public String position() {
+    return "line " + json.currentLocation().getLineNr();
+  }
+
+  @Override
+  public void close() throws IOException {
+    json.close();
   }
 }

@@ -9,12 +9,14 @@ import dev.hardwood.schema.ColumnSchema;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.DoubleConsumer;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
-/** Reads the texts of a column of a Parquet file. */
-final class ParquetRecords {
+/** The rows of a Parquet file. */
+final class ParquetRecords implements Records {
   /** Silenced because the library logs which CPU it detected. */
   private static final Logger LIBRARY = Logger.getLogger("dev.hardwood");
 
@@ -22,52 +24,95 @@ final class ParquetRecords {
     LIBRARY.setLevel(Level.WARNING);
   }
 
-  private ParquetRecords() {}
+  private final Path file;
+  private final DoubleConsumer progress;
+  private final ParquetFileReader parquet;
+  private final List<String> columns;
+  private final List<String> read;
+  private final RowReader rows;
+  private final String[] texts;
+  private long row;
+
+  private ParquetRecords(
+      Path file, ParquetFileReader parquet, Set<String> wanted, DoubleConsumer progress)
+      throws IOException {
+    this.file = file;
+    this.progress = progress;
+    this.parquet = parquet;
+    this.columns =
+        parquet.getFileSchema().getColumns().stream()
+            .filter(c -> c.type() == PhysicalType.BYTE_ARRAY && c.maxRepetitionLevel() == 0)
+            .map(ColumnSchema::name)
+            .toList();
+    this.read = columns.stream().filter(wanted::contains).distinct().toList();
+    if (read.isEmpty()) {
+      throw UnreadableDataException.noColumn(file.toString(), wanted, columns);
+    }
+    this.texts = new String[read.size()];
+    ColumnProjection projection = ColumnProjection.columns(read.toArray(String[]::new));
+    this.rows = parquet.buildRowReader().projection(projection).build();
+  }
 
   /**
-   * Reads all rows.
+   * Opens a file.
    *
-   * @param column name of the column with the texts
-   * @param source of the documents
    * @param progress receives the fraction of rows read
-   * @return whether more documents are wanted
-   * @throws UnreadableDataException if there is no such column, or the file is damaged
+   * @throws UnreadableDataException if it has none of the wanted columns, or is damaged
    */
-  static boolean read(
-      Path file, String column, String source, DoubleConsumer progress, StreamedDocument.Sink sink)
+  static ParquetRecords open(Path file, Set<String> wanted, DoubleConsumer progress)
       throws UnreadableDataException {
-    try (ParquetFileReader parquet = ParquetFileReader.open(InputFile.of(file))) {
-      List<String> columns =
-          parquet.getFileSchema().getColumns().stream()
-              .filter(c -> c.type() == PhysicalType.BYTE_ARRAY && c.maxRepetitionLevel() == 0)
-              .map(ColumnSchema::name)
-              .toList();
-      if (!columns.contains(column)) {
-        throw new UnreadableDataException(
-            file.toString(),
-            "there is no text column \""
-                + column
-                + "\" (expected one of "
-                + columns
-                + " in data.field)");
+    try {
+      ParquetFileReader parquet = ParquetFileReader.open(InputFile.of(file));
+      try {
+        return new ParquetRecords(file, parquet, wanted, progress);
+      } catch (IOException | RuntimeException e) {
+        parquet.close();
+        throw e;
       }
-      try (RowReader rows =
-          parquet.buildRowReader().projection(ColumnProjection.columns(column)).build()) {
-        double all = parquet.getFileMetaData().numRows();
-        for (long row = 0; rows.hasNext(); row++) {
-          rows.next();
-          progress.accept(row / all);
-          String text = rows.isNull(0) ? "" : rows.getString(0);
-          if (!text.isEmpty() && !sink.accept(StreamedDocument.of(source, text))) {
-            return false;
-          }
-        }
-      }
-      return true;
     } catch (UnreadableDataException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
       throw new UnreadableDataException(file.toString(), 0, reason(file, e), e);
+    }
+  }
+
+  @Override
+  public boolean next() throws UnreadableDataException {
+    try {
+      if (!rows.hasNext()) {
+        return false;
+      }
+      rows.next();
+      progress.accept((double) row++ / parquet.getFileMetaData().numRows());
+      for (int i = 0; i < texts.length; i++) {
+        texts[i] = rows.isNull(i) ? "" : rows.getString(i);
+      }
+      return true;
+    } catch (RuntimeException e) {
+      throw new UnreadableDataException(file.toString(), 0, reason(file, e), e);
+    }
+  }
+
+  @Override
+  public @Nullable String text(String field) {
+    int column = read.indexOf(field);
+    return column < 0 ? null : texts[column];
+  }
+
+  @Override
+  public List<String> fields() {
+    return columns;
+  }
+
+  @Override
+  public String position() {
+    return "row " + row;
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (parquet) {
+      rows.close();
     }
   }
 

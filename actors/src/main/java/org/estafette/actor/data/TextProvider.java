@@ -4,10 +4,12 @@ import com.google.auto.service.AutoService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,6 +29,7 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code data.kind = "text"}: text in files. A small corpus with byte tokens stays in memory;
@@ -46,8 +49,14 @@ public final class TextProvider implements DatasetProvider {
    */
   private static final int NEWEST_RULES = 3;
 
-  private static final Option<Double> VALIDATION =
-      Option.number("validation", 0.1, Range.between(0, 1), "Share for validation.");
+  private static final Option<Double> SHARE =
+      Option.number(
+          "validation",
+          TextOptions.DEFAULT_VALIDATION_FRACTION,
+          Range.between(0, 1),
+          "Path of the validation data, or the share to hold out if there are no validation"
+              + " files.");
+  private static final Option<String> VALIDATION = SHARE.orPath();
   private static final Option<Optional<Long>> MAX_BYTES =
       Option.bytes(
               "max-bytes",
@@ -60,7 +69,10 @@ public final class TextProvider implements DatasetProvider {
           TextDecoder.AUTO,
           "Encoding of non-Unicode files, such as windows-1252; \"auto\" detects it.");
   private static final Option<String> FIELD =
-      Option.text("field", "text", "The text field of JSON lines and Parquet files.");
+      Option.text(
+          "field",
+          "text",
+          "The text field of JSON and of tables; \"\" reads JSON and CSV as plain text.");
   private static final Option<String> TOKENIZER =
       Option.text(
           "tokenizer",
@@ -80,8 +92,8 @@ public final class TextProvider implements DatasetProvider {
   public MethodInfo methodInfo() {
     return MethodInfo.of(
         "text",
-        "Text files, a folder or a zip of them, JSON lines, Parquet, token files of nanoGPT and"
-            + " llm.c; without data.path the JDK's Java sources.",
+        "Text files, a folder or a zip of them, JSON, CSV, Parquet, Arrow, token files of nanoGPT"
+            + " and llm.c; without data.path the JDK's Java sources.",
         VALIDATION,
         MAX_BYTES,
         ENCODING,
@@ -98,28 +110,32 @@ public final class TextProvider implements DatasetProvider {
       Path path = named.isEmpty() ? CorpusReader.jdkSources() : Path.of(named);
       String folder = request.get(TOKENIZER);
       Tokenizer tokenizer = tokenizer(folder);
+      Path heldOut = validationPath(request, path);
       if (request.get(RULES) == 1) {
         return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
       }
-      List<Path> tokens = TokenFiles.at(path);
-      if (!tokens.isEmpty() && (!folder.isEmpty() || tokens.equals(List.of(path)))) {
-        return dataset(request, tokenizer, TokenFiles.read(tokens, tokenizer, validation(request)));
+      TokenSplits tokens = tokenFiles(request, path, heldOut, use(request, heldOut));
+      if (!tokens.all().isEmpty() && (!folder.isEmpty() || tokens.all().equals(List.of(path)))) {
+        return dataset(request, tokenizer, mapped(request, tokens, heldOut, tokenizer));
       }
-      if (!tokens.isEmpty()) {
+      if (!tokens.all().isEmpty()) {
         request
             .notices()
             .accept(
-                "skipped " + tokens + ": set data.tokenizer to the tokenizer that produced them");
+                "skipped "
+                    + tokens.all()
+                    + ": set data.tokenizer to the tokenizer that produced them");
       }
-      try (CorpusStream corpus = corpus(request, path)) {
+      try (TextSources texts = texts(request, path, heldOut)) {
         long byteLimit = byteLimit(request);
         if (folder.isEmpty()
-            && corpus.isPlain()
-            && Math.min(byteLimit, corpus.textSize()) <= IN_MEMORY) {
+            && texts.isPlain()
+            && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY) {
           return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
         }
-        corpus.limit(byteLimit);
-        return dataset(request, tokenizer, tokenized(request, corpus, tokenizer));
+        texts.notices().forEach(request.notices());
+        texts.limit(byteLimit);
+        return dataset(request, tokenizer, tokenized(request, texts, heldOut, tokenizer));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -134,16 +150,77 @@ public final class TextProvider implements DatasetProvider {
     }
   }
 
-  private static CorpusStream corpus(DatasetRequest request, Path path)
+  /** Whether files are recognised as {@code datasets} does it; earlier runs keep their data. */
+  private static boolean byNames(DatasetRequest request) {
+    return request.get(RULES) >= 3;
+  }
+
+  /** The path in data.validation; null if it is a share, or if all data is for validation. */
+  private static @Nullable Path validationPath(DatasetRequest request, Path data) {
+    String given = request.get(VALIDATION);
+    if (request.measuring() || SHARE.read(given) != null) {
+      return null;
+    }
+    Path path = Path.of(given);
+    String expected =
+        !Files.exists(path)
+            ? "a share such as 0.1, or a file or folder that exists"
+            : absolute(path).equals(absolute(data))
+                ? "other data than data.path"
+                : request.get(RULES) == 1 ? "a share, because data.rules = 1" : null;
+    if (expected != null) {
+      throw new IllegalArgumentException(
+          "data.validation = " + given + " (expected " + expected + ")");
+    }
+    return path;
+  }
+
+  /** What the splits of the data are needed for. */
+  private static SplitFiles.Use use(DatasetRequest request, @Nullable Path heldOut) {
+    if (request.measuring()) {
+      return SplitFiles.Use.MEASURING;
+    }
+    return heldOut == null ? SplitFiles.Use.TRAINING_AND_VALIDATION : SplitFiles.Use.TRAINING;
+  }
+
+  private static TokenSplits tokenFiles(
+      DatasetRequest request, Path path, @Nullable Path excluded, SplitFiles.Use use)
+      throws IOException {
+    return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
+  }
+
+  private static TokenCorpus mapped(
+      DatasetRequest request, TokenSplits files, @Nullable Path heldOut, Tokenizer tokenizer)
+      throws IOException {
+    TokenSplits all = files;
+    if (heldOut != null) {
+      TokenSplits others = tokenFiles(request, heldOut, null, SplitFiles.Use.MEASURING);
+      if (others.all().isEmpty()) {
+        throw new UnreadableDataException(
+            heldOut.toString(), "it is no token file (expected one, as for training)");
+      }
+      all = files.validatedOn(heldOut, others);
+    }
+    all.notices().forEach(request.notices());
+    return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
+  }
+
+  private static TextSources texts(DatasetRequest request, Path path, @Nullable Path heldOut)
       throws UnreadableDataException {
-    return CorpusStream.open(
-        path, request.get(FIELD), request.get(ENCODING), outputFolders(request));
+    TextFiles.Options options =
+        new TextFiles.Options(
+            request.get(FIELD), request.get(ENCODING), outputFolders(request), byNames(request));
+    return TextSources.open(path, heldOut, options, use(request, heldOut));
+  }
+
+  private static Path absolute(Path path) {
+    return path.toAbsolutePath().normalize();
   }
 
   /** Run output may be inside the data folder, as with {@code --data .}, but is not data. */
   private static Set<Path> outputFolders(DatasetRequest request) {
     return Stream.of(Path.of(request.folder()), cache(request))
-        .map(folder -> folder.toAbsolutePath().normalize())
+        .map(TextProvider::absolute)
         .collect(Collectors.toSet());
   }
 
@@ -165,11 +242,16 @@ public final class TextProvider implements DatasetProvider {
   }
 
   private static double validation(DatasetRequest request) {
-    return request.measuring() ? 1 : request.get(VALIDATION);
+    return request.measuring() ? 1 : share(request);
+  }
+
+  private static double share(DatasetRequest request) {
+    return Objects.requireNonNullElse(SHARE.read(request.get(VALIDATION)), SHARE.defaultValue());
   }
 
   private static TokenCorpus tokenized(
-      DatasetRequest request, CorpusStream corpus, Tokenizer tokenizer) throws IOException {
+      DatasetRequest request, TextSources texts, @Nullable Path heldOut, Tokenizer tokenizer)
+      throws IOException {
     List<byte[]> content = new ArrayList<>();
     String settings =
         String.join(
@@ -178,7 +260,7 @@ public final class TextProvider implements DatasetProvider {
             request.get(FIELD),
             request.get(ENCODING),
             String.valueOf(validation(request)),
-            corpus.identity());
+            texts.identity());
     content.add(settings.getBytes(StandardCharsets.UTF_8));
     for (Map.Entry<String, byte[]> file : new TreeMap<>(tokenizer.files()).entrySet()) {
       content.add(file.getKey().getBytes(StandardCharsets.UTF_8));
@@ -189,22 +271,31 @@ public final class TextProvider implements DatasetProvider {
             TokenCache.key(content),
             into -> {
               try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary())) {
-                CorpusTokenizer.run(
-                    corpus, tokenizer, validation(request), request.progress(), tokens);
-                corpus.notices().forEach(request.notices());
-                checkUnchanged(request, corpus);
+                for (TextSources.Part part : texts.parts(validation(request))) {
+                  CorpusStream corpus = part.corpus();
+                  long before = tokens.documents();
+                  CorpusTokenizer.run(
+                      corpus, tokenizer, part.validation(), request.progress(), tokens);
+                  corpus.notices().forEach(request.notices());
+                  if (tokens.documents() == before) {
+                    throw corpus.withoutText();
+                  }
+                }
+                checkUnchanged(request, texts, heldOut);
                 tokens.finish();
               }
             });
   }
 
   /** Fails if the data changed while it was read: the cache entry would not match its key. */
-  private static void checkUnchanged(DatasetRequest request, CorpusStream read) throws IOException {
-    try (CorpusStream now = corpus(request, read.path())) {
+  private static void checkUnchanged(
+      DatasetRequest request, TextSources read, @Nullable Path heldOut) throws IOException {
+    Path path = read.main().path();
+    try (TextSources now = texts(request, path, heldOut)) {
       now.limit(byteLimit(request));
       if (!now.identity().equals(read.identity())) {
         throw new UnreadableDataException(
-            read.path().toString(), "it changed while being read; try again when it is complete");
+            path.toString(), "it changed while being read; try again when it is complete");
       }
     }
   }
@@ -212,7 +303,9 @@ public final class TextProvider implements DatasetProvider {
   private static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
     return request.measuring()
         ? TokenDataset.forValidation(corpus, tokenizer, request.sequenceLength())
-        : TokenDataset.of(corpus, tokenizer, options(request));
+        : byNames(request)
+            ? TokenDataset.balanced(corpus, tokenizer, options(request))
+            : TokenDataset.of(corpus, tokenizer, options(request));
   }
 
   private static Dataset inMemory(DatasetRequest request, Path path, long maxBytes)
@@ -228,7 +321,9 @@ public final class TextProvider implements DatasetProvider {
     }
     return request.measuring()
         ? TextDataset.forValidation(corpus.corpus(), request.sequenceLength())
-        : TextDataset.of(corpus.corpus(), options(request));
+        : byNames(request)
+            ? TextDataset.balanced(corpus.corpus(), options(request))
+            : TextDataset.of(corpus.corpus(), options(request));
   }
 
   private static TextOptions options(DatasetRequest request) {
@@ -237,7 +332,7 @@ public final class TextProvider implements DatasetProvider {
         request.shards(),
         request.partition(),
         TextSplit.AUTO,
-        request.get(VALIDATION),
+        share(request),
         request.seed());
   }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.algorithm.data.ReadProgress;
 
 /** Reads all texts at a path for uses other than training a model, such as making a tokenizer. */
@@ -16,7 +17,8 @@ public final class TextReader {
   private TextReader() {}
 
   /**
-   * Reads files, folders and zips in all formats that training accepts, except token files.
+   * Reads files, folders and zips in all formats that training accepts, except token files. Of a
+   * data set it reads the training files.
    *
    * @param field the record field that holds the text
    * @param reader receives pieces of texts; called by several threads
@@ -25,7 +27,9 @@ public final class TextReader {
    */
   public static List<String> read(
       Path path, String field, ReadProgress progress, Consumer<String> reader) throws IOException {
-    try (CorpusStream corpus = CorpusStream.open(path, field, TextDecoder.AUTO, Set.of())) {
+    TextFiles.Options options = new TextFiles.Options(field, TextDecoder.AUTO, Set.of(), true);
+    try (TextFiles files = TextFiles.open(path, options, SplitFiles.Use.TRAINING)) {
+      CorpusStream corpus = files.main();
       List<byte[]> batch = new ArrayList<>();
       long[] bytes = {0};
       int[] documents = {0};
@@ -47,7 +51,7 @@ public final class TextReader {
       });
       flush(batch, reader);
       progress.on(corpus.size(), corpus.size(), documents[0]);
-      return corpus.notices();
+      return Stream.concat(files.notices().stream(), corpus.notices().stream()).toList();
     }
   }
 

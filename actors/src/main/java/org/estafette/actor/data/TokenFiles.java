@@ -5,7 +5,6 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,9 +16,9 @@ import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
- * Pre-tokenized text: files from nanoGPT (two bytes per token, no header) and llm.c (a 1024-byte
- * header that gives the token width). Files with "val" in their names are for validation; if there
- * are none, the end of the training files is used.
+ * Pre-tokenized text: files from nanoGPT (two or four bytes per token, no header) and llm.c (a
+ * 1024-byte header that gives the token width). If there are no validation files, the end of the
+ * training files is used.
  */
 final class TokenFiles {
   private static final int HEADER = 1024;
@@ -35,38 +34,36 @@ final class TokenFiles {
   /** Validation tokens sampled to estimate the bytes of text per token. */
   private static final int SAMPLE = 1 << 16;
 
+  /** No tokenizer has this many tokens. */
+  private static final int MAX_VOCABULARY = 1 << 20;
+
+  /** Places in a file from which the width of its tokens is recognised. */
+  private static final int WIDTH_SAMPLE = 4096;
+
+  private static final ValueLayout.OfLong LONG =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
   private record Tokens(Path file, MemorySegment memory, int width) {}
 
   private TokenFiles() {}
 
   /**
-   * The token files at a path: itself, or those in a folder that are for training or validation.
-   */
-  static List<Path> at(Path path) throws IOException {
-    if (!Files.isDirectory(path)) {
-      return path.toString().endsWith(".bin") ? List.of(path) : List.of();
-    }
-    try (Stream<Path> files = Files.list(path)) {
-      return files
-          .filter(f -> f.getFileName().toString().matches(".*(train|val).*\\.bin"))
-          .sorted()
-          .toList();
-    }
-  }
-
-  /**
    * Maps token files.
    *
    * @param validation share for validation if there is no validation file; 1 for all
+   * @param anyWidth whether a file without a header may have four bytes per token
    * @throws UnreadableDataException if one is damaged, or their token widths differ
    */
-  static TokenCorpus read(List<Path> files, Tokenizer tokenizer, double validation)
+  static TokenCorpus read(
+      TokenSplits files, Tokenizer tokenizer, double validation, boolean anyWidth)
       throws IOException {
     List<Tokens> training = new ArrayList<>();
+    for (Path file : files.training()) {
+      training.add(open(file, tokenizer, anyWidth));
+    }
     List<Tokens> heldOut = new ArrayList<>();
-    for (Path file : files) {
-      boolean validates = file.getFileName().toString().contains("val");
-      (validates ? heldOut : training).add(open(file));
+    for (Path file : files.validation()) {
+      heldOut.add(open(file, tokenizer, anyWidth));
     }
     int width = (training.isEmpty() ? heldOut : training).getFirst().width();
     for (Tokens tokens : Stream.concat(training.stream(), heldOut.stream()).toList()) {
@@ -100,7 +97,8 @@ final class TokenFiles {
     return new ArrayList<>(tokens.stream().map(Tokens::memory).toList());
   }
 
-  private static Tokens open(Path file) throws UnreadableDataException {
+  private static Tokens open(Path file, Tokenizer tokenizer, boolean anyWidth)
+      throws UnreadableDataException {
     MemorySegment all;
     try {
       all = TokenFolder.map(file);
@@ -114,10 +112,10 @@ final class TokenFiles {
             file.toString(),
             "it has "
                 + all.byteSize()
-                + " bytes (expected token files of nanoGPT, with two bytes per token, or of"
+                + " bytes (expected token files of nanoGPT, with two or four bytes per token, or of"
                 + " llm.c)");
       }
-      return new Tokens(file, all, 2);
+      return new Tokens(file, all, anyWidth ? width(file, all, tokenizer) : 2);
     }
     int width = magic == GPT2 ? 2 : 4;
     long count = Integer.toUnsignedLong(all.get(INT, 2 * Integer.BYTES));
@@ -133,6 +131,37 @@ final class TokenFiles {
           null);
     }
     return new Tokens(file, all.asSlice(HEADER), width);
+  }
+
+  /**
+   * The bytes per token of a file without a header. Two tokens of two bytes, read as one, give a
+   * huge number unless the second is among the first sixteen, and no text has those at every other
+   * place.
+   */
+  private static int width(Path file, MemorySegment all, Tokenizer tokenizer)
+      throws UnreadableDataException {
+    // A vocabulary of a few letters does have them there.
+    long bound = tokenizer.vocabulary() <= 256 ? 1 << 16 : MAX_VOCABULARY;
+    if (!allBelow(all, Integer.BYTES, bound)) {
+      return 2;
+    }
+    if (allBelow(all, Long.BYTES, bound)) {
+      throw new UnreadableDataException(
+          file.toString(),
+          "it has 8 bytes per token (expected 2 or 4): save the tokens with astype('uint32')");
+    }
+    return 4;
+  }
+
+  private static boolean allBelow(MemorySegment all, int width, long bound) {
+    long count = all.byteSize() / width;
+    boolean below = all.byteSize() % width == 0;
+    for (int i = 0; below && i < WIDTH_SAMPLE; i++) {
+      long at = count * i / WIDTH_SAMPLE * width;
+      long value = width == Long.BYTES ? all.get(LONG, at) : all.get(INT, at);
+      below = value >= 0 && value < bound;
+    }
+    return below;
   }
 
   private static TokenCorpus corpus(

@@ -3,6 +3,8 @@ package org.estafette.actor.data;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if data cannot be read; the message names the file, the position and the reason. */
@@ -29,6 +31,17 @@ public final class UnreadableDataException extends IOException {
     return cause instanceof UnreadableDataException unreadable
         ? unreadable
         : new UnreadableDataException(file, offset, reason(cause), cause);
+  }
+
+  /** For a table that has none of the wanted columns. */
+  static UnreadableDataException noColumn(String file, Set<String> wanted, List<String> columns) {
+    return new UnreadableDataException(
+        file,
+        "there is no text column \""
+            + String.join("\" or \"", wanted)
+            + "\" (expected one of "
+            + columns
+            + " in data.field)");
   }
 
   static String reason(IOException e) {

@@ -194,6 +194,29 @@ public final class Option<T> {
         });
   }
 
+  /**
+   * The same option, which also accepts a path. Its value is text: the path, or what this option
+   * reads. A number outside the range is still refused.
+   */
+  public Option<String> orPath() {
+    return new Option<>(
+        name,
+        String.valueOf(defaultValue),
+        literal,
+        expected + ", or a path",
+        range,
+        meaning,
+        given -> {
+          T value = reader.apply(given);
+          if (value != null) {
+            return String.valueOf(value);
+          }
+          return given instanceof String path && !path.isBlank() && asNumber(path) == null
+              ? path
+              : null;
+        });
+  }
+
   /** The same option with another default. */
   public Option<T> withDefault(T other) {
     return new Option<>(name, other, literal(other), expected, range, meaning, reader, true);
