@@ -8,6 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,15 @@ class EvaluateTextTest {
     assertThat(json("evaluate", run, "--json").get("tokens").asInt()).isEqualTo(12);
     assertThat(InProcessCli.call(dir, "evaluate", run, "--gradients").err())
         .contains("--gradients with a text shorter than model.context");
+  }
+
+  @Test
+  void aNodeThatJoinsShouldBeToldTheValidationPath() {
+    RunConfig recorded = ConfigReader.recorded(Path.of(run, "config.conf"), Map.of());
+    RunConfig joined =
+        ConfigReader.parse(ConfigReader.renderForNodes(recorded), Map.of(), key -> {});
+    assertThat(joined.source().getString("estafette.data.validation"))
+        .isEqualTo(dir.resolve("held-out.txt").toString());
   }
 
   @Test
