@@ -240,7 +240,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         checkpoint,
         warnings(state),
         s.telemetry(),
-        identity.folder());
+        identity.folder(),
+        s.epsilon());
   }
 
   private RunState state(RunMonitor.Snapshot s) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.LongToDoubleFunction;
+import java.util.function.DoubleSupplier;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
@@ -66,7 +66,7 @@ public final class RunMonitor {
   /** Moving averages of the training loss, by worker. */
   private final Map<String, Double> losses = new HashMap<>();
 
-  private @Nullable LongToDoubleFunction privacy;
+  private @Nullable DoubleSupplier privacy;
 
   private double firstDivergedAt;
   private double lastDivergedAt;
@@ -468,12 +468,12 @@ public final class RunMonitor {
   }
 
   private @Nullable Double epsilon() {
-    return privacy == null ? null : (Double) privacy.applyAsDouble(version);
+    return privacy == null ? null : (Double) privacy.getAsDouble();
   }
 
-  /** Also reports the ε spent, as a function of the number of rounds. */
-  public void reportPrivacy(@Nullable LongToDoubleFunction epsilonByRounds) {
-    privacy = epsilonByRounds;
+  /** Also reports the ε spent. */
+  public void reportPrivacy(@Nullable DoubleSupplier epsilon) {
+    privacy = epsilon;
     snapshot = takeSnapshot(snapshot.seconds());
   }
 

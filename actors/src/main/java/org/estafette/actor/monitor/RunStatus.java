@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *     worker; empty if there are none
  * @param telemetry learning rate, gradient norm, memory and processors; null if unknown
  * @param folder of the run, an absolute path; null if it has none
+ * @param epsilon privacy spent by the whole run; null without differential privacy
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RunStatus(
@@ -68,7 +69,8 @@ public record RunStatus(
     @Nullable CheckpointStatus checkpoint,
     List<String> warnings,
     @Nullable Telemetry telemetry,
-    @Nullable String folder) {
+    @Nullable String folder,
+    @Nullable Double epsilon) {
 
   /**
    * The newest checkpoint.

@@ -6,6 +6,6 @@ package org.estafette.actor.record;
  * @param epsilon spent so far
  * @param delta probability that the guarantee fails
  * @param budget the largest epsilon allowed
- * @param rounds that added noise
+ * @param rounds that were released, including those that a crash made the run repeat
  */
 public record PrivacySpent(double epsilon, double delta, double budget, long rounds) {}

@@ -41,6 +41,14 @@ final class ReportTiles {
     if (summary != null) {
       tile(page, "Restarts", NumberFormats.count(summary.workerRestarts()), "workers replaced");
     }
+    PrivacySpent privacy = summary == null ? null : summary.privacy();
+    if (privacy != null) {
+      tile(
+          page,
+          "Privacy spent",
+          String.format(Locale.ROOT, "ε %.2f", privacy.epsilon()),
+          String.format(Locale.ROOT, "of %.2f, for δ %.1e", privacy.budget(), privacy.delta()));
+    }
     page.raw("</section>");
   }
 

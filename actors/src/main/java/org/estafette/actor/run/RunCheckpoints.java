@@ -48,6 +48,7 @@ public final class RunCheckpoints {
   private final Layout layout;
   private final SavedModel model;
   private final String run;
+  private final PrivacyBudget privacy;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
 
   /** The part of a {@link ServerState} that is not a vector. */
@@ -75,6 +76,7 @@ public final class RunCheckpoints {
     this.layout = factory.layout();
     this.model = factory.savedModel();
     this.run = run;
+    this.privacy = factory.privacyBudget();
   }
 
   /** The folder that holds them. */
@@ -212,6 +214,12 @@ public final class RunCheckpoints {
       b.adapters();
     }
     model.files().forEach(b::file);
+    GuardState guard = state.guard();
+    if (privacy.limited()) {
+      b.file(SavedPrivacy.FILE, privacy.saved().json());
+      // The norms of single pushes have no noise, and the guard of such a run does not use them.
+      guard = new GuardState(List.of(), guard.refusedInARow(), guard.suspects(), List.of());
+    }
     b.file(
         STATE,
         JSON.writeValueAsBytes(
@@ -226,7 +234,7 @@ public final class RunCheckpoints {
                 state.finished(),
                 state.shardProgress(),
                 state.workers(),
-                state.guard())));
+                guard)));
     b.attribute("tokens", state.tokens()).attribute("local_steps", state.localSteps());
     b.attribute("vectors", new ArrayList<>(state.vectors().keySet()));
     b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
@@ -299,10 +307,15 @@ public final class RunCheckpoints {
     return Optional.of(vector);
   }
 
+  /** Whether a checkpoint holds a whole simulation. */
+  public static boolean simulated(StoredCheckpoint checkpoint) {
+    return checkpoint.files().contains(SIMULATION);
+  }
+
   /** The simulation in a checkpoint; its leases come from {@code lease}. */
   public SimulationState readSimulation(StoredCheckpoint checkpoint, Supplier<Lease> lease)
       throws IOException {
-    if (!checkpoint.files().contains(SIMULATION)) {
+    if (!simulated(checkpoint)) {
       throw new IOException(
           checkpoint.path()
               + " was written by a cluster, not by a simulation; resume it with `estafette train`");

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongToDoubleFunction;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -34,7 +33,6 @@ import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.privacy.MaskingServer;
 import org.estafette.algorithm.privacy.MaskingWorker;
-import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.algorithm.server.EncodingServer;
@@ -71,6 +69,7 @@ public final class RunFactory implements AutoCloseable {
   private final RunCodecs codecs;
   private final @Nullable Processes processes;
   private final ProcessUsage usage;
+  private final PrivacyBudget privacyBudget;
 
   /** If external processes read the data, 1 until their first report. */
   private volatile double tokensPerStep;
@@ -92,6 +91,7 @@ public final class RunFactory implements AutoCloseable {
     // An underestimate is corrected later; an overestimate could end the run before that.
     this.tokensPerStep =
         measuresTokens() ? 1 : dataset.newBatch(config.model().stepBatch()).tokens();
+    this.privacyBudget = new PrivacyBudget(config, this::budget);
     this.codecs = new RunCodecs(config, layout(), devices.of(0));
     newEncoder(); // Reports wrong codec options before anything is started.
     RunPrivacy.personal(config, layout());
@@ -447,17 +447,9 @@ public final class RunFactory implements AutoCloseable {
     return new EncodingServer(plain, codecs::answers);
   }
 
-  /**
-   * The ε that a number of rounds has used up; null without differential privacy. Its last bits can
-   * differ from those of the server, which is authoritative.
-   */
-  public @Nullable LongToDoubleFunction privacySpent() {
-    if (!config.privacy().differentiallyPrivate()) {
-      return null;
-    }
-    PrivateMean.Plan plan = RunPrivacy.plan(config, budget());
-    PrivacyAccountant accountant = new PrivacyAccountant(plan.noise(), plan.sampling());
-    return rounds -> accountant.epsilon(rounds, plan.delta());
+  /** The budget of differential privacy, to which the servers of this factory charge rounds. */
+  public PrivacyBudget privacyBudget() {
+    return privacyBudget;
   }
 
   private Server plainServer(long run, Float32Vector parameters, byte[] key) {
@@ -483,7 +475,7 @@ public final class RunFactory implements AutoCloseable {
             outer,
             config.outer().averaging(),
             config.privacy().differentiallyPrivate()
-                ? new PrivateMean(RunPrivacy.plan(config, budget()), layout(), key)
+                ? new PrivateMean(privacyBudget.plan(), privacyBudget.account(), layout(), key)
                 : ConfiguredMethods.aggregation(config),
             config.workers().count(),
             30);

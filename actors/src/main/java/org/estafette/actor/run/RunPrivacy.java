@@ -5,7 +5,6 @@ import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
-import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
@@ -13,23 +12,6 @@ import org.jspecify.annotations.Nullable;
 /** A run's privacy settings: differential privacy, secure aggregation and personal tensors. */
 final class RunPrivacy {
   private RunPrivacy() {}
-
-  /**
-   * The differential privacy plan. Unless set, the noise is calibrated to the whole run.
-   *
-   * @param budget local steps of the run
-   */
-  static PrivateMean.Plan plan(RunConfig config, long budget) {
-    RunConfig.Privacy p = config.privacy();
-    int workers = config.workers().count();
-    double perRound = p.sampling() * workers * config.localSteps().count();
-    long rounds = Math.max(1, (long) Math.ceil(budget / perRound));
-    double noise =
-        p.noise() > 0
-            ? p.noise()
-            : PrivacyAccountant.noiseFor(p.epsilon(), p.delta(), rounds, p.sampling());
-    return new PrivateMean.Plan(p.epsilon(), p.delta(), p.clip(), noise, p.sampling(), workers);
-  }
 
   /**
    * Checks that no other setting breaks the privacy guarantee.

@@ -32,8 +32,13 @@ public record OpenedRun(
     return new OpenedRun(config, null, out, null, 0);
   }
 
-  /** A resumed run, which uses {@code config} from now on. */
+  /**
+   * A resumed run, which uses {@code config} from now on.
+   *
+   * @throws org.estafette.actor.config.ConfigException if that would break its privacy guarantee
+   */
   public static OpenedRun resumed(RunFolder folder, RunConfig config) throws IOException {
+    PrivateResume.check(folder, config);
     return new OpenedRun(
         config, folder, null, Files.readString(folder.config()), metricsBytes(folder));
   }
@@ -51,6 +56,8 @@ public record OpenedRun(
           out != null
               ? RunFolder.createAt(out)
               : RunFolder.create(Path.of(config.runFolder()), config.name(), LocalDateTime.now());
+    } else {
+      PrivateRun.beforeNewConfig(folder, config);
     }
     folder.writeConfig(ConfigReader.render(config));
     String log = folder.logs().resolve("estafette.log").toString();

@@ -59,7 +59,8 @@ public final class RecordedRun implements AutoCloseable {
           new RunMonitor(
               factory.config().tokens(),
               fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
-      monitor.reportPrivacy(factory.privacySpent());
+      PrivateRun.start(folder, factory, !fenced, line -> messages.accept("  " + line));
+      monitor.reportPrivacy(factory.privacyBudget().epsilon());
       if (resumed != null && resumed.counters() != null) {
         monitor.restoreCounters(resumed.counters());
       }
@@ -177,11 +178,12 @@ public final class RecordedRun implements AutoCloseable {
     return summary;
   }
 
-  private static @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
+  private @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
     RunConfig.Privacy limits = config.privacy();
+    long rounds = factory.privacyBudget().account().rounds();
     return end.epsilon() == null
         ? null
-        : new PrivacySpent(end.epsilon(), limits.delta(), limits.epsilon(), end.version());
+        : new PrivacySpent(end.epsilon(), limits.delta(), limits.epsilon(), rounds);
   }
 
   private static String relative(RunFolder folder, Path checkpoint) {

@@ -120,7 +120,8 @@ public final class FakeRun implements RunView, RunControl {
         new RunStatus.CheckpointStatus("checkpoints/version-7", 7, 4),
         List.of("worker-1: 1 push refused (too-stale)"),
         new Telemetry(0.003, 0.75, 1L << 30, 1.5, 40L << 30, 0.9),
-        "/data/runs/run-20260101-120000");
+        "/data/runs/run-20260101-120000",
+        2.5);
   }
 
   @Override

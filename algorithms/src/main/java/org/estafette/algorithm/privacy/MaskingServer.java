@@ -41,8 +41,11 @@ import org.estafette.memory.Lease;
  * reveal the seeds of their own masks and of those shared with workers that dropped out. The inner
  * server then receives the mean as every worker's push.
  *
- * <p>Unlike in the paper, seeds are not secret-shared: a worker that leaves between its push and
- * its seeds is left out of the sum, and workers trust the server about who dropped out.
+ * <p>Seeds are asked for once per round, so the server never learns both a worker's own seed and
+ * those that others share with it. Unlike in the paper, seeds are not secret-shared: if a worker
+ * that was asked leaves without answering, the sum is lost. The round then counts with a mean of
+ * zero instead of being repeated. The answer may still arrive, and the same pushes without that
+ * worker's would then uncover it. Workers trust the server about who dropped out.
  */
 public final class MaskingServer extends ForwardingServer {
   private final Masks masks;
@@ -57,6 +60,9 @@ public final class MaskingServer extends ForwardingServer {
 
   /** Workers whose seeds the server waits for; empty while it waits for pushes. */
   private SortedSet<Integer> asked = new TreeSet<>();
+
+  /** Who came or went since then: the inner server must count the pushes that are in the sum. */
+  private final List<Event> postponed = new ArrayList<>();
 
   /** Identifies the current round: epoch, version, and a round number that is never reused. */
   private Header round = new Header(0, PeerId.SERVER, 0, 0, 0, -1, 0);
@@ -84,11 +90,24 @@ public final class MaskingServer extends ForwardingServer {
             gone.add(slot);
           }
         }
-        super.on(event, tracker);
+        membersChanged(event, tracker);
       }
       default -> super.on(event, tracker);
     }
     advance(event.at(), tracker);
+    if (asked.isEmpty() && !postponed.isEmpty()) {
+      List<Event> due = List.copyOf(postponed);
+      postponed.clear();
+      due.forEach(e -> on(e, effects));
+    }
+  }
+
+  private void membersChanged(Event event, AssignmentTracker tracker) {
+    if (asked.isEmpty()) {
+      super.on(event, tracker);
+    } else {
+      postponed.add(event);
+    }
   }
 
   private void received(Event.Received e, AssignmentTracker tracker) {
@@ -97,7 +116,9 @@ public final class MaskingServer extends ForwardingServer {
         int slot = m.header().sender().slot();
         if (m.topic() == Topic.PUBLIC_KEY && m.values().containsKey(slot)) {
           publicKeys.put(slot, m.values().get(slot));
-        } else if (m.topic() == Topic.SEEDS && m.header().sequence() == seedRequests) {
+        } else if (m.topic() == Topic.SEEDS
+            && m.header().epoch() == round.epoch()
+            && m.header().sequence() == seedRequests) {
           seeds.put(slot, m.values());
         }
       }
@@ -113,7 +134,7 @@ public final class MaskingServer extends ForwardingServer {
         if (participants.contains(slot)) {
           gone.add(slot); // It restarted, or its round diverged.
         }
-        super.on(e, tracker);
+        membersChanged(e, tracker);
       }
       case PseudoGradient push -> pushed(push, e.at(), tracker);
       case MergedPush merged -> merged.members().forEach(push -> pushed(push, e.at(), tracker));
@@ -168,7 +189,9 @@ public final class MaskingServer extends ForwardingServer {
       return;
     }
     Header h = tracker.latest;
-    if (participants.isEmpty() || h.version() != round.version() || h.epoch() != round.epoch()) {
+    if (gone.containsAll(participants)
+        || h.version() != round.version()
+        || h.epoch() != round.epoch()) {
       clear();
       participants.addAll(tracker.assigned);
       round =
@@ -185,6 +208,9 @@ public final class MaskingServer extends ForwardingServer {
 
   /** Tries to complete the sum; returns whether the inner server received any events. */
   private boolean trySum(double at, AssignmentTracker tracker) {
+    if (!asked.isEmpty()) {
+      return tryUnmask(at, tracker);
+    }
     SortedSet<Integer> present = new TreeSet<>(participants);
     present.removeAll(gone);
     if (pushes.isEmpty() || !pushes.keySet().containsAll(present)) {
@@ -194,30 +220,46 @@ public final class MaskingServer extends ForwardingServer {
       refuse(present, at, tracker);
       return !present.isEmpty();
     }
-    if (!present.equals(asked)) {
-      asked = present;
-      seeds.clear();
-      seedRequests++;
-      SortedMap<Integer, byte[]> names = new TreeMap<>();
-      present.forEach(slot -> names.put(slot, new byte[0]));
-      Header h =
-          new Header(
-              round.run(),
-              PeerId.SERVER,
-              0,
-              seedRequests,
-              round.epoch(),
-              round.version(),
-              round.round());
-      present.forEach(
-          slot -> tracker.send(PeerId.worker(slot), new KeyMessage(h, Topic.PRESENT, names)));
-      return false;
+    ask(present, tracker);
+    return false;
+  }
+
+  private void ask(SortedSet<Integer> present, Effects effects) {
+    asked = present;
+    seeds.clear();
+    seedRequests++;
+    SortedMap<Integer, byte[]> names = new TreeMap<>();
+    present.forEach(slot -> names.put(slot, new byte[0]));
+    Header h = aboutSeeds(PeerId.SERVER, 0, seedRequests);
+    present.forEach(
+        slot -> effects.send(PeerId.worker(slot), new KeyMessage(h, Topic.PRESENT, names)));
+  }
+
+  private Header aboutSeeds(PeerId sender, int incarnation, long sequence) {
+    return new Header(
+        round.run(), sender, incarnation, sequence, round.epoch(), round.version(), round.round());
+  }
+
+  /** Ends the round if all seeds have arrived, or if some never will. */
+  private boolean tryUnmask(double at, AssignmentTracker tracker) {
+    if (seeds.keySet().containsAll(asked)) {
+      submitMean(mean(asked, tracker), asked, at, tracker);
+      return true;
     }
-    if (!seeds.keySet().containsAll(present)) {
-      return false;
+    for (int slot : asked) {
+      if (gone.contains(slot) && !seeds.containsKey(slot)) {
+        tracker.decided(
+            new Decision.Refused(
+                aboutSeeds(PeerId.worker(slot), push(slot).header().incarnation(), 0),
+                Refusal.ROUND_OVER,
+                "it left before it sent its seeds, so all pushes of the round count as zero"));
+        Lease zero = tracker.lease();
+        zero.vector().fill(0);
+        submitMean(zero, asked, at, tracker);
+        return true;
+      }
     }
-    submitMean(mean(present, tracker), present, at, tracker);
-    return true;
+    return false;
   }
 
   /** Refuses the pushes and repeats the round: with so few workers, the sum would reveal a push. */

@@ -47,8 +47,8 @@ public final class MaskingWorker extends ForwardingWorker {
   /** Public keys of the round's participants. */
   private SortedMap<Integer, byte[]> participants = new TreeMap<>();
 
-  /** Workers whose pushes the server claims to have; the set may only shrink. */
-  private SortedSet<Integer> present = new TreeSet<>();
+  /** The sum for which it has revealed seeds in this round; empty if it has revealed none. */
+  private SortedSet<Integer> revealedFor = new TreeSet<>();
 
   /** A round that finished before the participants were known. */
   private Event.@Nullable RoundTrained pending;
@@ -119,7 +119,7 @@ public final class MaskingWorker extends ForwardingWorker {
     }
     pushed = h.epoch() == announced.epoch() ? pushed : 0;
     participants = m.values();
-    present = new TreeSet<>(participants.keySet());
+    revealedFor = new TreeSet<>();
     announced = h;
     push(effects);
   }
@@ -136,14 +136,10 @@ public final class MaskingWorker extends ForwardingWorker {
     pending = null;
     pushed = announced.round();
     FlatVector delta = trained.delta().vector();
-    double norm = Math.sqrt(delta.squaredNorm());
-    if (norm > clip) {
-      delta.scale(clip / norm);
-    }
     byte[] own = keys.own(epoch, pushed);
     byte[] rounding = own.clone();
     rounding[0] ^= 1;
-    masks.encode(delta, participants.size(), rounding);
+    masks.encode(delta, participants.size(), clip, rounding);
     masks.mask(delta, own, true);
     participants.forEach((other, key) -> {
       if (other != slot) {
@@ -154,8 +150,11 @@ public final class MaskingWorker extends ForwardingWorker {
   }
 
   /**
-   * Reveals the seeds of its own mask and of those shared with missing workers: never both for one
-   * worker, and none if so few workers remain that the sum would reveal a push.
+   * Reveals the seeds of its own mask and of those shared with missing workers, for one sum per
+   * round, and for none that is so small that it would reveal a push.
+   *
+   * @throws IllegalStateException if the server asks for a second sum: a worker that was in the
+   *     first may have revealed its own seed, and the seeds shared with it would uncover its push
    */
   private void unmask(KeyMessage m, Effects effects) {
     Header h = m.header();
@@ -163,12 +162,22 @@ public final class MaskingWorker extends ForwardingWorker {
     if (h.epoch() != announced.epoch()
         || h.round() != announced.round()
         || h.round() != pushed
-        || !present.containsAll(claimed)
+        || !participants.keySet().containsAll(claimed)
         || !claimed.contains(slot)
         || claimed.size() < MIN_PARTICIPANTS) {
       return;
     }
-    present = claimed;
+    if (!revealedFor.isEmpty() && !revealedFor.equals(claimed)) {
+      // Such a server waits for ever for a worker that stays silent, but not for one that leaves.
+      throw new IllegalStateException(
+          "the server asks for the sum of workers "
+              + claimed
+              + " after that of "
+              + revealedFor
+              + " (expected one sum per round, as two can uncover a push): upgrade the"
+              + " coordinator");
+    }
+    revealedFor = claimed;
     SortedMap<Integer, byte[]> seeds = new TreeMap<>();
     participants.forEach((other, key) -> {
       if (!claimed.contains(other)) {

@@ -28,18 +28,47 @@ final class Masks {
     return (MODULUS / 2 - 1) / workers;
   }
 
-  /** Quantizes a push with unbiased stochastic rounding. */
-  void encode(FlatVector push, int workers, byte[] seed) {
+  /**
+   * Clips a push and quantizes it with stochastic rounding. Rounding can lengthen a push, so it is
+   * shortened until the rounded one is within the limit.
+   *
+   * @param clip largest norm of the quantized push; infinite for no limit, and no bias
+   */
+  void encode(FlatVector push, int workers, double clip, byte[] seed) {
     double unit = range / steps(workers);
+    double scale = Double.isFinite(clip) ? scaleWithin(push, clip, unit, seed) : 1;
+    run(seed, push, (x, bits) -> modulo(round(x * scale, unit, bits)));
+  }
+
+  private double scaleWithin(FlatVector push, double clip, double unit, byte[] seed) {
+    double scale = Math.min(1, clip / Math.sqrt(push.squaredNorm()));
+    // The margin grows, so that even a coarse grid takes few passes.
+    for (double margin = 1e-5; ; margin = Math.min(0.5, 4 * margin)) {
+      double norm = roundedNorm(push, scale, unit, seed);
+      if (norm <= clip) {
+        return scale;
+      }
+      scale *= clip / norm * (1 - margin);
+    }
+  }
+
+  private double roundedNorm(FlatVector push, double scale, double unit, byte[] seed) {
+    double[] squares = {0};
     run(
         seed,
         push,
         (x, bits) -> {
-          double exact = Math.clamp(x, -range, range) / unit;
-          double floor = Math.floor(exact);
-          double up = exact - floor > bits * 0x1.0p-32 ? 1 : 0;
-          return modulo(floor + up);
+          double units = round(x * scale, unit, bits);
+          squares[0] += units * units;
+          return x;
         });
+    return unit * Math.sqrt(squares[0]);
+  }
+
+  private double round(double x, double unit, long bits) {
+    double exact = Math.clamp(x, -range, range) / unit;
+    double floor = Math.floor(exact);
+    return exact - floor > bits * 0x1.0p-32 ? floor + 1 : floor;
   }
 
   /** Turns a sum into the mean of that many pushes. */

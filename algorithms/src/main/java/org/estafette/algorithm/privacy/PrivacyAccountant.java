@@ -1,7 +1,6 @@
 package org.estafette.algorithm.privacy;
 
 import java.util.Locale;
-import java.util.function.IntToDoubleFunction;
 
 /**
  * Accounts for the privacy loss of rounds with Gaussian noise: Rényi differential privacy of the
@@ -78,7 +77,25 @@ public final class PrivacyAccountant {
 
   /** ε after that many rounds, for failure probability δ. */
   public double epsilon(long rounds, double delta) {
-    return rounds == 0 ? 0 : epsilon(i -> rounds * perRound[i], delta);
+    return rounds == 0 ? 0 : epsilonAfter(nothing(), rounds, delta);
+  }
+
+  private double epsilonAfter(double[] spent, long rounds, double delta) {
+    double[] sum = spent.clone();
+    addTo(sum, rounds);
+    return epsilon(sum, delta);
+  }
+
+  /** The divergences before the first round, by the index of the order. */
+  static double[] nothing() {
+    return new double[ORDERS.length];
+  }
+
+  /** Adds the divergences of that many rounds. */
+  void addTo(double[] divergences, long rounds) {
+    for (int i = 0; i < ORDERS.length; i++) {
+      divergences[i] += rounds * perRound[i];
+    }
   }
 
   /**
@@ -86,14 +103,12 @@ public final class PrivacyAccountant {
    *
    * @param divergence by the index of the order
    */
-  private static double epsilon(IntToDoubleFunction divergence, double delta) {
+  static double epsilon(double[] divergence, double delta) {
     double min = Double.POSITIVE_INFINITY;
     for (int i = 0; i < ORDERS.length; i++) {
       double a = ORDERS[i];
       double epsilon =
-          divergence.applyAsDouble(i)
-              + Math.log((a - 1) / a)
-              - (Math.log(delta) + Math.log(a)) / (a - 1);
+          divergence[i] + Math.log((a - 1) / a) - (Math.log(delta) + Math.log(a)) / (a - 1);
       min = Math.min(min, epsilon);
     }
     return Math.max(0, min);
@@ -102,7 +117,7 @@ public final class PrivacyAccountant {
   /** The smallest achievable ε: below it, no amount of noise suffices for even one round. */
   public static double minEpsilon(double delta) {
     // Slightly above the limit for infinite noise.
-    return 1.01 * epsilon(i -> 0, delta);
+    return 1.01 * epsilon(nothing(), delta);
   }
 
   /**
@@ -111,24 +126,27 @@ public final class PrivacyAccountant {
    * @throws IllegalArgumentException if no amount of noise suffices
    */
   public static double noiseFor(double epsilon, double delta, long rounds, double sampling) {
-    if (!(epsilon >= minEpsilon(delta))) {
+    return noiseFor(nothing(), epsilon, delta, rounds, sampling);
+  }
+
+  /** The same after rounds whose divergences add up to {@code spent}. */
+  static double noiseFor(
+      double[] spent, double epsilon, double delta, long rounds, double sampling) {
+    double least = Math.max(minEpsilon(delta), Math.nextUp(epsilon(spent, delta)));
+    if (!(epsilon >= least)) {
       throw new IllegalArgumentException(
           String.format(
-              Locale.ROOT,
-              "epsilon=%s with delta=%s (expected >= %.3g)",
-              epsilon,
-              delta,
-              minEpsilon(delta)));
+              Locale.ROOT, "epsilon=%s with delta=%s (expected >= %.3g)", epsilon, delta, least));
     }
     double low = 0;
     double high = 1;
-    while (new PrivacyAccountant(high, sampling).epsilon(rounds, delta) > epsilon) {
+    while (new PrivacyAccountant(high, sampling).epsilonAfter(spent, rounds, delta) > epsilon) {
       low = high;
       high *= 2;
     }
     while (high - low > 1e-4 * high) {
       double noise = (low + high) / 2;
-      if (new PrivacyAccountant(noise, sampling).epsilon(rounds, delta) > epsilon) {
+      if (new PrivacyAccountant(noise, sampling).epsilonAfter(spent, rounds, delta) > epsilon) {
         low = noise;
       } else {
         high = noise;

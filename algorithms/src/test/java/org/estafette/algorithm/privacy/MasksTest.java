@@ -64,7 +64,7 @@ class MasksTest {
     for (int w = 0; w < WORKERS; w++) {
       Float32Vector push = push(w);
       mean.axpy(1.0 / WORKERS, push);
-      masks.encode(push, WORKERS, secret(50 + w));
+      masks.encode(push, WORKERS, Double.POSITIVE_INFINITY, secret(50 + w));
       for (int other = 0; other < WORKERS; other++) {
         if (other != w) {
           masks.mask(push, keys.get(w).shared(keys.get(other).publicKey(), 1, 1), w < other);
@@ -76,6 +76,19 @@ class MasksTest {
     masks.decode(sum, WORKERS, WORKERS);
     for (int i = 0; i < LENGTH; i++) {
       assertThat(sum.get(i)).isCloseTo(mean.get(i), within(1e-6));
+    }
+  }
+
+  /** With 4,000 workers the grid is so coarse that rounding alone adds 8 % to the norm. */
+  @Test
+  void aRoundedPushShouldNeverBeLongerThanTheClip() {
+    for (int workers : new int[] {5, 4000}) {
+      for (int w = 0; w < 10; w++) {
+        Float32Vector push = push(w);
+        masks.encode(push, workers, 0.03, secret(w));
+        masks.decode(push, workers, 1);
+        assertThat(Math.sqrt(push.squaredNorm())).isBetween(0.029, 0.03 * (1 + 1e-7));
+      }
     }
   }
 

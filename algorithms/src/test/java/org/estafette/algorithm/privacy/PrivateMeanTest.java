@@ -66,9 +66,29 @@ class PrivateMeanTest {
     PrivateMean mean = mean(1, 5, 0.3);
     int invited = 0;
     for (int round = 0; round < 1000; round++) {
+      mean.allows(round);
       invited += mean.selects(round, round % 7) ? 1 : 0;
     }
     assertThat(invited).isBetween(250, 350);
+  }
+
+  @Test
+  void aRoundThatIsRepeatedShouldCostAgain() {
+    PrivateMean mean = mean(1, 1, 1);
+    for (int i = 0; i < 2; i++) {
+      assertThat(mean.allows(0)).isTrue();
+      mean.aggregate(Float64Vector.zeros(LAYOUT.length()), new FlatVector[0], new double[0], 0);
+    }
+    assertThat(mean.allows(0)).isFalse();
+  }
+
+  @Test
+  void anExtraWorkerShouldOnlyStandInForTheOneWhoseShardItHas() {
+    PrivateMean mean = mean(1, 5, 1);
+    mean.allows(0);
+    assertThat(mean.selects(0, 0)).isTrue();
+    assertThat(mean.selects(0, 10)).isFalse();
+    assertThat(mean.selects(0, 11)).isTrue();
   }
 
   @Test
@@ -77,6 +97,7 @@ class PrivateMeanTest {
     PrivacyAccountant accountant = new PrivacyAccountant(2, 1);
     long rounds = 0;
     while (mean.allows(rounds)) {
+      mean.aggregate(Float64Vector.zeros(LAYOUT.length()), new FlatVector[0], new double[0], 0);
       rounds++;
     }
     assertThat(accountant.epsilon(rounds, 1e-5)).isLessThanOrEqualTo(8);

@@ -60,6 +60,9 @@ public final class StatusFormatter {
         lines,
         "staleness",
         String.format(Locale.ROOT, "mean %.1f, max %d", s.staleness().mean(), s.staleness().max()));
+    if (s.epsilon() != null) {
+      fact(lines, "privacy", String.format(Locale.ROOT, "epsilon %.2f spent", s.epsilon()));
+    }
     Exchanges e = s.exchanges();
     if (e != null) {
       fact(

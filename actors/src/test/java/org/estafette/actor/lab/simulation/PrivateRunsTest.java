@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.PrivacyBudget;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.algorithm.privacy.PrivacyAccount;
+import org.estafette.algorithm.privacy.PrivacyAccountant;
+import org.estafette.algorithm.privacy.PrivateMean;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -43,7 +48,7 @@ class PrivateRunsTest {
 
   private static RunMonitor run(RunFactory factory) {
     RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
-    monitor.reportPrivacy(factory.privacySpent());
+    monitor.reportPrivacy(factory.privacyBudget().epsilon());
     try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
@@ -63,6 +68,54 @@ class PrivateRunsTest {
       assertThat(monitor.now().version()).isBetween(min, max);
       assertThat(monitor.now().epsilon()).isBetween(5.0, 8.0001);
       assertThat(Objects.requireNonNull(monitor.workerLosses()).each()).hasSize(20);
+    }
+  }
+
+  /** Noise 8 protects a shard that can move the sum by k pushes as noise 8 / k protects one. */
+  @ParameterizedTest
+  @CsvSource({
+    "shards.count, 40, 1, 8, 1",
+    "shards.count, 2, 1, 4, 1",
+    "shards.count, 2, 0.5, 4, 0.75",
+    "shards.choice, least-visited, 1, 2, 1",
+    "privacy.secure-aggregation, true, 1, 8, 1",
+    "privacy.secure-aggregation, true, 0.5, 4, 0.5",
+  })
+  void epsilonShouldCountAllPushesThatOneShardCanChange(
+      String key, String value, String sampling, double noise, double chance) throws Exception {
+    try (RunFactory factory =
+        factory(
+            "workers.count",
+            "4",
+            "tokens",
+            "400",
+            "privacy.epsilon",
+            "50",
+            "privacy.noise",
+            "8",
+            "privacy.sampling",
+            sampling,
+            key,
+            value)) {
+      RunMonitor monitor = run(factory);
+      long rounds = factory.privacyBudget().account().rounds();
+      assertThat(rounds).isGreaterThanOrEqualTo(10);
+      assertThat(monitor.now().epsilon())
+          .isCloseTo(new PrivacyAccountant(noise, chance).epsilon(rounds, 1e-5), within(1e-9));
+    }
+  }
+
+  @Test
+  void aResumedRunShouldKeepItsNoiseUnlessRoundsWereLost() throws Exception {
+    try (RunFactory factory = factory("privacy.epsilon", "8")) {
+      PrivacyBudget budget = factory.privacyBudget();
+      PrivateMean.Plan first = budget.plan();
+      budget.resume(new PrivacyAccount(List.of(first.cost(30))), 30, 3000);
+      assertThat(budget.plan()).isEqualTo(first);
+      // The budget for 40 rounds has to last for 50.
+      budget.resume(new PrivacyAccount(List.of(first.cost(40))), 30, 3000);
+      assertThat(budget.plan().noise())
+          .isCloseTo(first.noise() * Math.sqrt(50 / 40.0), within(0.01));
     }
   }
 

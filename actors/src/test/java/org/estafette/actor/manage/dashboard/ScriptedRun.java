@@ -376,7 +376,8 @@ public final class ScriptedRun implements RunView {
             now / 2),
         warnings,
         telemetry(),
-        "/home/ada/runs/shakespeare-20261121-020007");
+        "/home/ada/runs/shakespeare-20261121-020007",
+        null);
   }
 
   @Override

@@ -1,0 +1,135 @@
+package org.estafette.actor.session;
+
+import java.io.IOException;
+import java.util.Locale;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.PrivacyBudget;
+import org.estafette.algorithm.privacy.PrivacyAccount;
+
+/** Refuses a resume after which the ε that a run reports would not be true. */
+final class PrivateResume {
+  private static final String NEW_RUN =
+      "start a new run from its model with --init or --model, which has a guarantee of its own";
+
+  private PrivateResume() {}
+
+  /**
+   * Checks that a run may go on with this configuration. Writes nothing.
+   *
+   * @throws ConfigException if its budget is spent, or its ε would no longer be true
+   */
+  static void check(RunFolder folder, RunConfig config) throws IOException {
+    boolean wanted = config.privacy().differentiallyPrivate();
+    if (!wanted && !wasPrivate(folder)) {
+      return;
+    }
+    PrivacyHistory history = PrivacyHistory.read(folder);
+    PrivacyAccount account = new PrivacyAccount(history.all());
+    if (account.rounds() == 0) {
+      if (history.version() > 0) {
+        throw refusal(
+            String.format(
+                Locale.ROOT,
+                "estafette.privacy.epsilon = %s, but the run in %s has trained without noise"
+                    + " (expected off: no epsilon holds for its model); %s",
+                config.privacy().epsilon(),
+                folder.path(),
+                NEW_RUN));
+      }
+      return;
+    }
+    if (!wanted) {
+      throw refusal(
+          String.format(
+              Locale.ROOT,
+              "estafette.privacy.epsilon = off, but the run in %s is differentially private"
+                  + " (expected a budget: one round without noise ends the guarantee); to train"
+                  + " without one, start a new run from its model with --init or --model",
+              folder.path()));
+    }
+    checkSplit(PrivacyHistory.recordedConfig(folder), config);
+    if (history.newest() != null) { // Otherwise there is nothing to resume, as the caller reports.
+      checkBudget(folder, config, history, account);
+    }
+  }
+
+  private static boolean wasPrivate(RunFolder folder) throws IOException {
+    try {
+      return PrivacyHistory.recordedConfig(folder).privacy().differentiallyPrivate()
+          || !new PrivacyLedger(folder).read().isEmpty();
+    } catch (ConfigException e) {
+      // The new settings may be there to mend the recorded ones.
+      return !new PrivacyLedger(folder).read().isEmpty();
+    }
+  }
+
+  /** ε holds for each shard, and so only while the shards stay what they are. */
+  private static void checkSplit(RunConfig before, RunConfig now) {
+    checkSame("shards.count", before.shards().count(), now.shards().count());
+    checkSame("seed", before.seed(), now.seed());
+    String partition = "estafette.data.partition";
+    checkSame(
+        "data.partition", before.source().getString(partition), now.source().getString(partition));
+  }
+
+  private static void checkSame(String key, Object before, Object now) {
+    if (!before.equals(now)) {
+      throw refusal(
+          String.format(
+              Locale.ROOT,
+              "estafette.%s = %s would split the data anew, but epsilon holds for each shard as it"
+                  + " was (expected %s); add --set %s=%s, or %s",
+              key,
+              now,
+              before,
+              key,
+              before,
+              NEW_RUN));
+    }
+  }
+
+  private static void checkBudget(
+      RunFolder folder, RunConfig config, PrivacyHistory history, PrivacyAccount account) {
+    PrivacyBudget budget = new PrivacyBudget(config, () -> history.stepsOf(config));
+    budget.resume(account, history.version(), history.stepsDone());
+    double delta = config.privacy().delta();
+    String spent =
+        String.format(
+            Locale.ROOT,
+            "has spent epsilon %.2f of %.2f for delta %.1e in %d rounds",
+            account.epsilon(delta),
+            config.privacy().epsilon(),
+            delta,
+            account.rounds());
+    if (history.stepsDone() >= history.stepsOf(config)) {
+      throw refusal(
+          String.format(
+              Locale.ROOT,
+              "the run in %s has finished its %d tokens and %s; train it further with --tokens N"
+                  + " --set privacy.epsilon=TOTAL --resume",
+              folder.path(),
+              config.tokens(),
+              spent));
+    }
+    if (budget.exhausted()) {
+      double needed = account.epsilonAfter(budget.plan().cost(budget.roundsLeft()), delta);
+      throw refusal(
+          String.format(
+              Locale.ROOT,
+              "the run in %s %s (expected enough left for another round). More training needs a"
+                  + " larger budget, which includes what was spent: --set privacy.epsilon=%.1f"
+                  + " covers the remaining %d rounds at noise %.2f",
+              folder.path(),
+              spent,
+              Math.ceil(10 * needed) / 10,
+              budget.roundsLeft(),
+              budget.plan().noise()));
+    }
+  }
+
+  private static ConfigException refusal(String why) {
+    return new ConfigException("--resume: " + why);
+  }
+}
