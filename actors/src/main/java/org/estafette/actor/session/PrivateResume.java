@@ -28,7 +28,7 @@ final class PrivateResume {
     PrivacyHistory history = PrivacyHistory.read(folder);
     PrivacyAccount account = new PrivacyAccount(history.all());
     if (account.rounds() == 0) {
-      if (history.version() > 0) {
+      if (wanted && history.version() > 0) {
         throw refusal(
             String.format(
                 Locale.ROOT,
