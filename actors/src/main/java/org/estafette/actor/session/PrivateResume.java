@@ -50,9 +50,7 @@ final class PrivateResume {
               folder.path()));
     }
     checkSplit(PrivacyHistory.recordedConfig(folder), config);
-    if (history.newest() != null) { // Otherwise there is nothing to resume, as the caller reports.
-      checkBudget(folder, config, history, account);
-    }
+    checkBudget(folder, config, history, account);
   }
 
   private static boolean wasPrivate(RunFolder folder) throws IOException {
@@ -103,6 +101,16 @@ final class PrivateResume {
             config.privacy().epsilon(),
             delta,
             account.rounds());
+    if (history.newest() == null) {
+      throw refusal(
+          String.format(
+              Locale.ROOT,
+              "the run in %s has no intact checkpoint, but %s. That adds to the epsilon of a new"
+                  + " run on the same data: estafette train %s",
+              folder.path(),
+              spent,
+              folder.config()));
+    }
     if (history.stepsDone() >= history.stepsOf(config)) {
       throw refusal(
           String.format(

@@ -35,6 +35,7 @@ final class DocumentationTest {
       Pattern.compile(
           "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|/dev/shm|keys|ca|corrupt-version-…|\\.writing-)(/.*)?"
               + "|(config\\.conf|metrics\\.jsonl|summary\\.json|report\\.html|tables\\.md|figures\\.html"
+              + "|privacy\\.jsonl?"
               + "|verdict\\.(md|json)|src\\.zip|lib/src\\.zip|data_batch_1\\.bin|test_batch\\.bin"
               + "|org/example|([a-z-]+\\.)+options|hs_err_pid|config\\.json|management\\.json|estafette\\.classpath)");
 

@@ -133,6 +133,14 @@ class PrivateResumeTest {
   }
 
   @Test
+  void aRunWithoutACheckpointShouldStillSayWhatItSpent() throws IOException {
+    Path run = copy("private");
+    Files.move(run.resolve("checkpoints/version-00000005"), dir.resolve("lost"));
+    assertThat(refused(run, "--tokens 6400"))
+        .contains("no intact checkpoint, but has spent epsilon 8.00");
+  }
+
+  @Test
   void aDamagedLedgerShouldNotCountAsNothingSpent() throws IOException {
     Path run = copy("private");
     Files.writeString(run.resolve("privacy.jsonl"), "{\"noise\":0,\"sampling\":1,\"count\":1}\n");
