@@ -40,8 +40,11 @@ public final class TextProvider implements DatasetProvider {
   /** Bytes of the JDK's sources that are read by default. */
   private static final long JDK_DEFAULT_BYTES = 1 << 25;
 
-  /** Cache format version: increase it when the same data yields different tokens. */
-  private static final String FORMAT = "2";
+  /**
+   * The rules of new runs. Increase the number when the same data yields different tokens: a run
+   * keeps the rules that it began with, and they are part of the key of its cached tokens.
+   */
+  private static final int NEWEST_RULES = 3;
 
   private static final Option<Double> VALIDATION =
       Option.number("validation", 0.1, Range.between(0, 1), "Share for validation.");
@@ -69,9 +72,9 @@ public final class TextProvider implements DatasetProvider {
   private static final Option<Integer> RULES =
       Option.integer(
           "rules",
-          2,
-          Range.within(1, 2),
-          "How files are read and split: 1 for runs started by release 0.1.0.");
+          NEWEST_RULES,
+          Range.within(1, NEWEST_RULES),
+          "Version of the rules for reading, splitting and tokenizing; a run keeps its own.");
 
   @Override
   public MethodInfo methodInfo() {
@@ -171,7 +174,7 @@ public final class TextProvider implements DatasetProvider {
     String settings =
         String.join(
             "\n",
-            FORMAT,
+            String.valueOf(request.get(RULES)),
             request.get(FIELD),
             request.get(ENCODING),
             String.valueOf(validation(request)),

@@ -307,16 +307,26 @@ final class ConfigReaderTest {
   @Test
   void aRunOfTheFirstReleaseShouldKeepItsData(@TempDir Path dir) throws Exception {
     Path recorded = Files.writeString(dir.resolve("c"), "estafette.seed = 2");
-    assertThat(rules(ConfigReader.read(recorded, Map.of()))).isEqualTo(2);
+    assertThat(rules(ConfigReader.read(recorded, Map.of()))).isEqualTo(3);
     RunConfig resumed = ConfigReader.recorded(recorded, Map.of());
     assertThat(rules(resumed)).isEqualTo(1);
     Files.writeString(recorded, ConfigReader.render(resumed));
     assertThat(rules(ConfigReader.recorded(recorded, Map.of()))).isEqualTo(1);
     Files.writeString(recorded, ConfigReader.render(with()));
-    assertThat(rules(ConfigReader.recorded(recorded, Map.of()))).isEqualTo(2);
+    assertThat(rules(ConfigReader.recorded(recorded, Map.of()))).isEqualTo(3);
     // What its coordinators send does not name them either.
     assertThat(rules(ConfigReader.parse("estafette.seed = 2", Map.of(), key -> {}))).isEqualTo(1);
     assertThat(rules(ConfigReader.parse(ConfigReader.renderForNodes(with()), Map.of(), key -> {})))
+        .isEqualTo(3);
+  }
+
+  @Test
+  void aRunShouldKeepItsRulesWhenResumedAndOnNodesThatJoin(@TempDir Path dir) throws Exception {
+    Path recorded = Files.writeString(dir.resolve("c"), "estafette.data.rules = 2");
+    RunConfig resumed = ConfigReader.recorded(recorded, Map.of());
+    assertThat(rules(resumed)).isEqualTo(2);
+    assertThat(ConfigReader.kept(recorded)).containsEntry("estafette.data.rules", "2");
+    assertThat(rules(ConfigReader.parse(ConfigReader.renderForNodes(resumed), Map.of(), key -> {})))
         .isEqualTo(2);
   }
 
