@@ -1,12 +1,13 @@
 package org.estafette.actor.cli;
 
+import org.estafette.algorithm.tokenizer.DocumentMarks;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.pretrained.ModelFolder;
@@ -97,7 +98,7 @@ final class GenerateCommand implements Callable<Integer> {
     ModelFolder folder = StoredModel.open(path);
     Tokenizer tokenizer = folder.tokenizer();
     Conversation conversation = chat ? new Conversation(tokenizer) : null;
-    boolean bytes = tokenizer.files().isEmpty();
+    boolean bytes = tokenizer instanceof ByteTokenizer;
     String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
     int length = chat ? CHAT_CONTEXT : text.length + tokens;
@@ -128,10 +129,7 @@ final class GenerateCommand implements Callable<Integer> {
   }
 
   private static int[] beginning(Tokenizer tokenizer, String start) {
-    int[] before = tokenizer.beginning();
-    int[] tokens = tokenizer.encode(start);
-    int[] text = Arrays.copyOf(before, before.length + tokens.length);
-    System.arraycopy(tokens, 0, text, before.length, tokens.length);
+    int[] text = new DocumentMarks(tokenizer).begun(tokenizer.encode(start));
     // Without a BOS token, a text starts after the EOS token of the previous one.
     return text.length == 0 ? tokenizer.end().stream().toArray() : text;
   }
@@ -150,7 +148,8 @@ final class GenerateCommand implements Callable<Integer> {
   /** Streams the continuation of a text, followed by a line break, and returns it. */
   private String complete(
       Generator generator, Tokenizer tokenizer, int[] text, Set<Integer> stops, PrintStream out) {
-    TokenStream stream = new TokenStream(tokenizer, text);
+    // An answer is a text of its own: a leading space would end up in the next prompt.
+    TokenStream stream = chat ? new TokenStream(tokenizer) : new TokenStream(tokenizer, text);
     StringBuilder generated = new StringBuilder();
     generator.generate(
         text,

@@ -51,7 +51,13 @@ public final class CorpusReader {
    * @param excluded absolute paths of the folders to skip
    */
   CorpusReader(long maxBytes, String encoding, ReadProgress progress, Set<Path> excluded) {
-    this(maxBytes, progress, new TextDecoder(encoding), excluded);
+    this(maxBytes, progress, new TextDecoder(encoding, false), excluded);
+  }
+
+  /** A reader for runs that began with rules 2: it normalizes text to NFC. */
+  static CorpusReader composing(
+      long maxBytes, String encoding, ReadProgress progress, Set<Path> excluded) {
+    return new CorpusReader(maxBytes, progress, new TextDecoder(encoding, true), excluded);
   }
 
   /**

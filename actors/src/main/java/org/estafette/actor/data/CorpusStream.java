@@ -39,6 +39,7 @@ final class CorpusStream implements AutoCloseable {
   private @Nullable Charset fallback;
 
   private long maxBytes = Long.MAX_VALUE;
+  private boolean rewritten;
   private long read;
   private long recordsWithoutText;
   private int binaryFiles;
@@ -107,6 +108,11 @@ final class CorpusStream implements AutoCloseable {
       files.sort(Comparator.comparing(DocumentCandidate::composed, DocumentSelector.ORDER));
       maxBytes = bytes;
     }
+  }
+
+  /** Reads as before rules 3: all text in NFC, and the text of records with line feeds. */
+  void rewrite() {
+    rewritten = true;
   }
 
   /** Whether all files are plain text that {@link CorpusReader} can read. */
@@ -216,7 +222,7 @@ final class CorpusStream implements AutoCloseable {
             source,
             document -> {
               found[0] = true;
-              return sink.accept(document);
+              return sink.accept(rewritten ? document.rewritten() : document);
             });
       } catch (UnreadableDataException e) {
         if (found[0] || isMostlyRecords()) {
@@ -296,7 +302,7 @@ final class CorpusStream implements AutoCloseable {
       }
       Charset charset = encoding(content);
       if (content.length < SINGLE_PASS_BYTES) {
-        byte[] text = UnicodeText.composed(UnicodeText.utf8(content, charset));
+        byte[] text = composedIfWanted(UnicodeText.utf8(content, charset));
         return text.length == 0 ? null : StreamedDocument.of(source, text);
       }
       StreamedDocument text = scanLarge(file, source, charset);
@@ -305,6 +311,10 @@ final class CorpusStream implements AutoCloseable {
     } catch (IOException e) {
       throw UnreadableDataException.wrap(label(file), read, e);
     }
+  }
+
+  private byte[] composedIfWanted(byte[] text) {
+    return rewritten ? UnicodeText.composed(text) : text;
   }
 
   private Charset encoding(byte[] text) {
@@ -339,7 +349,7 @@ final class CorpusStream implements AutoCloseable {
   private void pieces(DocumentCandidate file, Charset charset, StreamedDocument.Reader reader)
       throws UnreadableDataException {
     try (InputStream in = stream(file)) {
-      new PieceReader(in, charset, StreamedDocument.PIECE).forEach(reader);
+      new PieceReader(in, charset, StreamedDocument.PIECE).forEach(piece -> reader.accept(composedIfWanted(piece)));
     } catch (IOException e) {
       throw UnreadableDataException.wrap(label(file), read, e);
     }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.data.TextSplit;
-import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /** Tokenizes a corpus on all processors, and splits it into training and validation text. */
 final class CorpusTokenizer {
@@ -19,6 +18,8 @@ final class CorpusTokenizer {
   private final TokenFolder into;
   private final List<TextPart> batch = new ArrayList<>();
   private long bytes;
+  private int[] lastTraining = {};
+  private int[] lastValidation = {};
 
   private CorpusTokenizer(
       CorpusStream corpus, DocumentEncoder encoder, ReadProgress progress, TokenFolder into) {
@@ -35,13 +36,13 @@ final class CorpusTokenizer {
    */
   static void run(
       CorpusStream corpus,
-      Tokenizer tokenizer,
+      DocumentEncoder encoder,
       double validation,
       ReadProgress progress,
       TokenFolder into)
       throws IOException {
     CorpusTokenizer run =
-        new CorpusTokenizer(corpus, new DocumentEncoder(tokenizer), progress, into);
+        new CorpusTokenizer(corpus, encoder, progress, into);
     progress.on(0, corpus.size() + 1, 0);
     boolean byDocument = validation == 1 || corpus.hasManyDocuments();
     try {
@@ -101,9 +102,12 @@ final class CorpusTokenizer {
         TextPart part = batch.get(i);
         if (part.training()) {
           into.addTraining(
-              tokens.get(i), part.document().source(), part.document().key(), part.offset());
+              encoder.after(lastTraining, tokens.get(i)),
+              part.document().source(), part.document().key(), part.offset());
+          lastTraining = tokens.get(i);
         } else {
-          into.addValidation(tokens.get(i), part.text().length);
+          into.addValidation(encoder.after(lastValidation, tokens.get(i)), part.text().length);
+          lastValidation = tokens.get(i);
         }
       }
     } catch (IOException e) {

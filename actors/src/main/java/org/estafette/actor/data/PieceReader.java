@@ -1,5 +1,6 @@
 package org.estafette.actor.data;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -11,6 +12,7 @@ import org.estafette.algorithm.data.UnicodeText;
 final class PieceReader {
   private final InputStream in;
   private final Charset charset;
+  private final boolean converts;
 
   /** Bytes per code unit of the encoding. */
   private final int unit;
@@ -25,6 +27,16 @@ final class PieceReader {
    * @param size maximum bytes per piece
    */
   PieceReader(InputStream in, Charset charset, int size) {
+    this(in, charset, size, true);
+  }
+
+  /** Cuts a text in UTF-8 without changing it. */
+  static PieceReader verbatim(byte[] text, int size) {
+    return new PieceReader(new ByteArrayInputStream(text), StandardCharsets.UTF_8, size, false);
+  }
+
+  private PieceReader(InputStream in, Charset charset, int size, boolean converts) {
+    this.converts = converts;
     this.in = in;
     this.charset = charset;
     this.unit =
@@ -41,12 +53,13 @@ final class PieceReader {
     }
   }
 
-  /** The next piece in UTF-8 (NFC) with line feeds; empty at the end. */
+  /** The next piece in UTF-8, with line feeds unless it is verbatim; empty at the end. */
   byte[] next() throws IOException {
     int read = in.readNBytes(buffer, filled, buffer.length - filled);
     filled += read;
     int end = filled < buffer.length ? filled : end();
-    byte[] piece = UnicodeText.composed(UnicodeText.utf8(Arrays.copyOf(buffer, end), charset));
+    byte[] raw = Arrays.copyOf(buffer, end);
+    byte[] piece = converts ? UnicodeText.utf8(raw, charset) : raw;
     System.arraycopy(buffer, end, buffer, 0, filled - end);
     filled -= end;
     return piece.length == 0 && end > 0 ? next() : piece;

@@ -1,6 +1,6 @@
 package org.estafette.actor.data;
 
-import java.io.ByteArrayInputStream;
+import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +8,7 @@ import java.util.Arrays;
 import org.estafette.algorithm.data.UnicodeText;
 
 /**
- * A document that need not fit in memory: it is read piece by piece, in UTF-8 with line feeds.
+ * A document that need not fit in memory: it is read piece by piece, in UTF-8.
  *
  * @param source where it belongs, such as a folder
  * @param key hash of its content; decides between training and validation
@@ -42,21 +42,23 @@ record StreamedDocument(String source, long key, long size, Pieces pieces) {
     boolean accept(StreamedDocument document) throws UnreadableDataException;
   }
 
-  /** The text of a record. */
+  /** The text of a record, unchanged. */
   static StreamedDocument of(String source, String text) {
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    return of(source, UnicodeText.composed(UnicodeText.utf8(bytes, StandardCharsets.UTF_8)));
+    return of(source, text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /**
-   * A document that is in memory.
-   *
-   * @param text already normalized
-   */
+  /** A document that is in memory. */
   static StreamedDocument of(String source, byte[] text) {
     TextKey key = new TextKey();
     key.add(text);
     return new StreamedDocument(source, key.value(), text.length, reader -> pieces(text, reader));
+  }
+
+  /** This record in NFC and with line feeds. */
+  StreamedDocument rewritten() throws UnreadableDataException {
+    ByteBuffer text = ByteBuffer.allocate((int) size);
+    pieces.read(piece -> text.put(piece).hasRemaining());
+    return of(source, UnicodeText.composed(UnicodeText.utf8(text.array(), StandardCharsets.UTF_8)));
   }
 
   /** The first {@code bytes} bytes of this document, cut at the end of a line. */
@@ -85,8 +87,7 @@ record StreamedDocument(String source, long key, long size, Pieces pieces) {
       reader.accept(text);
       return;
     }
-    PieceReader pieces =
-        new PieceReader(new ByteArrayInputStream(text), StandardCharsets.UTF_8, PIECE);
+    PieceReader pieces = PieceReader.verbatim(text, PIECE);
     try {
       pieces.forEach(reader);
     } catch (UnreadableDataException e) {

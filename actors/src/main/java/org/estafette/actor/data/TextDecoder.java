@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.mozilla.universalchardet.UniversalDetector;
 
 /**
- * Normalizes texts to UTF-8 (NFC) with line feeds, so that the encoding does not affect training,
+ * Converts texts to UTF-8 with line feeds, so that the encoding does not affect training,
  * and keys them by content, so that every node makes the same validation split regardless of file
  * names.
  */
@@ -28,13 +28,16 @@ final class TextDecoder {
   private static final int SAMPLE = 1 << 20;
 
   private final @Nullable Charset configured;
+  private final boolean composes;
   private final List<String> notices = new ArrayList<>();
 
   /**
    * @param encoding of texts that are not Unicode: the name of a charset, or {@link #AUTO}
+   * @param composes whether texts are normalized to NFC, as they were before rules 3
    * @throws IllegalArgumentException if there is no such charset
    */
-  TextDecoder(String encoding) {
+  TextDecoder(String encoding, boolean composes) {
+    this.composes = composes;
     this.configured = charset(encoding);
   }
 
@@ -100,8 +103,9 @@ final class TextDecoder {
         charset.startsWith("UTF-") ? "" : "; set data.encoding if that is wrong");
   }
 
-  private static Document decode(Document document, Charset charset) {
-    byte[] bytes = UnicodeText.composed(UnicodeText.utf8(document.bytes(), charset));
+  private Document decode(Document document, Charset charset) {
+    byte[] utf8 = UnicodeText.utf8(document.bytes(), charset);
+    byte[] bytes = composes ? UnicodeText.composed(utf8) : utf8;
     TextKey key = new TextKey();
     key.add(bytes);
     return new Document(document.source(), document.name(), bytes, key.value());

@@ -1,20 +1,21 @@
 package org.estafette.actor.data;
 
+import org.estafette.algorithm.data.UnicodeText;
 import java.util.zip.CRC32C;
 import org.estafette.algorithm.random.CounterRandom;
 
-/** A document's key: a hash of its text. */
+/** A document's key: a hash of its text that does not depend on how accents are written. */
 final class TextKey {
   private final CRC32C sum = new CRC32C();
   private long size;
 
   /**
-   * @param piece of the text as it is trained on: in UTF-8 and {@linkplain
-   *     org.estafette.algorithm.data.UnicodeText#composed composed}
+   * @param piece of the text, in UTF-8
    */
   void add(byte[] piece) {
-    sum.update(piece);
-    size += piece.length;
+    byte[] composed = UnicodeText.composed(piece);
+    sum.update(composed);
+    size += composed.length;
   }
 
   long value() {

@@ -97,7 +97,7 @@ public final class TextProvider implements DatasetProvider {
       String named = request.text("path", "");
       Path path = named.isEmpty() ? CorpusReader.jdkSources() : Path.of(named);
       String folder = request.get(TOKENIZER);
-      Tokenizer tokenizer = tokenizer(folder);
+      Tokenizer tokenizer = tokenizer(folder, request.get(RULES));
       if (request.get(RULES) == 1) {
         return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
       }
@@ -119,6 +119,9 @@ public final class TextProvider implements DatasetProvider {
           return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
         }
         corpus.limit(byteLimit);
+        if (request.get(RULES) < 3) {
+          corpus.rewrite();
+        }
         return dataset(request, tokenizer, tokenized(request, corpus, tokenizer));
       }
     } catch (IOException e) {
@@ -126,9 +129,14 @@ public final class TextProvider implements DatasetProvider {
     }
   }
 
-  private static Tokenizer tokenizer(String path) {
+  private static Tokenizer tokenizer(String path, int rules) {
+    if (path.isEmpty()) {
+      return new ByteTokenizer();
+    }
     try {
-      return path.isEmpty() ? new ByteTokenizer() : TokenizerFolder.open(Path.of(path));
+      return rules < 3
+          ? TokenizerFolder.openAsFormerly(Path.of(path))
+          : TokenizerFolder.open(Path.of(path));
     } catch (IOException e) {
       throw new IllegalArgumentException("data.tokenizer: " + e.getMessage(), e);
     }
@@ -189,8 +197,9 @@ public final class TextProvider implements DatasetProvider {
             TokenCache.key(content),
             into -> {
               try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary())) {
+                DocumentEncoder encoder = new DocumentEncoder(tokenizer, request.get(RULES) < 3);
                 CorpusTokenizer.run(
-                    corpus, tokenizer, validation(request), request.progress(), tokens);
+                    corpus, encoder, validation(request), request.progress(), tokens);
                 corpus.notices().forEach(request.notices());
                 checkUnchanged(request, corpus);
                 tokens.finish();
@@ -220,6 +229,9 @@ public final class TextProvider implements DatasetProvider {
     CorpusReader reader =
         request.get(RULES) == 1
             ? CorpusReader.ofFirstRelease(maxBytes, request.progress())
+            : request.get(RULES) == 2
+            ? CorpusReader.composing(
+                maxBytes, request.get(ENCODING), request.progress(), outputFolders(request))
             : new CorpusReader(
                 maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
     LoadedCorpus corpus = reader.read(path);

@@ -1,5 +1,6 @@
 package org.estafette.actor.pretrained;
 
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,6 +91,6 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable AdapterCo
   /** The folder's tokenizer, or that of the adapted model; the byte tokenizer if there is none. */
   public Tokenizer tokenizer() throws IOException {
     Tokenizer own = TokenizerFolder.open(path);
-    return adapters != null && own.files().isEmpty() ? open(adapters.base()).tokenizer() : own;
+    return adapters != null && own instanceof ByteTokenizer ? open(adapters.base()).tokenizer() : own;
   }
 }

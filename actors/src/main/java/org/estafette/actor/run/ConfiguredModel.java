@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -185,8 +186,10 @@ final class ConfiguredModel {
   SavedModel saved() {
     Map<String, Object> known = transformersConfig();
     UnaryOperator<String> names = names(known);
+    // A process tokenizes for itself: bytes are only the default of its data.
+    boolean unknown = config.model().external() && dataset.tokenizer() instanceof ByteTokenizer;
     Map<String, byte[]> tokenizer =
-        known.isEmpty() ? Map.of() : GenerationConfig.complete(dataset.tokenizer().files(), known);
+        known.isEmpty() || unknown ? Map.of() : GenerationConfig.complete(dataset.tokenizer().files(), known);
     if (frozen == null) {
       return new SavedModel(names, known, tokenizer, false);
     }

@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
@@ -36,9 +37,8 @@ public final class TextSampler {
       before = tokenizer.encode("\n");
     }
     // A byte-level model continues past the end of a document.
-    Set<Integer> stops = tokenizer.files().isEmpty() ? Set.of() : tokenizer.stops();
+    Set<Integer> stops = tokenizer instanceof ByteTokenizer ? Set.of() : tokenizer.stops();
     StringBuilder text = new StringBuilder();
-    // Emits only complete characters: the last one may still lack some bytes.
     TokenStream stream = new TokenStream(tokenizer, before);
     new Generator(model, trainer.parameters())
         .generate(
@@ -47,6 +47,7 @@ public final class TextSampler {
             new Sampling(TEMPERATURE, TOP_K, seed),
             stops,
             token -> text.append(stream.next(token)));
-    return text.toString().strip();
+    // The last character may still lack some bytes.
+    return text.append(stream.end().replace("\uFFFD", "")).toString().strip();
   }
 }

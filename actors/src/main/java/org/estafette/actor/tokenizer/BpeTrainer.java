@@ -1,5 +1,6 @@
 package org.estafette.actor.tokenizer;
 
+import org.estafette.algorithm.tokenizer.ByteLevel;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;

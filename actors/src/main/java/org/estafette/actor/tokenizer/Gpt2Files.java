@@ -1,5 +1,6 @@
 package org.estafette.actor.tokenizer;
 
+import java.util.Objects;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,7 +24,8 @@ final class Gpt2Files {
    *     pre-tokenization the files do not describe
    */
   static byte[] json(Map<String, byte[]> files) {
-    String type = new TokenizerSettings(files).text("tokenizer_class");
+    TokenizerSettings settings = new TokenizerSettings(files);
+    String type = settings.text("tokenizer_class");
     if (!type.matches("|GPT2Tokenizer(Fast)?")) {
       throw new IllegalArgumentException(
           "vocab.json and merges.txt are supported for GPT-2 only, but these belong to a "
@@ -46,7 +48,12 @@ final class Gpt2Files {
       if (added != null) {
         special.setAll((ObjectNode) JSON.readTree(added));
       }
-      return json(vocabulary, merges, special);
+      ObjectNode json = tree(vocabulary, merges, special);
+      String first = Objects.requireNonNullElse(settings.token("bos_token"), END);
+      if (Boolean.TRUE.equals(settings.flag("add_bos_token")) && vocabulary.has(first)) {
+        prepend(first, vocabulary.get(first).asInt(), json.putObject("post_processor"));
+      }
+      return JSON.writeValueAsBytes(json);
     } catch (IOException | ClassCastException e) {
       throw new IllegalArgumentException(
           "vocab.json, merges.txt or added_tokens.json is damaged: " + e.getMessage(), e);
@@ -62,6 +69,10 @@ final class Gpt2Files {
    */
   static byte[] json(JsonNode vocabulary, ArrayNode merges, JsonNode special)
       throws JsonProcessingException {
+    return JSON.writeValueAsBytes(tree(vocabulary, merges, special));
+  }
+
+  private static ObjectNode tree(JsonNode vocabulary, ArrayNode merges, JsonNode special) {
     ObjectNode json = JSON.createObjectNode().put("version", "1.0");
     json.putNull("truncation").putNull("padding");
     ArrayNode added = json.putArray("added_tokens");
@@ -86,10 +97,23 @@ final class Gpt2Files {
     model.put("fuse_unk", false).put("byte_fallback", false);
     model.set("vocab", vocabulary);
     model.set("merges", merges);
-    return JSON.writeValueAsBytes(json);
+    return json;
   }
 
-  private static ObjectNode bytes(ObjectNode part) {
+  /** Makes a post-processor put a token before each text. */
+  private static void prepend(String token, int id, ObjectNode processor) {
+    ArrayNode single = processor.put("type", "TemplateProcessing").putArray("single");
+    single.addObject().putObject("SpecialToken").put("id", token).put("type_id", 0);
+    single.addObject().putObject("Sequence").put("id", "A").put("type_id", 0);
+    ArrayNode pair = processor.putArray("pair").addAll(single).add(single.get(0));
+    pair.addObject().putObject("Sequence").put("id", "B").put("type_id", 1);
+    ObjectNode entry = processor.putObject("special_tokens").putObject(token).put("id", token);
+    entry.putArray("ids").add(id);
+    entry.putArray("tokens").add(token);
+  }
+
+  /** Makes a part of a tokenizer.json byte-level. */
+  static ObjectNode bytes(ObjectNode part) {
     return part.put("type", "ByteLevel")
         .put("add_prefix_space", false)
         .put("trim_offsets", true)

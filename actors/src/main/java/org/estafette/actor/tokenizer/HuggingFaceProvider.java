@@ -1,5 +1,7 @@
 package org.estafette.actor.tokenizer;
 
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import java.util.Arrays;
 import com.google.auto.service.AutoService;
 import java.util.Map;
 import java.util.Set;
@@ -31,13 +33,41 @@ public final class HuggingFaceProvider implements TokenizerProvider {
 
   @Override
   public Tokenizer open(Map<String, byte[]> files) {
-    if (files.containsKey("tokenizer.json")) {
-      return new HuggingFaceTokenizer(files);
+    if (isOfByteModel(files)) {
+      return new ByteTokenizer();
     }
+    if (files.containsKey(TokenizerJson.NAME)) {
+      return HuggingFaceTokenizer.of(files);
+    }
+    // Only the pipeline knows which of the added tokens are special.
+    Map<String, byte[]> plain = new TreeMap<>(files);
+    plain.remove("added_tokens.json");
+    Map<String, byte[]> all = new TreeMap<>(files);
+    all.put(TokenizerJson.NAME, converted(plain));
+    all.put(TokenizerJson.NAME, TokenizerPipeline.of(all));
+    return HuggingFaceTokenizer.of(all);
+  }
+
+  /** See {@link TokenizerFolder#openAsFormerly}. */
+  Tokenizer openAsFormerly(Map<String, byte[]> files) {
+    if (isOfByteModel(files)) {
+      return new ByteTokenizer();
+    }
+    Map<String, byte[]> all = new TreeMap<>(files);
+    all.computeIfAbsent(TokenizerJson.NAME, name -> converted(files));
+    return HuggingFaceTokenizer.former(all);
+  }
+
+  /** Whether these are the byte tokenizer's files, and nobody has added a chat template. */
+  private static boolean isOfByteModel(Map<String, byte[]> files) {
+    return Arrays.equals(
+            files.get(TokenizerJson.NAME), new ByteTokenizer().files().get(TokenizerJson.NAME))
+        && new TokenizerSettings(files).chatTemplate() == null;
+  }
+
+  private static byte[] converted(Map<String, byte[]> files) {
     if (files.containsKey("vocab.json") && files.containsKey("merges.txt")) {
-      Map<String, byte[]> all = new TreeMap<>(files);
-      all.put("tokenizer.json", Gpt2Files.json(files));
-      return new HuggingFaceTokenizer(all);
+      return Gpt2Files.json(files);
     }
     throw new IllegalArgumentException(
         "there is only "

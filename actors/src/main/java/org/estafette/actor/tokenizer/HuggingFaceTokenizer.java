@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.estafette.algorithm.tokenizer.ChatMessage;
@@ -30,6 +29,13 @@ final class HuggingFaceTokenizer implements Tokenizer {
   /** Prepended to continued text, so that it is not encoded as the start of a document. */
   private static final String LINE = "a\n";
 
+  /** Transformers cleans up after a BPE only with this setting: spaces there are the text's own. */
+  private static final String CLEAN_UP_BPE =
+      "clean_up_tokenization_spaces_for_bpe_even_though_it_will_corrupt_output";
+
+  /** The most characters that {@link #cleanedUp} looks at after a space. */
+  private static final int CLEAN_UP_REACH = 3;
+
   private final NativeTokenizer tokenizer;
   private final TokenizerJson json;
   private final Map<String, byte[]> files;
@@ -40,27 +46,45 @@ final class HuggingFaceTokenizer implements Tokenizer {
   private final Set<Integer> stops;
   private final @Nullable WordCache words;
   private final TokenizerSettings settings;
+  private final Map<String, String> special;
 
-  /**
-   * @param files with a {@code tokenizer.json}
-   */
-  HuggingFaceTokenizer(Map<String, byte[]> files) {
-    byte[] content = Objects.requireNonNull(files.get("tokenizer.json"));
-    TokenizerSettings settings = new TokenizerSettings(files);
+  private HuggingFaceTokenizer(Map<String, byte[]> files, boolean former) {
+    byte[] content =
+        former
+            ? Objects.requireNonNull(files.get(TokenizerJson.NAME))
+            : TokenizerPipeline.of(files);
     this.files = Map.copyOf(files);
-    this.settings = settings;
+    this.settings = new TokenizerSettings(files);
+    this.special = SpecialTokenNames.of(settings, TokenizerClass.of(files)).texts();
     this.json = TokenizerJson.of(content);
     this.tokenizer = NativeTokenizer.of(new String(content, StandardCharsets.UTF_8));
-    this.cleansUp = Boolean.TRUE.equals(settings.flag("clean_up_tokenization_spaces"));
+    this.cleansUp =
+        Boolean.TRUE.equals(settings.flag("clean_up_tokenization_spaces"))
+            && (!json.isBpe() || Boolean.TRUE.equals(settings.flag(CLEAN_UP_BPE)));
     this.line = tokenizer.encode(LINE, false);
-    this.beginning = beginning(settings);
-    OptionalInt last = end(settings);
+    this.beginning = former ? formerBeginning() : prepended();
+    String named = settings.token("eos_token");
+    OptionalInt last = end(former ? named : special.getOrDefault("eos_token", named));
     this.stops = new TreeSet<>(settings.stops());
     last.ifPresent(stops::add);
-    // Such a model was trained with only the next BOS token between documents.
-    boolean omitsEos = Boolean.FALSE.equals(settings.flag("add_eos_token")) && beginning.length > 0;
+    boolean omitsEos =
+        former && Boolean.FALSE.equals(settings.flag("add_eos_token")) && beginning.length > 0;
     this.end = omitsEos ? OptionalInt.empty() : last;
     this.words = json.splitsAtSpaces() ? verifiedWordCache() : null;
+  }
+
+  /**
+   * The tokenizer that transformers makes of these files.
+   *
+   * @param files with a {@code tokenizer.json}
+   */
+  static HuggingFaceTokenizer of(Map<String, byte[]> files) {
+    return new HuggingFaceTokenizer(files, false);
+  }
+
+  /** See {@link TokenizerFolder#openAsFormerly}. */
+  static HuggingFaceTokenizer former(Map<String, byte[]> files) {
+    return new HuggingFaceTokenizer(files, true);
   }
 
   /** The word cache; null if texts cannot be encoded word by word. */
@@ -73,13 +97,17 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return Arrays.equals(cache.encode(PROBE), tokenizer.encode(PROBE, false)) ? cache : null;
   }
 
-  /** The tokens that tokenizer.json prepends, unless the folder's settings override them. */
-  private int[] beginning(TokenizerSettings settings) {
+  private int[] formerBeginning() {
     Boolean wanted = settings.flag("add_bos_token");
     OptionalInt first = id(settings.token("bos_token"));
     if (wanted != null && (!wanted || first.isPresent())) {
       return wanted ? new int[] {first.getAsInt()} : new int[0];
     }
+    return prepended();
+  }
+
+  /** The tokens that tokenizer.json prepends. Beside it, transformers ignores add_bos_token. */
+  private int[] prepended() {
     int[] text = tokenizer.encode("a", false);
     int[] withSpecial = tokenizer.encode("a", true);
     for (int from = 0; from + text.length <= withSpecial.length; from++) {
@@ -90,8 +118,8 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return new int[0];
   }
 
-  private OptionalInt end(TokenizerSettings settings) {
-    return Stream.concat(Stream.ofNullable(settings.token("eos_token")), COMMON_EOS_TOKENS.stream())
+  private OptionalInt end(@Nullable String named) {
+    return Stream.concat(Stream.ofNullable(named), COMMON_EOS_TOKENS.stream())
         .map(this::id)
         .filter(OptionalInt::isPresent)
         .findFirst()
@@ -131,6 +159,27 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return cleansUp ? cleanedUp(text) : text;
   }
 
+  @Override
+  public String settled(int... tokens) {
+    // One invalid byte turns a whole run of byte fallback tokens into U+FFFD.
+    int count = tokens.length;
+    while (count > 0
+        && !json.bytes().isEmpty()
+        && (json.bytes().contains(tokens[count - 1])
+            || tokenizer.decode(tokens[count - 1]).isEmpty())) {
+      count--;
+    }
+    String text = tokenizer.decode(Arrays.copyOf(tokens, count));
+    int end = text.length() - (text.endsWith("\uFFFD") ? 1 : 0);
+    if (!cleansUp) {
+      return text.substring(0, end);
+    }
+    for (int at = end - 1; at >= Math.max(0, end - CLEAN_UP_REACH); at--) {
+      end = text.charAt(at) == ' ' ? at : end;
+    }
+    return cleanedUp(text.substring(0, end));
+  }
+
   /** Applies {@code clean_up_tokenization_spaces} as Python's transformers does. */
   private static String cleanedUp(String text) {
     return text.replace(" .", ".")
@@ -166,13 +215,7 @@ final class HuggingFaceTokenizer implements Tokenizer {
     if (source == null) {
       return Optional.empty();
     }
-    Map<String, String> special = new TreeMap<>();
-    for (String name : List.of("bos_token", "eos_token", "unk_token", "pad_token")) {
-      String token = settings.token(name);
-      if (token != null) {
-        special.put(name, token);
-      }
-    }
+    settings.refuse("sanitize_control_tokens");
     return Optional.of(
         new ChatTemplate(source, special, Clock.systemDefaultZone()).write(conversation));
   }

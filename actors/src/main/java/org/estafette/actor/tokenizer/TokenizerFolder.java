@@ -1,5 +1,7 @@
 package org.estafette.actor.tokenizer;
 
+import org.estafette.algorithm.tokenizer.TokenizerProvider;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +27,8 @@ public final class TokenizerFolder {
           "chat_template.jinja",
           "generation_config.json");
 
+  private static final String MODEL = "config.json";
+
   /** The largest tokenizers have 40 MB. */
   private static final long MAX_FILE_BYTES = 1L << 28;
 
@@ -38,15 +42,42 @@ public final class TokenizerFolder {
    * @throws IllegalArgumentException if the files hold no supported tokenizer
    */
   public static Tokenizer open(Path path) throws IOException {
+    return open(path, false);
+  }
+
+  /**
+   * As {@link #open}, for runs that must keep the tokens they began with: it follows {@code
+   * tokenizer.json} and {@code add_bos_token} as they are written, and has no EOS token if there is
+   * a BOS token and {@code add_eos_token} is false.
+   */
+  public static Tokenizer openAsFormerly(Path path) throws IOException {
+    return open(path, true);
+  }
+
+  private static Tokenizer open(Path path, boolean former) throws IOException {
     if (!Files.exists(path)) {
       throw new FileNotFoundException(
           path + ": there is no such file or folder (expected a tokenizer.json, or its folder)");
     }
     try {
-      return Tokenizers.of(read(path));
+      Map<String, byte[]> files = read(path);
+      TokenizerProvider format = Tokenizers.format(files.keySet());
+      if (!(format instanceof HuggingFaceProvider huggingFace)) {
+        return format.open(files);
+      }
+      return former
+          ? huggingFace.openAsFormerly(files)
+          : huggingFace.open(TokenizerClass.pinned(files, modelConfig(path)));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
     }
+  }
+
+  private static JsonNode modelConfig(Path folder) throws IOException {
+    Path file = folder.resolve(MODEL);
+    return new TokenizerSettings(
+            Files.isRegularFile(file) ? Map.of(MODEL, content(file)) : Map.of())
+        .json(MODEL);
   }
 
   private static Map<String, byte[]> read(Path path) throws IOException {

@@ -1,5 +1,7 @@
 package org.estafette.actor.tokenizer;
 
+import java.util.function.ObjIntConsumer;
+import org.estafette.algorithm.tokenizer.ByteLevel;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +17,8 @@ import java.util.Set;
  *
  * @param vocabulary one more than the largest token
  * @param special IDs of the added tokens, which are matched before all others
+ * @param bytes IDs of the byte fallback tokens, such as {@code <0x0A>}
+ * @param isBpe whether it has merges, unlike WordPiece and unigram models
  * @param splitsAtSpaces whether no token spans a word and the following space, so that words can be
  *     encoded separately
  * @param splitsAtPunctuation whether no token spans a letter and the following punctuation
@@ -22,13 +26,18 @@ import java.util.Set;
 record TokenizerJson(
     int vocabulary,
     Map<String, Integer> special,
+    Set<Integer> bytes,
+    boolean isBpe,
     boolean splitsAtSpaces,
     boolean splitsAtPunctuation) {
+  static final String NAME = "tokenizer.json";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Statistics gathered while streaming the vocabulary. */
   private static final class Vocabulary {
     private int size;
+    private final Set<Integer> bytes = new HashSet<>();
 
     /** Tokens with a leading space in byte-level notation; below, in SentencePiece's. */
     private int byteLevelSpaces;
@@ -46,7 +55,9 @@ record TokenizerJson(
       size = Math.max(size, id + 1);
       byteLevelSpaces += token.startsWith("\u0120") ? 1 : 0;
       metaspaces += token.startsWith("\u2581") ? 1 : 0;
-      if (token.length() != 6 || !token.startsWith("<0x")) { // Skips byte fallback tokens.
+      if (token.length() == 6 && token.startsWith("<0x")) {
+        bytes.add(id);
+      } else {
         add(token, token.replace('\u2581', ' '), spaced, punctuated);
         add(token, ByteLevel.text(token), spacedByteLevel, punctuatedByteLevel);
       }
@@ -80,13 +91,14 @@ record TokenizerJson(
     Vocabulary vocabulary = new Vocabulary();
     Map<String, Integer> special = new HashMap<>();
     boolean splitsAtSpaces = true;
+    boolean isBpe = false;
     try (JsonParser json = JSON.createParser(content)) {
       json.nextToken();
       while (json.nextToken() == JsonToken.FIELD_NAME) {
         String field = json.currentName();
         json.nextToken();
         if (field.equals("model")) {
-          model(json, vocabulary);
+          isBpe = model(json, vocabulary::add);
         } else if (field.equals("added_tokens")) {
           for (JsonNode added : JSON.<JsonNode>readTree(json)) {
             String text = added.path("content").asText();
@@ -103,7 +115,7 @@ record TokenizerJson(
         }
       }
     } catch (IOException e) {
-      throw new IllegalArgumentException("tokenizer.json is damaged: " + e.getMessage(), e);
+      throw damaged(e);
     }
     if (vocabulary.size == 0) {
       throw new IllegalArgumentException(
@@ -114,29 +126,58 @@ record TokenizerJson(
     return new TokenizerJson(
         size,
         Map.copyOf(special),
+        Set.copyOf(vocabulary.bytes),
+        isBpe,
         splitsAtSpaces && vocabulary.staysWithinWords(false, special.keySet()),
         vocabulary.staysWithinWords(true, special.keySet()));
   }
 
-  private static void model(JsonParser json, Vocabulary vocabulary) throws IOException {
+  /** Passes each token of a file's vocabulary, with its ID. */
+  static void forEachToken(byte[] content, ObjIntConsumer<String> vocabulary) {
+    try (JsonParser json = JSON.createParser(content)) {
+      json.nextToken();
+      while (json.nextToken() == JsonToken.FIELD_NAME) {
+        boolean wanted = json.currentName().equals("model");
+        json.nextToken();
+        if (wanted) {
+          model(json, vocabulary);
+        } else {
+          json.skipChildren();
+        }
+      }
+    } catch (IOException e) {
+      throw damaged(e);
+    }
+  }
+
+  static IllegalArgumentException damaged(IOException e) {
+    return new IllegalArgumentException(NAME + " is damaged: " + e.getMessage(), e);
+  }
+
+  /** Returns whether the model has merges. */
+  private static boolean model(JsonParser json, ObjIntConsumer<String> vocabulary)
+      throws IOException {
+    boolean merges = false;
     while (json.nextToken() == JsonToken.FIELD_NAME) {
+      merges |= json.currentName().equals("merges");
       boolean wanted = json.currentName().equals("vocab");
       JsonToken value = json.nextToken();
       if (wanted && value == JsonToken.START_OBJECT) {
         while (json.nextToken() == JsonToken.FIELD_NAME) {
           String token = json.currentName();
           json.nextToken();
-          vocabulary.add(token, json.getIntValue());
+          vocabulary.accept(token, json.getIntValue());
         }
       } else if (wanted && value == JsonToken.START_ARRAY) {
         // A unigram model has pairs of token and score.
         for (int id = 0; json.nextToken() == JsonToken.START_ARRAY; id++) {
-          vocabulary.add(json.nextTextValue(), id);
+          vocabulary.accept(json.nextTextValue(), id);
           while (json.nextToken() != JsonToken.END_ARRAY) {}
         }
       } else {
         json.skipChildren();
       }
     }
+    return merges;
   }
 }

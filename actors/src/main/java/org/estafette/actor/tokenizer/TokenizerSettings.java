@@ -10,38 +10,61 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The tokenizer settings in a model's folder other than {@code tokenizer.json}. If files disagree,
- * {@code tokenizer_config.json} wins, as in Python's transformers.
- */
+/** The tokenizer settings in a model's folder other than {@code tokenizer.json}. */
 final class TokenizerSettings {
+  static final String CONFIG = "tokenizer_config.json";
+  static final String SPECIAL = "special_tokens_map.json";
+
+  /** The key of the added tokens in {@link #CONFIG}. */
+  static final String ADDED = "added_tokens_decoder";
+
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Map<String, byte[]> files;
   private final JsonNode config;
-  private final JsonNode special;
 
   TokenizerSettings(Map<String, byte[]> files) {
     this.files = files;
-    this.config = json("tokenizer_config.json");
-    this.special = json("special_tokens_map.json");
+    this.config = json(CONFIG);
+  }
+
+  JsonNode config() {
+    return config;
+  }
+
+  /** If so, transformers ignores the older files with special and added tokens. */
+  boolean listsAddedTokens() {
+    return config.has(ADDED);
   }
 
   /**
-   * The text of a special token.
+   * The text of a special token in the first file that names it.
    *
    * @param name such as "eos_token"
    * @return null if the folder names none
    */
   @Nullable String token(String name) {
-    for (JsonNode file : new JsonNode[] {config, special}) {
-      JsonNode value = file.path(name);
-      String text = value.isObject() ? value.path("content").asText("") : value.asText("");
-      if (!value.isNull() && !text.isEmpty()) {
+    for (JsonNode file : new JsonNode[] {config, json(SPECIAL)}) {
+      String text = SpecialTokenNames.text(file.path(name));
+      if (!text.isEmpty()) {
         return text;
       }
     }
     return null;
+  }
+
+  /**
+   * @throws IllegalArgumentException if this setting, which would change the tokens, is on
+   */
+  void refuse(String name) {
+    if (Boolean.TRUE.equals(flag(name))) {
+      throw new IllegalArgumentException(
+          CONFIG
+              + " has "
+              + name
+              + " = true, which is not supported (expected false); remove it to have special"
+              + " tokens recognized wherever a text spells them");
+    }
   }
 
   /** A boolean setting; null if absent. */
@@ -81,7 +104,8 @@ final class TokenizerSettings {
     return template.isTextual() ? template.asText() : null;
   }
 
-  private JsonNode json(String name) {
+  /** The content of a file; missing if there is no such file. */
+  JsonNode json(String name) {
     byte[] file = files.get(name);
     try {
       return file == null ? MissingNode.getInstance() : JSON.readTree(file);

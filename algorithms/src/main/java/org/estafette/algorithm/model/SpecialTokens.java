@@ -7,14 +7,8 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 public final class SpecialTokens {
   private SpecialTokens() {}
 
-  /**
-   * Writes their ids if the model has a tokenizer that transformers can read; the byte tokenizer is
-   * not one.
-   */
+  /** Writes their ids. */
   public static void put(Map<String, Object> config, Tokenizer tokenizer) {
-    if (tokenizer.files().isEmpty()) {
-      return;
-    }
     int[] beginning = tokenizer.beginning();
     config.put("bos_token_id", beginning.length == 0 ? null : beginning[0]);
     config.put(

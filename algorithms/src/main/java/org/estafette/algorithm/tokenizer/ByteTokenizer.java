@@ -59,7 +59,7 @@ public final class ByteTokenizer implements Tokenizer {
 
   @Override
   public Map<String, byte[]> files() {
-    return Map.of();
+    return ByteTokenizerFiles.create();
   }
 
   @Override

@@ -15,7 +15,7 @@ public final class ByteTokenizerProvider implements TokenizerProvider {
 
   @Override
   public boolean reads(Set<String> names) {
-    // A byte-level model may still have a generation config.
+    // Byte-level models were once saved without tokenizer files.
     return Set.of("generation_config.json").containsAll(names);
   }
 

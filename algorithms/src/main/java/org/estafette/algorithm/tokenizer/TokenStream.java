@@ -3,36 +3,35 @@ package org.estafette.algorithm.tokenizer;
 import java.util.Arrays;
 
 /**
- * Decodes tokens incrementally, as a model generates them. A character that spans several tokens is
- * emitted with the last of them.
+ * Decodes tokens incrementally, as a model generates them. Text is emitted once no later token can
+ * change it, so the pieces add up to the text of all tokens.
  */
 public final class TokenStream {
-  /** Preceding tokens that can affect how a token is decoded, such as its leading space. */
-  private static final int CONTEXT = 8;
-
-  private static final char UNFINISHED = '\uFFFD';
-
   private final Tokenizer tokenizer;
 
-  /** Tokens already emitted, kept as context, followed by the pending ones. */
+  /** Tokens already emitted, which affect the leading space of the next, then the pending ones. */
   private int[] tokens;
 
   private int count;
+
+  /** Where the tokens begin that will be the next context. */
   private int known;
 
   /** Characters of the tokens' text that were already emitted. */
   private int emitted;
+
+  /** The end of the text before the stream: already shown, though it may still change. */
+  private String shown;
 
   /**
    * @param before tokens that the text continues, such as those of a prompt
    */
   public TokenStream(Tokenizer tokenizer, int... before) {
     this.tokenizer = tokenizer;
-    int from = Math.max(0, before.length - CONTEXT);
-    this.tokens = Arrays.copyOfRange(before, from, from + 2 * CONTEXT);
-    this.count = before.length - from;
-    this.known = count;
-    this.emitted = text().length();
+    this.tokens = Arrays.copyOf(before, before.length + 1);
+    this.count = before.length;
+    this.emitted = tokenizer.settled(before).length();
+    this.shown = tokenizer.decode(before).substring(emitted);
   }
 
   /** The text that this token completes; may be empty. */
@@ -41,34 +40,44 @@ public final class TokenStream {
       tokens = Arrays.copyOf(tokens, 2 * count);
     }
     tokens[count++] = token;
-    String text = text();
-    int complete = text.length();
-    while (complete > 0 && text.charAt(complete - 1) == UNFINISHED) {
-      complete--;
-    }
-    if (complete <= emitted) {
-      return "";
-    }
-    String added = text.substring(emitted, complete);
-    emitted = complete;
-    if (complete == text.length()) {
-      System.arraycopy(tokens, known, tokens, 0, count - known);
-      count -= known;
-      known = count;
-      emitted = text().length();
+    int[] all = Arrays.copyOf(tokens, count);
+    String settled = tokenizer.settled(all);
+    String added = emit(settled);
+    if (!added.isEmpty() && settled.equals(tokenizer.decode(all))) {
+      dropContext();
     }
     return added;
   }
 
-  /** The remaining text, if the last tokens end within a character. */
+  /** The remaining text, such as that of an incomplete character. */
   public String end() {
-    String text = text();
-    String rest = text.substring(Math.min(emitted, text.length()));
-    emitted = text.length();
-    return rest;
+    return emit(tokenizer.decode(Arrays.copyOf(tokens, count)));
   }
 
-  private String text() {
-    return tokenizer.decode(Arrays.copyOf(tokens, count));
+  private String emit(String text) {
+    if (text.length() <= emitted) {
+      return "";
+    }
+    int from = emitted;
+    emitted = text.length();
+    while (from < emitted && !shown.isEmpty()) {
+      boolean same = text.charAt(from) == shown.charAt(0);
+      from += same ? 1 : 0;
+      shown = same ? shown.substring(1) : "";
+    }
+    return text.substring(from);
+  }
+
+  /** Keeps the time per token constant. Nothing may be pending. */
+  private void dropContext() {
+    int[] context = Arrays.copyOfRange(tokens, known, count);
+    String text = tokenizer.decode(context);
+    // Without any text before it, the next token would lose its leading space.
+    if (!text.isEmpty()) {
+      System.arraycopy(context, 0, tokens, 0, context.length);
+      count = context.length;
+      known = count;
+      emitted = text.length();
+    }
   }
 }

@@ -32,6 +32,15 @@ public interface Tokenizer {
   /** The text of tokens, without special tokens. Bytes that are not UTF-8 become U+FFFD. */
   String decode(int... tokens);
 
+  /**
+   * The beginning of {@link #decode} that stays the same whatever tokens follow: without a last
+   * character that may be incomplete, for example.
+   */
+  default String settled(int... tokens) {
+    String text = decode(tokens);
+    return text.endsWith("\uFFFD") ? text.substring(0, text.length() - 1) : text;
+  }
+
   /** What the model expects before the first token of a document; empty for many models. */
   int[] beginning();
 

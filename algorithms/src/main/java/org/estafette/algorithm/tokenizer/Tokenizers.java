@@ -1,5 +1,6 @@
 package org.estafette.algorithm.tokenizer;
 
+import java.util.Set;
 import java.util.Map;
 import java.util.TreeSet;
 import org.estafette.algorithm.method.Methods;
@@ -15,17 +16,25 @@ public final class Tokenizers {
    * @throws IllegalArgumentException if no provider can read them, or they are damaged
    */
   public static Tokenizer of(Map<String, byte[]> files) {
+    return format(files.keySet()).open(files);
+  }
+
+  /**
+   * The provider that reads files of these names.
+   *
+   * @throws IllegalArgumentException if there is none
+   */
+  public static TokenizerProvider format(Set<String> names) {
     Methods<TokenizerProvider> formats = Methods.of(TokenizerProvider.class);
     return formats.all().stream()
-        .filter(format -> format.reads(files.keySet()))
+        .filter(format -> format.reads(names))
         .findFirst()
         .orElseThrow(() ->
             new IllegalArgumentException(
                 "no tokenizer in "
-                    + new TreeSet<>(files.keySet())
+                    + new TreeSet<>(names)
                     + " (expected files of one of "
                     + String.join(", ", formats.names())
-                    + ")"))
-        .open(files);
+                    + ")"));
   }
 }

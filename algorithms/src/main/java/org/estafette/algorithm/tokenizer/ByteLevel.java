@@ -1,4 +1,4 @@
-package org.estafette.actor.tokenizer;
+package org.estafette.algorithm.tokenizer;
 
 import java.nio.charset.StandardCharsets;
 
@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
  * The alphabet in which byte-level tokenizers write bytes: those that are visible in Latin-1 stand
  * for themselves, the others for the characters from U+0100 on. A space is Ġ.
  */
-final class ByteLevel {
+public final class ByteLevel {
   private static final char[] LETTERS = new char[256];
   private static final byte[] BYTES = new byte[512];
 
@@ -22,12 +22,12 @@ final class ByteLevel {
   private ByteLevel() {}
 
   /** The letter of a byte. */
-  static char letter(int unsigned) {
+  public static char letter(int unsigned) {
     return LETTERS[unsigned];
   }
 
   /** Decodes a token in this alphabet; invalid UTF-8 becomes U+FFFD. */
-  static String text(String token) {
+  public static String text(String token) {
     byte[] bytes = new byte[token.length()];
     for (int i = 0; i < bytes.length; i++) {
       char letter = token.charAt(i);
