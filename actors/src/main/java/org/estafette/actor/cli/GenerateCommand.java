@@ -1,7 +1,5 @@
 package org.estafette.actor.cli;
 
-import org.estafette.algorithm.tokenizer.DocumentMarks;
-import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,6 +13,8 @@ import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.device.Device;

@@ -349,7 +349,8 @@ final class CorpusStream implements AutoCloseable {
   private void pieces(DocumentCandidate file, Charset charset, StreamedDocument.Reader reader)
       throws UnreadableDataException {
     try (InputStream in = stream(file)) {
-      new PieceReader(in, charset, StreamedDocument.PIECE).forEach(piece -> reader.accept(composedIfWanted(piece)));
+      new PieceReader(in, charset, StreamedDocument.PIECE)
+          .forEach(piece -> reader.accept(composedIfWanted(piece)));
     } catch (IOException e) {
       throw UnreadableDataException.wrap(label(file), read, e);
     }

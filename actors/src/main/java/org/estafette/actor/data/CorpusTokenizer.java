@@ -41,8 +41,7 @@ final class CorpusTokenizer {
       ReadProgress progress,
       TokenFolder into)
       throws IOException {
-    CorpusTokenizer run =
-        new CorpusTokenizer(corpus, encoder, progress, into);
+    CorpusTokenizer run = new CorpusTokenizer(corpus, encoder, progress, into);
     progress.on(0, corpus.size() + 1, 0);
     boolean byDocument = validation == 1 || corpus.hasManyDocuments();
     try {
@@ -103,7 +102,9 @@ final class CorpusTokenizer {
         if (part.training()) {
           into.addTraining(
               encoder.after(lastTraining, tokens.get(i)),
-              part.document().source(), part.document().key(), part.offset());
+              part.document().source(),
+              part.document().key(),
+              part.offset());
           lastTraining = tokens.get(i);
         } else {
           into.addValidation(encoder.after(lastValidation, tokens.get(i)), part.text().length);

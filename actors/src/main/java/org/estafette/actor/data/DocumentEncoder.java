@@ -1,12 +1,12 @@
 package org.estafette.actor.data;
 
-import org.estafette.algorithm.tokenizer.DocumentMarks;
 import java.nio.IntBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
@@ -99,7 +99,9 @@ final class DocumentEncoder {
     while (at >= 0) {
       int after = at + SEPARATOR.length();
       if ((at == 0 || text.charAt(at - 1) == '\n')
-          && (after == text.length() || text.charAt(after) == '\n' || text.startsWith("\r\n", after))) {
+          && (after == text.length()
+              || text.charAt(after) == '\n'
+              || text.startsWith("\r\n", after))) {
         return at;
       }
       at = text.indexOf(SEPARATOR, after);

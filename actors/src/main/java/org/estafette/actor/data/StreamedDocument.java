@@ -1,8 +1,8 @@
 package org.estafette.actor.data;
 
-import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.estafette.algorithm.data.UnicodeText;

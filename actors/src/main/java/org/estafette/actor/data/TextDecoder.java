@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.mozilla.universalchardet.UniversalDetector;
 
 /**
- * Converts texts to UTF-8 with line feeds, so that the encoding does not affect training,
- * and keys them by content, so that every node makes the same validation split regardless of file
- * names.
+ * Converts texts to UTF-8 with line feeds, so that the encoding does not affect training, and keys
+ * them by content, so that every node makes the same validation split regardless of file names.
  */
 final class TextDecoder {
   /** Selects automatic detection of the encoding. */

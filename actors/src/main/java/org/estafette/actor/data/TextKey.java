@@ -1,7 +1,7 @@
 package org.estafette.actor.data;
 
-import org.estafette.algorithm.data.UnicodeText;
 import java.util.zip.CRC32C;
+import org.estafette.algorithm.data.UnicodeText;
 import org.estafette.algorithm.random.CounterRandom;
 
 /** A document's key: a hash of its text that does not depend on how accents are written. */

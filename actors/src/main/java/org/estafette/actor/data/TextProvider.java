@@ -230,10 +230,10 @@ public final class TextProvider implements DatasetProvider {
         request.get(RULES) == 1
             ? CorpusReader.ofFirstRelease(maxBytes, request.progress())
             : request.get(RULES) == 2
-            ? CorpusReader.composing(
-                maxBytes, request.get(ENCODING), request.progress(), outputFolders(request))
-            : new CorpusReader(
-                maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
+                ? CorpusReader.composing(
+                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request))
+                : new CorpusReader(
+                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
     LoadedCorpus corpus = reader.read(path);
     if (!isDemonstration(request)) {
       corpus.notices().forEach(request.notices());

@@ -1,6 +1,5 @@
 package org.estafette.actor.pretrained;
 
-import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import org.estafette.actor.checkpoint.WeightFiles;
 import org.estafette.actor.tokenizer.TokenizerFolder;
 import org.estafette.algorithm.model.lora.Adapters;
 import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.device.Device;
 import org.estafette.device.Devices;
@@ -91,6 +91,8 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable AdapterCo
   /** The folder's tokenizer, or that of the adapted model; the byte tokenizer if there is none. */
   public Tokenizer tokenizer() throws IOException {
     Tokenizer own = TokenizerFolder.open(path);
-    return adapters != null && own instanceof ByteTokenizer ? open(adapters.base()).tokenizer() : own;
+    return adapters != null && own instanceof ByteTokenizer
+        ? open(adapters.base()).tokenizer()
+        : own;
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.actor.run;
 
-import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -23,6 +22,7 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -189,7 +189,9 @@ final class ConfiguredModel {
     // A process tokenizes for itself: bytes are only the default of its data.
     boolean unknown = config.model().external() && dataset.tokenizer() instanceof ByteTokenizer;
     Map<String, byte[]> tokenizer =
-        known.isEmpty() || unknown ? Map.of() : GenerationConfig.complete(dataset.tokenizer().files(), known);
+        known.isEmpty() || unknown
+            ? Map.of()
+            : GenerationConfig.complete(dataset.tokenizer().files(), known);
     if (frozen == null) {
       return new SavedModel(names, known, tokenizer, false);
     }

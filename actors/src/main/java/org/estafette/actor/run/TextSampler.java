@@ -1,10 +1,10 @@
 package org.estafette.actor.run;
 
-import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.train.DeviceTrainer;

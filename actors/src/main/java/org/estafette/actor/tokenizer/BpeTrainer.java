@@ -1,6 +1,5 @@
 package org.estafette.actor.tokenizer;
 
-import org.estafette.algorithm.tokenizer.ByteLevel;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -17,6 +16,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import org.estafette.algorithm.tokenizer.ByteLevel;
 import org.jspecify.annotations.Nullable;
 
 /**

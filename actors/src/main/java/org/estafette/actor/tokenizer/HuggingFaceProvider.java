@@ -1,12 +1,12 @@
 package org.estafette.actor.tokenizer;
 
-import org.estafette.algorithm.tokenizer.ByteTokenizer;
-import java.util.Arrays;
 import com.google.auto.service.AutoService;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.TokenizerProvider;
 

@@ -70,7 +70,7 @@ final class HuggingFaceTokenizer implements Tokenizer {
     boolean omitsEos =
         former && Boolean.FALSE.equals(settings.flag("add_eos_token")) && beginning.length > 0;
     this.end = omitsEos ? OptionalInt.empty() : last;
-    this.words = json.splitsAtSpaces() ? verifiedWordCache() : null;
+    this.words = json.splitsAtSpaces() ? verifiedWordCache(former) : null;
   }
 
   /**
@@ -92,8 +92,9 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return words;
   }
 
-  private @Nullable WordCache verifiedWordCache() {
-    WordCache cache = new WordCache(tokenizer, json.special().keySet(), json.splitsAtPunctuation());
+  private @Nullable WordCache verifiedWordCache(boolean former) {
+    WordCache cache =
+        new WordCache(tokenizer, json.special().keySet(), json.splitsAtPunctuation(), former);
     return Arrays.equals(cache.encode(PROBE), tokenizer.encode(PROBE, false)) ? cache : null;
   }
 

@@ -18,13 +18,18 @@ record SpecialTokenNames(Map<String, JsonNode> named, List<JsonNode> extra) {
   /** In the order in which transformers numbers the ones that are new to the vocabulary. */
   private static final List<String> ROLES =
       List.of(
-          "bos_token", "eos_token", "unk_token", "sep_token", "pad_token", "cls_token",
+          "bos_token",
+          "eos_token",
+          "unk_token",
+          "sep_token",
+          "pad_token",
+          "cls_token",
           "mask_token");
 
   static SpecialTokenNames of(TokenizerSettings settings, TokenizerClass type) {
     Map<String, JsonNode> given = new LinkedHashMap<>();
-    ROLES.forEach(role ->
-        given.put(role, TextNode.valueOf(type.defaultTokens().getOrDefault(role, ""))));
+    ROLES.forEach(
+        role -> given.put(role, TextNode.valueOf(type.defaultTokens().getOrDefault(role, ""))));
     List<JsonNode> extra = new ArrayList<>();
     List<JsonNode> files =
         settings.listsAddedTokens()

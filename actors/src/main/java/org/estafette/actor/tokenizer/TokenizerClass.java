@@ -45,8 +45,8 @@ enum TokenizerClass {
   }
 
   /**
-   * The files, with the class in {@code tokenizer_config.json} that transformers chooses beside this
-   * model. They then give the same tokens in the folder of any other model or adapter.
+   * The files, with the class in {@code tokenizer_config.json} that transformers chooses beside
+   * this model. They then give the same tokens in the folder of any other model or adapter.
    *
    * @param model the config.json beside the files; missing if there is none
    */

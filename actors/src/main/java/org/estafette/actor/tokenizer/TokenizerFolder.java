@@ -1,6 +1,5 @@
 package org.estafette.actor.tokenizer;
 
-import org.estafette.algorithm.tokenizer.TokenizerProvider;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.algorithm.tokenizer.TokenizerProvider;
 import org.estafette.algorithm.tokenizer.Tokenizers;
 
 /** Reads the tokenizer of a model's folder. */

@@ -1,7 +1,5 @@
 package org.estafette.actor.tokenizer;
 
-import java.util.function.ObjIntConsumer;
-import org.estafette.algorithm.tokenizer.ByteLevel;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +9,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ObjIntConsumer;
+import org.estafette.algorithm.tokenizer.ByteLevel;
 
 /**
  * Properties of a {@code tokenizer.json} that the native library does not expose.

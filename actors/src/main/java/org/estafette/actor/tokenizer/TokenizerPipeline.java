@@ -11,7 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 
-/** The {@code tokenizer.json} that transformers runs: the file, changed by the folder's settings. */
+/**
+ * The {@code tokenizer.json} that transformers runs: the file, changed by the folder's settings.
+ */
 final class TokenizerPipeline {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -2,6 +2,7 @@ package org.estafette.actor.tokenizer;
 
 import static java.util.stream.Collectors.joining;
 
+import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -31,6 +32,7 @@ final class WordCache {
   private final String ends;
 
   private final int prefixTokens;
+  private final boolean former;
 
   /** Characters that start a word when they follow a letter. */
   private final boolean[] punctuation = new boolean[0x7F];
@@ -40,8 +42,15 @@ final class WordCache {
   /**
    * @param special the special tokens; text after one is encoded like the start of a text
    * @param atPunctuation whether punctuation after a letter also starts a word
+   * @param former whether a word may end with a character that the tokenizer rewrites, which gives
+   *     the tokens that runs of earlier rules began with
    */
-  WordCache(NativeTokenizer tokenizer, Collection<String> special, boolean atPunctuation) {
+  WordCache(
+      NativeTokenizer tokenizer,
+      Collection<String> special,
+      boolean atPunctuation,
+      boolean former) {
+    this.former = former;
     this.tokenizer = tokenizer;
     this.special = List.copyOf(special);
     this.ends = special.stream().map(t -> t.substring(t.length() - 1)).collect(joining());
@@ -80,11 +89,18 @@ final class WordCache {
     for (int at = from + 1; at < text.length(); at++) {
       char c = text.charAt(at);
       if (c < punctuation.length
-          && (punctuation[c] ? Character.isLetter(text.charAt(at - 1)) : begins(text, at))) {
+          && (punctuation[c] ? Character.isLetter(text.charAt(at - 1)) : begins(text, at))
+          && (former || !mayBeRewritten(text.charAt(at - 1)))) {
         return at;
       }
     }
     return text.length();
+  }
+
+  /** SentencePiece reads U+2581 as a space, and a normalizer may turn a letter into a mark. */
+  private static boolean mayBeRewritten(char c) {
+    return c > 0x7F
+        && (c == '\u2581' || !Normalizer.isNormalized(String.valueOf(c), Normalizer.Form.NFKC));
   }
 
   /** U+FFFD may be part of a multi-byte space. */

@@ -158,7 +158,7 @@ class CorpusReaderTest {
 
   /** macOS and some editors write an accent after its letter. */
   @Test
-  void decomposedAccentsShouldChangeNothing() throws IOException {
+  void decomposedAccentsShouldBeKeptWithoutChangingTheSplit() throws IOException {
     for (int i = 0; i < 200; i++) {
       String text = "Straßencafé für Köche, Tisch " + i + "\n";
       write("one/Menü " + i + ".txt", text);
@@ -173,7 +173,10 @@ class CorpusReaderTest {
         .isEqualTo(one.corpus().documents().stream().map(Document::key).toList());
     assertThat(other.corpus().documents())
         .extracting(CorpusReaderTest::text)
-        .isEqualTo(one.corpus().documents().stream().map(CorpusReaderTest::text).toList());
+        .isEqualTo(
+            one.corpus().documents().stream()
+                .map(d -> Normalizer.normalize(text(d), Normalizer.Form.NFD))
+                .toList());
     assertThat(names(read(folder.resolve("one"), 3_600)))
         .hasSizeGreaterThan(50)
         .containsAll(names(read(folder.resolve("other"), 3_600)));

@@ -81,7 +81,7 @@ class TextProviderTest {
 
   /** macOS and some editors write an accent after its letter, which makes the text longer. */
   @Test
-  void shouldTrainOnTheSameTokensHoweverAccentsAreWritten() throws IOException {
+  void rulesTwoShouldTrainOnTheSameTokensHoweverAccentsAreWritten() throws IOException {
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < 1000; i++) {
       lines.append(i < 300 ? "Zurück über die Brücke, " : "back over the bridge, ").append(i);
@@ -92,8 +92,8 @@ class TextProviderTest {
       Path one = write("one.txt", text.getBytes(UTF_8));
       Path other = write("other.txt", Normalizer.normalize(text, Form.NFD).getBytes(UTF_8));
       assertThat(Files.size(other)).isGreaterThan(Files.size(one));
-      assertThat(all(open(other))).isEqualTo(all(open(one))).contains("bridge");
-      assertThat(all(open(other, "tokenizer", GPT2)))
+      assertThat(all(open(other, "rules", "2"))).isEqualTo(all(open(one))).contains("bridge");
+      assertThat(all(open(other, "tokenizer", GPT2, "rules", "2")))
           .isEqualTo(all(open(one, "tokenizer", GPT2)))
           .contains("bridge");
     }
@@ -208,9 +208,9 @@ class TextProviderTest {
     int[] one = tokenizer.encode(story.strip());
     int[] tokens = stored((TokenDataset) open(file, "tokenizer", LLAMA));
     // Where training ends, a line break or two may stay.
-    assertThat(tokens.length).isBetween(300 * (one.length + 1), 300 * (one.length + 1) + 3);
+    assertThat(tokens.length).isBetween(300 * (one.length + 2), 300 * (one.length + 2) + 3);
     assertThat(tokens).startsWith(IntStream.concat(IntStream.of(1), IntStream.of(one)).toArray());
-    // This model's documents have a BOS token but no EOS token.
+    assertThat(IntStream.of(tokens).filter(t -> t == 2).count()).isEqualTo(300);
     assertThat(IntStream.of(tokens).filter(t -> t == 1).count()).isEqualTo(300);
   }
 

@@ -3,6 +3,7 @@ package org.estafette.actor.tokenizer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -43,6 +44,28 @@ class ChatTemplateTest {
     }
   }
 
+  @Test
+  void shouldWriteWhatTransformersWritesForEachConstruct() throws IOException {
+    ObjectMapper json = new ObjectMapper();
+    JsonNode file = json.readTree(HuggingFaceTokenizerTest.resources("jinja.json").toFile());
+    List<Map<String, Object>> messages =
+        json.convertValue(file.get("messages"), new TypeReference<>() {});
+    Map<String, Object> variables =
+        json.convertValue(file.get("variables"), new TypeReference<>() {});
+    assertThat(file.get("cases"))
+        .isNotEmpty()
+        .allSatisfy(one ->
+            assertThat(
+                    new ChatTemplate(one.get("template").asText(), Map.of(), CLOCK)
+                        .write(messages, variables))
+                .isEqualTo(one.get("expected").asText()));
+  }
+
+  @Test
+  void toolsAndDocumentsShouldBeNoneUnlessGiven() {
+    assertThat(write("{{ tools is not none }} {{ documents }}", List.of())).isEqualTo("False None");
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '^',
@@ -56,6 +79,22 @@ class ChatTemplateTest {
         "{{ messages() }}     ^ cannot be called",
         "{{ messages + 1 }}   ^ expects a number",
         "{{ 'ab'[::0] }}      ^ a slice step other than 0",
+        "{{ range(1, 5, 0) }} ^ a range step other than 0",
+        "{{ range(100001) | length }} ^ a range of more than 100000",
+        "{{ [1] | join(sep=1) }} ^ join with the argument sep",
+        "{{ 'a'.startswith('a', 1) }} ^ startswith with 2 arguments",
+        "{{ 'a'.zfill(3) }}   ^ zfill()",
+        "{{ '%05d' % 1 }}     ^ the format %05d",
+        "{{ strftime_now('%U') }} ^ %U in a date",
+        "{{ x | tojson }}     ^ x is undefined",
+        "{{ [1] | select | length }} ^ without | list",
+        "{{ 1 / 0 }}          ^ a divisor other than 0",
+        "{{ 2 ** 64 }}        ^ more than 64 bits",
+        "{% set a, b = [1, 2, 3] %} ^ values for a, b",
+        "{% for a in [] recursive %}{% endfor %} ^ recursive",
+        "{% macro m() %}{{ kwargs }}{% endmacro %} ^ kwargs",
+        "{% macro m() %}{% endmacro %}{{ m(1) }} ^ m with 1 arguments",
+        "{% macro m() %}{{ m() }}{% endmacro %}{{ m() }} ^ calls itself without end",
       })
   void shouldSayWhatIsWrong(String template, String message) {
     assertThatThrownBy(() -> write(template, List.of()))

@@ -28,7 +28,8 @@ class HuggingFaceTokenizerTest {
   @ParameterizedTest
   @ValueSource(strings = {"gpt2", "mistral", "stories260K"})
   void shouldAgreeWithPublishedEncodings(String name) throws IOException {
-    Tokenizer tokenizer = open(name);
+    // They are SentencePiece's, which transformers' own class for Llama departs from.
+    Tokenizer tokenizer = TokenizerFolder.openAsFormerly(resources(name));
     for (JsonNode example : vectors(name)) {
       String text = example.get("text").asText();
       int[] tokens = JSON.convertValue(example.get("ids"), int[].class);
@@ -46,11 +47,16 @@ class HuggingFaceTokenizerTest {
   void shouldTidyUpSpacesIfTheFolderAsksForIt() throws IOException {
     Map<String, byte[]> files = new TreeMap<>(open("gpt2").files());
     files.put(
-        "tokenizer_config.json", bytes("{\"clean_up_tokenization_spaces\": true, \"x\": null}"));
+        "tokenizer_config.json",
+        bytes(
+            "{\"clean_up_tokenization_spaces\": true,"
+                + " \"clean_up_tokenization_spaces_for_bpe_even_though_it_will_corrupt_output\":"
+                + " true}"));
     Tokenizer tokenizer = Tokenizers.of(files);
     for (JsonNode example : vectors("gpt2")) {
-      assertThat(tokenizer.decode(JSON.convertValue(example.get("ids"), int[].class)))
-          .isEqualTo(example.get("decoded").asText());
+      int[] tokens = JSON.convertValue(example.get("ids"), int[].class);
+      assertThat(tokenizer.decode(tokens)).isEqualTo(example.get("decoded").asText());
+      assertThat(streamed(tokenizer, tokens)).isEqualTo(example.get("decoded").asText());
     }
   }
 
@@ -66,7 +72,7 @@ class HuggingFaceTokenizerTest {
       text.append(part).append(" ").append(part).append("</s> \n<|endoftext|>  and ").append(part);
     }
     int[] expected =
-        NativeTokenizer.of(new String(tokenizer.files().get("tokenizer.json"), UTF_8))
+        NativeTokenizer.of(new String(TokenizerPipeline.of(tokenizer.files()), UTF_8))
             .encode(text.toString(), false);
     assertThat(tokenizer.encode(text.toString())).isEqualTo(expected);
     assertThat(tokenizer.encode(text.toString())).isEqualTo(expected);
@@ -76,8 +82,7 @@ class HuggingFaceTokenizerTest {
   void shouldFindTheBosAndEosTokens() throws IOException {
     Tokenizer llama = open("stories260K");
     assertThat(llama.beginning()).containsExactly(1);
-    // It has add_eos_token=false: documents were separated by their beginnings alone.
-    assertThat(llama.end()).isEmpty();
+    assertThat(llama.end()).as("although add_eos_token is false").hasValue(2);
     assertThat(llama.stops()).containsExactly(2);
     Tokenizer gpt2 = open("gpt2");
     assertThat(gpt2.beginning()).isEmpty();
@@ -89,12 +94,10 @@ class HuggingFaceTokenizerTest {
   @Test
   void shouldFollowTheFoldersOwnSettings() throws IOException {
     Map<String, byte[]> files = new TreeMap<>(open("stories260K").files());
-    files.put(
-        "tokenizer_config.json",
-        bytes("{\"add_bos_token\": false, \"eos_token\": {\"content\": \"<unk>\"}}"));
+    files.put("tokenizer_config.json", bytes("{\"eos_token\": {\"content\": \"<unk>\"}}"));
+    files.remove("special_tokens_map.json");
     files.put("generation_config.json", bytes("{\"eos_token_id\": [2, 7]}"));
     Tokenizer tokenizer = Tokenizers.of(files);
-    assertThat(tokenizer.beginning()).isEmpty();
     assertThat(tokenizer.end()).hasValue(0);
     assertThat(tokenizer.stops()).containsExactlyInAnyOrder(0, 2, 7);
   }
@@ -132,7 +135,7 @@ class HuggingFaceTokenizerTest {
         .hasMessageContaining("no such file");
   }
 
-  private static String streamed(Tokenizer tokenizer, int[] tokens) {
+  static String streamed(Tokenizer tokenizer, int[] tokens) {
     TokenStream stream = new TokenStream(tokenizer);
     StringBuilder text = new StringBuilder();
     for (int token : tokens) {

@@ -49,8 +49,8 @@ final class ByteTokenizerFiles {
   }
 
   /**
-   * The EOS token is spelled as the zero byte itself. Special tokens are matched in the text, so its
-   * letter in the alphabet, Ā, would end a Latvian document.
+   * The EOS token is spelled as the zero byte itself. Special tokens are matched in the text, so
+   * its letter in the alphabet, Ā, would end a Latvian document.
    */
   private static String vocabulary() {
     StringJoiner entries = new StringJoiner(", ");

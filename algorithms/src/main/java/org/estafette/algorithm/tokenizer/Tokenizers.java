@@ -1,7 +1,7 @@
 package org.estafette.algorithm.tokenizer;
 
-import java.util.Set;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.estafette.algorithm.method.Methods;
 

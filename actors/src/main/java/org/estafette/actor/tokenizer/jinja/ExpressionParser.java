@@ -1,12 +1,15 @@
 package org.estafette.actor.tokenizer.jinja;
 
+import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.estafette.actor.tokenizer.jinja.Lexer.Kind;
 import org.estafette.actor.tokenizer.jinja.Lexer.Token;
 import org.jspecify.annotations.Nullable;
@@ -19,19 +22,52 @@ final class ExpressionParser {
     this.tokens = tokens;
   }
 
-  /** Arguments of a call. */
-  private record Arguments(List<Expression> positional, Map<String, Expression> named) {
+  /**
+   * Arguments of a call.
+   *
+   * @param named each evaluates to a map of keyword arguments
+   */
+  private record Call(List<Expression> positional, List<Expression> named) {
     List<@Nullable Object> evaluatePositional(Scope scope) {
-      List<@Nullable Object> values = new ArrayList<>();
-      positional.forEach(argument -> values.add(argument.evaluate(scope)));
-      return values;
+      return evaluate(positional, scope);
     }
 
     Map<String, @Nullable Object> evaluateNamed(Scope scope) {
       Map<String, @Nullable Object> values = new LinkedHashMap<>();
-      named.forEach((name, argument) -> values.put(name, argument.evaluate(scope)));
+      for (Expression some : named) {
+        Values.map(some.evaluate(scope))
+            .forEach((name, value) -> values.put(Values.string(name), value));
+      }
       return values;
     }
+  }
+
+  /** An expression, or a tuple without parentheses. */
+  Expression tuple() {
+    return tuple(this::expression);
+  }
+
+  /** As {@link #tuple()}, without a trailing {@code if}, which in a for loop is its filter. */
+  Expression loopValues() {
+    return tuple(this::or);
+  }
+
+  private Expression tuple(Supplier<Expression> element) {
+    Expression first = element.get();
+    if (!tokens.peek().is(",")) {
+      return first;
+    }
+    List<Expression> elements = new ArrayList<>(List.of(first));
+    while (tokens.take(",") && !tokens.peek().is(")") && tokens.peek().kind() != Kind.END) {
+      elements.add(element.get());
+    }
+    return scope -> new Tuple(evaluate(elements, scope));
+  }
+
+  private static List<@Nullable Object> evaluate(List<Expression> elements, Scope scope) {
+    List<@Nullable Object> values = new ArrayList<>();
+    elements.forEach(element -> values.add(element.evaluate(scope)));
+    return values;
   }
 
   /** Any expression, including {@code a if b else c}. */
@@ -46,13 +82,16 @@ final class ExpressionParser {
         Values.isTrue(condition.evaluate(scope)) ? value.evaluate(scope) : other.evaluate(scope);
   }
 
-  /** An expression without a trailing {@code if}, which in a for loop is the loop's filter. */
-  Expression or() {
+  private Expression or() {
     Expression left = and();
     while (tokens.take("or")) {
       Expression a = left;
       Expression b = and();
-      left = scope -> Values.isTrue(a.evaluate(scope)) ? a.evaluate(scope) : b.evaluate(scope);
+      left =
+          scope -> {
+            Object value = a.evaluate(scope);
+            return Values.isTrue(value) ? value : b.evaluate(scope);
+          };
     }
     return left;
   }
@@ -62,7 +101,11 @@ final class ExpressionParser {
     while (tokens.take("and")) {
       Expression a = left;
       Expression b = not();
-      left = scope -> Values.isTrue(a.evaluate(scope)) ? b.evaluate(scope) : a.evaluate(scope);
+      left =
+          scope -> {
+            Object value = a.evaluate(scope);
+            return Values.isTrue(value) ? b.evaluate(scope) : value;
+          };
     }
     return left;
   }
@@ -75,31 +118,42 @@ final class ExpressionParser {
     return comparison();
   }
 
+  /** As in Python, {@code a < b < c} means {@code a < b and b < c}. */
   private Expression comparison() {
-    Expression left = sum();
-    while (true) {
-      Expression a = left;
-      if (tokens.peek().is("not") && tokens.peek(1).is("in")) {
-        tokens.next();
-        tokens.next();
-        Expression b = sum();
-        left = scope -> !Values.contains(b.evaluate(scope), a.evaluate(scope));
-      } else if (tokens.take("in")) {
-        Expression b = sum();
-        left = scope -> Values.contains(b.evaluate(scope), a.evaluate(scope));
-      } else if (tokens.peek().kind() == Kind.OPERATOR
-          && tokens.peek().text().matches("==|!=|<=?|>=?")) {
-        String operator = tokens.next().text();
-        Expression b = sum();
-        left = scope -> Values.compare(operator, a.evaluate(scope), b.evaluate(scope));
-      } else {
-        return left;
-      }
+    Expression first = sum();
+    List<Map.Entry<String, Expression>> rest = new ArrayList<>();
+    for (String operator = comparator(); !operator.isEmpty(); operator = comparator()) {
+      rest.add(Map.entry(operator, sum()));
     }
+    if (rest.isEmpty()) {
+      return first;
+    }
+    return scope -> {
+      Object left = first.evaluate(scope);
+      for (Map.Entry<String, Expression> next : rest) {
+        Object right = next.getValue().evaluate(scope);
+        if (!Values.compare(next.getKey(), left, right)) {
+          return false;
+        }
+        left = right;
+      }
+      return true;
+    };
+  }
+
+  /** Takes the operator of a comparison; empty if none follows. */
+  private String comparator() {
+    if (tokens.peek(1).is("in") && tokens.take("not")) {
+      tokens.next();
+      return "not in";
+    }
+    return Stream.of("==", "!=", "<", "<=", ">", ">=", "in").anyMatch(tokens.peek()::is)
+        ? tokens.next().text()
+        : "";
   }
 
   private Expression sum() {
-    return chain(this::concatenation, Map.of("+", Values::add, "-", Values::subtract));
+    return chain(this::concatenation, Map.of("+", Arithmetic::add, "-", Arithmetic::subtract));
   }
 
   private Expression concatenation() {
@@ -108,12 +162,16 @@ final class ExpressionParser {
 
   private Expression product() {
     return chain(
-        this::unary,
+        this::power,
         Map.of(
-            "*", Values::multiply,
-            "/", (a, b) -> Values.number(a) / Values.number(b),
-            "//", (a, b) -> Math.floorDiv(Values.integer(a), Values.integer(b)),
-            "%", (a, b) -> Math.floorMod(Values.integer(a), Values.integer(b))));
+            "*", Arithmetic::multiply,
+            "/", Arithmetic::divide,
+            "//", Arithmetic::floorDivide,
+            "%", Arithmetic::remainder));
+  }
+
+  private Expression power() {
+    return chain(() -> filtered(unary()), Map.of("**", Arithmetic::power));
   }
 
   private Expression chain(
@@ -129,48 +187,63 @@ final class ExpressionParser {
     return left;
   }
 
+  /** A sign binds more tightly than a filter. */
   private Expression unary() {
-    if (tokens.take("-")) {
-      Expression value = unary();
-      return scope -> Values.subtract(0L, value.evaluate(scope));
+    if (!tokens.peek().is("-") && !tokens.peek().is("+")) {
+      return postfix(primary());
     }
-    Expression value = postfix(primary());
-    while (true) {
-      Expression operand = value;
-      if (tokens.take("|")) {
-        String filter = tokens.name();
-        Arguments arguments =
-            tokens.peek().is("(") ? arguments() : new Arguments(List.of(), Map.of());
-        value =
-            scope ->
-                Filters.apply(
-                    filter,
-                    operand.evaluate(scope),
-                    arguments.evaluatePositional(scope),
-                    arguments.evaluateNamed(scope));
-      } else if (tokens.take("is")) {
-        boolean negated = tokens.take("not");
-        String test = tokens.next().text();
-        Arguments arguments = testArguments();
-        value =
-            scope ->
-                negated
-                    != Tests.holds(
-                        test, operand.evaluate(scope), arguments.evaluatePositional(scope));
-      } else {
-        return value;
-      }
+    long sign = tokens.next().is("-") ? -1 : 1;
+    Expression value = unary();
+    return scope -> Arithmetic.multiply(Arithmetic.subtract(value.evaluate(scope), 0L), sign);
+  }
+
+  /** The value after the filters and tests that follow, if any. */
+  Expression filtered(Expression first) {
+    Expression value = first;
+    while (tokens.peek().is("|") || tokens.peek().is("is")) {
+      value = tokens.next().is("|") ? filter(value) : test(value);
     }
+    return value;
+  }
+
+  /** One filter, from its name on. */
+  Expression filter(Expression operand) {
+    String name = tokens.name();
+    Call call = tokens.peek().is("(") ? arguments() : new Call(List.of(), List.of());
+    return scope ->
+        Filters.apply(
+            name,
+            operand.evaluate(scope),
+            call.evaluatePositional(scope),
+            call.evaluateNamed(scope));
+  }
+
+  private Expression test(Expression operand) {
+    boolean negated = tokens.take("not");
+    String name = tokens.name();
+    Call call = testArguments();
+    return scope ->
+        negated
+            != Tests.holds(
+                name,
+                operand.evaluate(scope),
+                call.evaluatePositional(scope),
+                call.evaluateNamed(scope));
   }
 
   /** The parentheses around a test's argument are optional. */
-  private Arguments testArguments() {
+  private Call testArguments() {
     Token next = tokens.peek();
     if (next.is("(")) {
       return arguments();
     }
-    boolean value = next.kind() == Kind.STRING || next.kind() == Kind.NUMBER;
-    return new Arguments(value ? List.of(primary()) : List.of(), Map.of());
+    boolean value =
+        switch (next.kind()) {
+          case STRING, NUMBER -> true;
+          case NAME -> Stream.of("else", "or", "and", "if").noneMatch(next::is);
+          default -> next.is("[") || next.is("{");
+        };
+    return new Call(value ? List.of(postfix(primary())) : List.of(), List.of());
   }
 
   private Expression postfix(Expression primary) {
@@ -178,13 +251,16 @@ final class ExpressionParser {
     while (true) {
       Expression operand = value;
       if (tokens.take(".")) {
-        String name = tokens.next().text();
-        value = scope -> Members.attribute(operand.evaluate(scope), name);
+        Token name = tokens.next();
+        value =
+            name.kind() == Kind.NUMBER
+                ? scope -> Members.item(operand.evaluate(scope), Long.valueOf(name.text()))
+                : scope -> Members.attribute(operand.evaluate(scope), name.text());
       } else if (tokens.take("[")) {
         value = index(operand);
       } else if (tokens.peek().is("(")) {
         int line = tokens.peek().line();
-        Arguments arguments = arguments();
+        Call arguments = arguments();
         value = scope -> call(operand.evaluate(scope), arguments, scope, line);
       } else {
         return value;
@@ -193,7 +269,7 @@ final class ExpressionParser {
   }
 
   private static @Nullable Object call(
-      @Nullable Object function, Arguments arguments, Scope scope, int line) {
+      @Nullable Object function, Call arguments, Scope scope, int line) {
     if (function instanceof Function f) {
       return f.call(arguments.evaluatePositional(scope), arguments.evaluateNamed(scope));
     }
@@ -213,7 +289,7 @@ final class ExpressionParser {
       if (tokens.take(":")) {
         bounds.add(null);
       } else {
-        bounds.set(bounds.size() - 1, expression());
+        bounds.set(bounds.size() - 1, tuple());
       }
     }
     if (bounds.size() == 1) {
@@ -232,15 +308,18 @@ final class ExpressionParser {
     };
   }
 
-  private Arguments arguments() {
+  private Call arguments() {
     List<Expression> positional = new ArrayList<>();
-    Map<String, Expression> named = new LinkedHashMap<>();
+    List<Expression> named = new ArrayList<>();
     tokens.expect("(");
     while (!tokens.take(")")) {
       if (tokens.peek().kind() == Kind.NAME && tokens.peek(1).is("=")) {
         String name = tokens.name();
         tokens.expect("=");
-        named.put(name, expression());
+        Expression value = expression();
+        named.add(scope -> Collections.singletonMap(name, value.evaluate(scope)));
+      } else if (tokens.take("**")) {
+        named.add(expression());
       } else {
         positional.add(expression());
       }
@@ -248,7 +327,7 @@ final class ExpressionParser {
         tokens.expect(",");
       }
     }
-    return new Arguments(positional, named);
+    return new Call(positional, named);
   }
 
   private Expression primary() {
@@ -262,10 +341,10 @@ final class ExpressionParser {
         return scope -> text.toString();
       }
       case NUMBER -> {
+        String digits = token.text().replace("_", "");
         Object number =
-            token.text().contains(".")
-                ? (Object) Double.valueOf(token.text())
-                : (Object) Long.valueOf(token.text());
+            Template.value(
+                digits.matches("\\d+") ? new BigInteger(digits) : Double.valueOf(digits));
         return scope -> number;
       }
       case NAME -> {
@@ -273,6 +352,7 @@ final class ExpressionParser {
           case "true", "True" -> scope -> true;
           case "false", "False" -> scope -> false;
           case "none", "None" -> scope -> null;
+          case "varargs", "kwargs", "caller" -> throw Values.unsupported(token.text());
           default -> scope -> scope.get(token.text());
         };
       }
@@ -284,30 +364,27 @@ final class ExpressionParser {
 
   private Expression brackets(Token open) {
     if (open.is("(")) {
-      Expression first = expression();
-      if (!tokens.peek().is(",")) {
-        tokens.expect(")");
-        return first;
-      }
-      tokens.next();
-      return list(new ArrayList<>(List.of(first)), ")");
+      Expression value = tokens.peek().is(")") ? scope -> new Tuple(List.of()) : tuple();
+      tokens.expect(")");
+      return value;
     }
     if (open.is("[")) {
-      return list(new ArrayList<>(), "]");
+      return list();
     }
     if (open.is("{")) {
-      Map<Expression, Expression> entries = new LinkedHashMap<>();
+      List<Map.Entry<Expression, Expression>> entries = new ArrayList<>();
       while (!tokens.take("}")) {
         Expression key = expression();
         tokens.expect(":");
-        entries.put(key, expression());
+        entries.add(Map.entry(key, expression()));
         if (!tokens.peek().is("}")) {
           tokens.expect(",");
         }
       }
       return scope -> {
         Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
-        entries.forEach((key, value) -> map.put(key.evaluate(scope), value.evaluate(scope)));
+        entries.forEach(
+            e -> map.put(Values.key(e.getKey().evaluate(scope)), e.getValue().evaluate(scope)));
         return map;
       };
     }
@@ -315,17 +392,14 @@ final class ExpressionParser {
         "line " + open.line() + " of the template: unexpected " + open.text());
   }
 
-  private Expression list(List<Expression> elements, String end) {
-    while (!tokens.take(end)) {
+  private Expression list() {
+    List<Expression> elements = new ArrayList<>();
+    while (!tokens.take("]")) {
       elements.add(expression());
-      if (!tokens.peek().is(end)) {
+      if (!tokens.peek().is("]")) {
         tokens.expect(",");
       }
     }
-    return scope -> {
-      List<@Nullable Object> list = new ArrayList<>();
-      elements.forEach(element -> list.add(element.evaluate(scope)));
-      return list;
-    };
+    return scope -> evaluate(elements, scope);
   }
 }

@@ -1,66 +1,85 @@
 package org.estafette.actor.tokenizer.jinja;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Writes values with the spaces and line breaks that Python puts into JSON. */
+/** Writes values as Python's {@code json.dumps} does, which is transformers' {@code tojson}. */
 final class JsonText {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private final boolean ascii;
+  private final boolean sorted;
 
-  private JsonText() {}
+  /** Of each level; null for a single line. */
+  private final @Nullable String indent;
 
-  /**
-   * JSON.
-   *
-   * @param indent spaces of each level; negative for a single line
-   */
-  static String of(@Nullable Object value, int indent) {
-    return write(value, indent, 0, false);
+  private final String comma;
+  private final String colon;
+
+  JsonText(Arguments arguments) {
+    this.ascii = arguments.flag("ensure_ascii");
+    this.sorted = arguments.flag("sort_keys");
+    Object width = arguments.get("indent", null);
+    this.indent = width == null ? null : Strings.margin(width);
+    Object given = arguments.get("separators", null);
+    List<?> separators =
+        given == null ? List.of(indent == null ? ", " : ",", ": ") : Values.elements(given);
+    if (separators.size() != 2) {
+      throw Values.typeError("two separators", given);
+    }
+    this.comma = Values.string(separators.get(0));
+    this.colon = Values.string(separators.get(1));
   }
 
-  /** How Python writes a list or a map. */
-  static String python(Object value) {
-    return write(value, -1, 0, true);
+  String write(@Nullable Object value) {
+    return write(value, 0);
   }
 
-  private static String quoted(String text) {
-    String quote = text.contains("'") && !text.contains("\"") ? "\"" : "'";
-    String escaped = text.replace("\\", "\\\\").replace("\n", "\\n");
-    return quote + (quote.equals("'") ? escaped.replace("'", "\\'") : escaped) + quote;
+  private String write(@Nullable Object value, int level) {
+    return switch (Values.plain(value)) {
+      case null -> "null";
+      case Boolean b -> b.toString();
+      case Double d when !Double.isFinite(d) -> d.toString();
+      case Number n -> PythonText.of(n);
+      case String s -> quoted(s);
+      case List<?> l -> joined("[", l.stream().map(e -> write(e, level + 1)).toList(), "]", level);
+      case Map<?, ?> m -> joined("{", entries(m, level + 1), "}", level);
+      default -> throw Values.typeError("something that JSON can hold", value);
+    };
   }
 
-  private static String write(@Nullable Object value, int indent, int level, boolean python) {
-    String line = indent < 0 ? "" : "\n" + " ".repeat(indent * (level + 1));
-    String last = indent < 0 ? "" : "\n" + " ".repeat(indent * level);
-    String separator = indent < 0 ? ", " : "," + line;
-    if (value instanceof Map<?, ?> map) {
-      return map.isEmpty()
-          ? "{}"
-          : map.entrySet().stream()
-              .map(e ->
-                  write(e.getKey(), indent, level + 1, python)
-                      + ": "
-                      + write(e.getValue(), indent, level + 1, python))
-              .collect(Collectors.joining(separator, "{" + line, last + "}"));
+  private List<String> entries(Map<?, ?> map, int level) {
+    List<@Nullable Object> keys = Values.elements(map);
+    if (sorted) {
+      keys.sort(Values::order);
     }
-    if (value instanceof List<?> list) {
-      return list.isEmpty()
-          ? "[]"
-          : list.stream()
-              .map(e -> write(e, indent, level + 1, python))
-              .collect(Collectors.joining(separator, "[" + line, last + "]"));
+    return keys.stream()
+        .map(key ->
+            quoted(key instanceof String s ? s : write(key)) + colon + write(map.get(key), level))
+        .toList();
+  }
+
+  private String joined(String open, List<String> parts, String close, int level) {
+    if (indent == null || parts.isEmpty()) {
+      return open + String.join(comma, parts) + close;
     }
-    if (python) {
-      return value instanceof String s ? quoted(s) : Values.text(value);
+    String line = "\n" + indent.repeat(level);
+    return open + line + indent + String.join(comma + line + indent, parts) + line + close;
+  }
+
+  private String quoted(String text) {
+    StringBuilder out = new StringBuilder("\"");
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      int known = "\"\\\n\r\t\b\f".indexOf(c);
+      if (known >= 0) {
+        out.append('\\').append("\"\\nrtbf".charAt(known));
+      } else if (c < ' ' || (ascii && c > '~')) {
+        out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
+      } else {
+        out.append(c);
+      }
     }
-    try {
-      return JSON.writeValueAsString(value);
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("cannot be written as JSON: " + value, e);
-    }
+    return out.append('"').toString();
   }
 }

@@ -36,12 +36,31 @@ final class Lexer {
           "**", "//", "==", "!=", "<=", ">=", "+", "-", "*", "/", "%", "~", "<", ">", "=", "(", ")",
           "[", "]", "{", "}", ",", ".", ":", "|");
 
+  private static final Pattern NUMBER =
+      Pattern.compile("\\d+(_\\d+)*(\\.\\d+(_\\d+)*)?([eE][-+]?\\d+)?");
+
+  /** After a dot, as in {@code pairs.0.1}. */
+  private static final Pattern INDEX = Pattern.compile("\\d+");
+
+  private static final Pattern NAME = Pattern.compile("(?U)\\w+");
+
+  /** What follows a backslash if it spells a character's number. */
+  private static final Pattern NUMBERED =
+      Pattern.compile("[0-7]{1,3}|x\\p{XDigit}{2}|u\\p{XDigit}{4}|U000\\p{XDigit}{5}");
+
   private final String source;
   private final List<Token> tokens = new ArrayList<>();
   private int at;
 
+  /** The position up to which {@link #line} has counted. */
+  private int counted;
+
+  private int line = 1;
+
+  /** Jinja reads all line ends as line feeds, even within strings, and drops the last one. */
   Lexer(String source) {
-    this.source = source.endsWith("\n") ? source.substring(0, source.length() - 1) : source;
+    String all = source.replace("\r\n", "\n").replace('\r', '\n');
+    this.source = all.endsWith("\n") ? all.substring(0, all.length() - 1) : all;
   }
 
   List<Token> tokens() {
@@ -51,6 +70,7 @@ final class Lexer {
       char mark = begin + 2 < source.length() ? source.charAt(begin + 2) : ' ';
       add(Kind.TEXT, source.substring(text, textEnd(text, begin, kind, mark)), text);
       at = begin + (mark == '-' || mark == '+' ? 3 : 2);
+      int inside = at;
       if (kind == '#') {
         at = source.indexOf("#}", at);
         if (at < 0) {
@@ -60,7 +80,7 @@ final class Lexer {
         add(Kind.BEGIN, "{" + kind, begin);
         expression(kind == '{' ? "}}" : "%}");
       }
-      text = textStart(kind, source.charAt(at - 1));
+      text = textStart(kind, at > inside ? source.charAt(at - 1) : ' ');
     }
     add(Kind.TEXT, source.substring(text), text);
     return tokens;
@@ -80,11 +100,13 @@ final class Lexer {
   private int textEnd(int from, int bracket, char kind, char mark) {
     int end = bracket;
     if (mark == '-') {
-      while (end > from && Character.isWhitespace(source.charAt(end - 1))) {
+      while (end > from && Strings.isSpace(source.charAt(end - 1))) {
         end--;
       }
     } else if (kind != '{' && mark != '+') {
-      while (end > from && (source.charAt(end - 1) == ' ' || source.charAt(end - 1) == '\t')) {
+      while (end > from
+          && source.charAt(end - 1) != '\n'
+          && Strings.isSpace(source.charAt(end - 1))) {
         end--;
       }
       return end == 0 || source.charAt(end - 1) == '\n' ? end : bracket;
@@ -96,7 +118,7 @@ final class Lexer {
   private int textStart(char kind, char mark) {
     int from = at + 2;
     if (mark == '-') {
-      while (from < source.length() && Character.isWhitespace(source.charAt(from))) {
+      while (from < source.length() && Strings.isSpace(source.charAt(from))) {
         from++;
       }
     } else if (kind != '{'
@@ -119,14 +141,14 @@ final class Lexer {
         add(Kind.END, end, at);
         return;
       }
-      if (Character.isWhitespace(c)) {
+      if (Strings.isSpace(c)) {
         at++;
       } else if (c == '\'' || c == '"') {
         string(c);
       } else if (Character.isDigit(c)) {
-        match(Kind.NUMBER, "[0-9]+(\\.[0-9]+)?");
+        match(Kind.NUMBER, source.charAt(at - 1) == '.' ? INDEX : NUMBER);
       } else if (Character.isJavaIdentifierStart(c)) {
-        match(Kind.NAME, "\\w+");
+        match(Kind.NAME, NAME);
       } else {
         String operator =
             OPERATORS.stream()
@@ -141,8 +163,8 @@ final class Lexer {
     throw error("unclosed tag, expected " + end, begin);
   }
 
-  private void match(Kind kind, String pattern) {
-    Matcher m = Pattern.compile(pattern).matcher(source);
+  private void match(Kind kind, Pattern pattern) {
+    Matcher m = pattern.matcher(source);
     m.region(at, source.length());
     if (!m.lookingAt()) {
       throw error("unexpected " + source.charAt(at), at);
@@ -157,24 +179,34 @@ final class Lexer {
     for (; at < source.length() && source.charAt(at) != quote; at++) {
       char c = source.charAt(at);
       if (c == '\\' && at + 1 < source.length()) {
-        c = source.charAt(++at);
-        switch (c) {
-          case 'n' -> text.append('\n');
-          case 't' -> text.append('\t');
-          case 'r' -> text.append('\r');
-          case 'u' -> {
-            text.append((char) Integer.parseInt(source.substring(at + 1, at + 5), 16));
-            at += 4;
-          }
-          case '\\', '\'', '"' -> text.append(c);
-          default -> text.append('\\').append(c);
-        }
+        at++;
+        text.append(escaped());
       } else {
         text.append(c);
       }
     }
     add(Kind.STRING, text.toString(), begin);
     at++;
+  }
+
+  /** The text of the escape sequence after a backslash; stops on its last character. */
+  private String escaped() {
+    char c = source.charAt(at);
+    Matcher number = NUMBERED.matcher(source).region(at, source.length());
+    if (number.lookingAt()) {
+      at = number.end() - 1;
+      return Character.toString(
+          Character.isDigit(c)
+              ? Integer.parseInt(number.group(), 8)
+              : Integer.parseInt(number.group().substring(1), 16));
+    }
+    if ("xuUN".indexOf(c) >= 0 || c > '~') {
+      throw error("unsupported escape sequence \\" + c, at);
+    }
+    int known = "ntrabfv\\'\"".indexOf(c);
+    return known >= 0
+        ? String.valueOf("\n\t\r\007\b\f\013\\'\"".charAt(known))
+        : c == '\n' ? "" : "\\" + c;
   }
 
   private void add(Kind kind, String text, int position) {
@@ -184,7 +216,13 @@ final class Lexer {
   }
 
   private int line(int position) {
-    return 1 + (int) source.substring(0, position).chars().filter(c -> c == '\n').count();
+    for (; counted < position; counted++) {
+      line += source.charAt(counted) == '\n' ? 1 : 0;
+    }
+    for (; counted > position; counted--) {
+      line -= source.charAt(counted - 1) == '\n' ? 1 : 0;
+    }
+    return line;
   }
 
   private IllegalArgumentException error(String what, int position) {

@@ -1,53 +1,79 @@
 package org.estafette.actor.tokenizer.jinja;
 
+import static org.estafette.actor.tokenizer.jinja.Builtin.of;
+
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Attributes, elements and methods of values, as in Python. */
+/** Attributes, elements and methods of values, as in Jinja's immutable sandbox. */
 final class Members {
+  /** Methods that the sandbox hides, because they change a list or a map. */
+  private static final Set<String> CHANGE_MAPS =
+      Set.of("clear", "pop", "popitem", "setdefault", "update");
+
   private Members() {}
 
   /** {@code value.name}: a method, or else an entry. */
   static @Nullable Object attribute(@Nullable Object value, String name) {
-    Function method =
-        switch (value) {
-          case String s -> method(s, name);
-          case Map<?, ?> m when !m.containsKey(name) -> method(m, name);
-          case null, default -> null;
-        };
+    Object method = method(value, name);
     return method != null ? method : item(value, name);
   }
 
-  /** {@code value[key]}; {@link Undefined} if there is none. */
-  static @Nullable Object item(@Nullable Object value, @Nullable Object key) {
-    if (value instanceof Map<?, ?> map && map.containsKey(key)) {
+  /** {@code value[key]}: an entry, or else a method; {@link Undefined} if there is neither. */
+  static @Nullable Object item(@Nullable Object value, @Nullable Object given) {
+    Object key = Values.plain(given);
+    if (value instanceof Undefined u) {
+      throw new IllegalArgumentException(
+          u.name() + " is undefined (the template asks for its " + Values.text(key) + ")");
+    }
+    Object entries = value instanceof Namespace n ? n.attributes() : value;
+    if (entries instanceof Map<?, ?> map && map.containsKey(key)) {
       return map.get(key);
     }
-    if (key instanceof Long index && (value instanceof List<?> || value instanceof String)) {
-      List<@Nullable Object> all = Values.elements(value);
+    if (Values.isInteger(key) && isSequence(value)) {
+      List<?> all = value instanceof List<?> list ? list : Values.elements(value);
+      long index = Values.integer(key);
       long position = index < 0 ? all.size() + index : index;
       return position >= 0 && position < all.size()
           ? all.get((int) position)
           : new Undefined("element " + index);
     }
-    if (value instanceof Undefined u) {
-      throw new IllegalArgumentException(
-          u.name() + " is undefined (the template asks for its " + Values.text(key) + ")");
+    Object method = key instanceof String name ? method(value, name) : null;
+    return method != null ? method : new Undefined(Values.text(key));
+  }
+
+  /** What a path such as {@code function.name} leads to; the value itself for none. */
+  static @Nullable Object path(@Nullable Object value, @Nullable Object path) {
+    if (!(path instanceof String names)) {
+      return path == null ? value : item(value, path);
     }
-    return new Undefined(Values.text(key));
+    Object found = value;
+    for (String name : names.split("\\.", -1)) {
+      found = item(found, name.matches("\\d{1,9}") ? (Object) Long.valueOf(name) : name);
+    }
+    return found;
+  }
+
+  /** Whether it has elements by position. */
+  static boolean isSequence(@Nullable Object value) {
+    return Values.plain(value) instanceof String
+        || value instanceof List
+        || (value instanceof View view && view.isRange());
   }
 
   /** {@code value[from:to:step]}. */
   static Object slice(@Nullable Object value, List<@Nullable Object> bounds) {
+    if (!isSequence(value)) {
+      throw Values.typeError("a list or a string to slice", value);
+    }
     List<@Nullable Object> all = Values.elements(value);
     Object given = bounds.size() > 2 ? bounds.get(2) : null;
-    int step = given == null ? 1 : (int) Values.integer(given);
+    int step = given == null ? 1 : Math.clamp(Values.integer(given), -1 << 30, 1 << 30);
     if (step == 0) {
       throw Values.typeError("a slice step other than 0", given);
     }
@@ -58,9 +84,13 @@ final class Members {
     for (int i = from; step > 0 ? i < to : i > to; i += step) {
       slice.add(all.get(i));
     }
-    return value instanceof String
-        ? String.join("", slice.stream().map(Values::text).toList())
-        : slice;
+    return switch (value) {
+      case String s -> Filters.joined(slice, "");
+      case Markup m -> new Markup(Filters.joined(slice, ""));
+      case Tuple t -> new Tuple(slice);
+      case View v -> new View(v.name(), slice);
+      case null, default -> slice;
+    };
   }
 
   private static int bound(@Nullable Object given, int size, int otherwise, int step) {
@@ -68,87 +98,74 @@ final class Members {
       return otherwise;
     }
     long at = Values.integer(given);
-    return (int) Math.clamp(at < 0 ? at + size : at, step > 0 ? 0 : -1, step > 0 ? size : size - 1);
+    return Math.clamp(at < 0 ? at + size : at, step > 0 ? 0 : -1, step > 0 ? size : size - 1);
   }
 
-  private static @Nullable Function method(String text, String name) {
-    return switch (name) {
-      case "strip" -> (a, n) -> stripped(text, a, true, true);
-      case "lstrip" -> (a, n) -> stripped(text, a, true, false);
-      case "rstrip" -> (a, n) -> stripped(text, a, false, true);
-      case "upper" -> (a, n) -> text.toUpperCase(Locale.ROOT);
-      case "lower" -> (a, n) -> text.toLowerCase(Locale.ROOT);
-      case "title" -> (a, n) -> Filters.title(text);
-      case "capitalize" -> (a, n) -> Filters.capitalized(text);
-      case "startswith" -> (a, n) -> affixes(a).stream().anyMatch(text::startsWith);
-      case "endswith" -> (a, n) -> affixes(a).stream().anyMatch(text::endsWith);
-      case "replace" -> (a, n) -> text.replace(Values.text(a.get(0)), Values.text(a.get(1)));
-      case "split" -> (a, n) -> split(text, a);
-      case "splitlines" -> (a, n) -> text.lines().toList();
-      case "find" -> (a, n) -> (long) text.indexOf(Values.text(a.getFirst()));
-      case "count" -> (a, n) -> (long) text.split(quoted(a.getFirst()), -1).length - 1;
-      case "join" -> (a, n) -> Filters.joined(a.getFirst(), text);
-      default -> null;
+  /** Null if the value's type has no method of this name. */
+  private static @Nullable Object method(@Nullable Object value, String name) {
+    return switch (value) {
+      case String s -> Strings.method(s, name);
+      case Markup m when Strings.method(m.text(), name) != null ->
+          unsupported(name + " after safe");
+      case Map<?, ?> m when CHANGE_MAPS.contains(name) -> new Undefined(name);
+      case Map<?, ?> m -> bound(name, m, mapMethod(name));
+      case List<?> l -> bound(name, l, listMethod(name));
+      case null, default -> null;
     };
   }
 
-  private static @Nullable Function method(Map<?, ?> map, String name) {
+  private static <T> @Nullable Function bound(String name, T value, @Nullable Builtin<T> method) {
+    return method == null ? null : (arguments, named) -> method.call(name, value, arguments, named);
+  }
+
+  private static @Nullable Builtin<Map<?, ?>> mapMethod(String name) {
     return switch (name) {
-      case "items" -> (a, n) -> pairs(map);
-      case "keys" -> (a, n) -> new ArrayList<>(map.keySet());
-      case "values" -> (a, n) -> new ArrayList<>(map.values());
+      case "items" -> of((m, a) -> new View("dict_items", pairs(m)));
+      case "keys" -> of((m, a) -> new View("dict_keys", Values.elements(m)));
+      case "values" -> of((m, a) -> new View("dict_values", new ArrayList<>(m.values())));
+      case "copy" -> of((m, a) -> m);
       case "get" ->
-          (a, n) ->
-              map.containsKey(a.getFirst())
-                  ? map.get(a.getFirst())
-                  : a.size() > 1 ? a.get(1) : null;
+          of(
+              (m, a) -> {
+                Object key = Values.key(a.get("key"));
+                return m.containsKey(key) ? m.get(key) : a.get("default", null);
+              },
+              "key",
+              "default");
       default -> null;
     };
   }
 
-  static List<Object> pairs(Map<?, ?> map) {
-    List<Object> pairs = new ArrayList<>();
-    map.forEach((key, value) -> pairs.add(Arrays.asList(key, value)));
+  private static @Nullable Builtin<List<?>> listMethod(String name) {
+    return switch (name) {
+      case "copy" -> of((l, a) -> l);
+      case "count" -> of((l, a) -> positions(l, a.get("value")).count(), "value");
+      case "index" ->
+          of(
+              (l, a) ->
+                  positions(l, a.get("value"))
+                      .findFirst()
+                      .orElseThrow(
+                          () -> Values.typeError("an element of the list", a.get("value"))),
+              "value");
+      default -> null;
+    };
+  }
+
+  private static LongStream positions(List<?> list, @Nullable Object value) {
+    return LongStream.range(0, list.size()).filter(i -> Values.equal(list.get((int) i), value));
+  }
+
+  static List<@Nullable Object> pairs(Map<?, ?> map) {
+    List<@Nullable Object> pairs = new ArrayList<>();
+    map.forEach((key, value) -> pairs.add(new Tuple(Arrays.asList(key, value))));
     return pairs;
   }
 
-  private static List<String> affixes(List<@Nullable Object> arguments) {
-    return arguments.getFirst() instanceof List<?> several
-        ? several.stream().map(Values::text).toList()
-        : List.of(Values.text(arguments.getFirst()));
-  }
-
-  /** Strips whitespace, or the given characters, from the ends. */
-  static String stripped(
-      String text, List<@Nullable Object> arguments, boolean left, boolean right) {
-    String characters = arguments.isEmpty() ? "" : Values.text(arguments.getFirst());
-    int from = 0;
-    int to = text.length();
-    while (left && from < to && strips(characters, text.charAt(from))) {
-      from++;
-    }
-    while (right && to > from && strips(characters, text.charAt(to - 1))) {
-      to--;
-    }
-    return text.substring(from, to);
-  }
-
-  private static boolean strips(String characters, char c) {
-    return characters.isEmpty()
-        ? Character.isWhitespace(c) || Character.isSpaceChar(c)
-        : characters.indexOf(c) >= 0;
-  }
-
-  private static List<String> split(String text, List<@Nullable Object> arguments) {
-    if (arguments.isEmpty()) {
-      String all = text.strip();
-      return all.isEmpty() ? Collections.emptyList() : List.of(all.split("\\s+"));
-    }
-    int limit = arguments.size() > 1 ? (int) Values.integer(arguments.get(1)) + 1 : -1;
-    return List.of(text.split(quoted(arguments.getFirst()), limit));
-  }
-
-  private static String quoted(@Nullable Object text) {
-    return Pattern.quote(Values.text(text));
+  /** A function that exists in Python, and is refused when it is called. */
+  static Function unsupported(String name) {
+    return (arguments, named) -> {
+      throw Values.unsupported(name + "()");
+    };
   }
 }

@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses a template's statements. */
 final class StatementParser {
+  /** Holds the text of a block for its filters; no template can spell this name. */
+  private static final String BODY = "the block";
+
   private final TokenReader tokens;
   private final ExpressionParser expressions;
 
@@ -37,7 +40,7 @@ final class StatementParser {
           return Flow.NEXT;
         });
       } else if (next.text().equals("{{")) {
-        Expression value = expressions.expression();
+        Expression value = expressions.tuple();
         statements.add((scope, out) -> {
           out.append(Values.text(value.evaluate(scope)));
           return Flow.NEXT;
@@ -68,9 +71,10 @@ final class StatementParser {
   }
 
   private void end() {
-    if (tokens.next().kind() != Kind.END) {
+    if (tokens.peek().kind() != Kind.END) {
       throw tokens.error("expected the end of the tag");
     }
+    tokens.next();
   }
 
   private Statement statement() {
@@ -82,15 +86,45 @@ final class StatementParser {
       case "macro" -> macro();
       case "break" -> jump(Flow.BREAK);
       case "continue" -> jump(Flow.CONTINUE);
-      // Marks the assistant's text for training; it does not affect rendering.
+      case "filter" -> filter();
+      // Marks the assistant's text for training. Like a macro, it keeps its variables to itself.
       case "generation" -> {
-        end();
-        Statement body = block(Set.of("endgeneration"));
-        tokens.next();
-        end();
-        yield body;
+        Statement body = body("endgeneration");
+        yield (scope, out) -> body.run(new Scope(scope), out);
       }
       default -> throw tokens.error("unknown tag: " + word);
+    };
+  }
+
+  /** The rest of a tag, the statements after it, and the closing tag. */
+  private Statement body(String closing) {
+    end();
+    Statement body = block(Set.of(closing));
+    tokens.next();
+    end();
+    return body;
+  }
+
+  /** The text of the block that follows, after the filters that come before it. */
+  private Expression filteredBody(Expression filters, String closing) {
+    Statement body = body(closing);
+    return scope -> {
+      Scope inner = new Scope(scope);
+      StringBuilder text = new StringBuilder();
+      if (body.run(inner, text) != Flow.NEXT) {
+        throw Values.unsupported("break or continue before " + closing);
+      }
+      inner.set(BODY, text.toString());
+      return filters.evaluate(inner);
+    };
+  }
+
+  private Statement filter() {
+    Expression filters = expressions.filtered(expressions.filter(scope -> scope.get(BODY)));
+    Expression value = filteredBody(filters, "endfilter");
+    return (scope, out) -> {
+      out.append(Values.text(value.evaluate(scope)));
+      return Flow.NEXT;
     };
   }
 
@@ -122,7 +156,7 @@ final class StatementParser {
   private Statement loop() {
     List<String> names = names();
     tokens.expect("in");
-    Expression values = expressions.or();
+    Expression values = expressions.loopValues();
     Expression wanted = tokens.take("if") ? expressions.expression() : scope -> true;
     end();
     Statement body = block(Set.of("else", "endfor"));
@@ -151,11 +185,11 @@ final class StatementParser {
           break;
         }
       }
-      return all.isEmpty() ? otherwise.run(scope, out) : Flow.NEXT;
+      return all.isEmpty() ? otherwise.run(new Scope(scope), out) : Flow.NEXT;
     };
   }
 
-  private static Map<String, @Nullable Object> position(List<@Nullable Object> all, int i) {
+  private static Namespace position(List<@Nullable Object> all, int i) {
     Map<String, @Nullable Object> loop = new HashMap<>();
     loop.put("index0", (long) i);
     loop.put("index", i + 1L);
@@ -166,13 +200,25 @@ final class StatementParser {
     loop.put("length", (long) all.size());
     loop.put("previtem", i > 0 ? all.get(i - 1) : new Undefined("previtem"));
     loop.put("nextitem", i + 1 < all.size() ? all.get(i + 1) : new Undefined("nextitem"));
-    return loop;
+    loop.put("depth", 1L);
+    loop.put("depth0", 0L);
+    loop.put(
+        "cycle",
+        (Function)
+            (values, named) ->
+                Members.item(values, Arithmetic.remainder((long) i, (long) values.size())));
+    loop.put("changed", Members.unsupported("loop.changed"));
+    return new Namespace(loop);
   }
 
   private List<String> names() {
+    boolean enclosed = tokens.take("(");
     List<String> names = new ArrayList<>(List.of(tokens.name()));
     while (tokens.take(",")) {
       names.add(tokens.name());
+    }
+    if (enclosed) {
+      tokens.expect(")");
     }
     return names;
   }
@@ -183,6 +229,9 @@ final class StatementParser {
       return;
     }
     List<@Nullable Object> parts = Values.elements(value);
+    if (parts.size() != names.size()) {
+      throw Values.typeError("values for " + String.join(", ", names), parts);
+    }
     for (int i = 0; i < names.size(); i++) {
       scope.set(names.get(i), parts.get(i));
     }
@@ -191,22 +240,15 @@ final class StatementParser {
   private Statement set() {
     List<String> names = names();
     String attribute = tokens.take(".") ? tokens.name() : "";
+    Expression value;
     if (tokens.take("=")) {
-      Expression value = expressions.expression();
+      value = expressions.tuple();
       end();
-      return (scope, out) -> {
-        set(names, attribute, value.evaluate(scope), scope);
-        return Flow.NEXT;
-      };
+    } else {
+      value = filteredBody(expressions.filtered(scope -> scope.get(BODY)), "endset");
     }
-    end();
-    Statement body = block(Set.of("endset"));
-    tokens.next();
-    end();
     return (scope, out) -> {
-      StringBuilder text = new StringBuilder();
-      body.run(new Scope(scope), text);
-      set(names, attribute, text.toString(), scope);
+      set(names, attribute, value.evaluate(scope), scope);
       return Flow.NEXT;
     };
   }
@@ -216,7 +258,7 @@ final class StatementParser {
     if (attribute.isEmpty()) {
       assign(names, value, scope);
     } else if (scope.get(names.getFirst()) instanceof Namespace namespace) {
-      namespace.put(attribute, value);
+      namespace.attributes().put(attribute, value);
     } else {
       throw Values.typeError("a namespace", scope.get(names.getFirst()));
     }
@@ -234,26 +276,15 @@ final class StatementParser {
         tokens.expect(",");
       }
     }
-    end();
-    Statement body = block(Set.of("endmacro"));
-    tokens.next();
-    end();
+    Statement body = body("endmacro");
+    List<String> names = List.copyOf(parameters.keySet());
     return (scope, out) -> {
       Function call =
           (arguments, named) -> {
             Scope inner = new Scope(scope);
-            int i = 0;
-            for (Map.Entry<String, Expression> parameter : parameters.entrySet()) {
-              String key = parameter.getKey();
-              inner.set(
-                  key,
-                  i < arguments.size()
-                      ? arguments.get(i)
-                      : named.containsKey(key)
-                          ? named.get(key)
-                          : parameter.getValue().evaluate(scope));
-              i++;
-            }
+            Arguments given = new Arguments(name, arguments, named, names);
+            parameters.forEach((key, otherwise) ->
+                inner.set(key, given.has(key) ? given.get(key) : otherwise.evaluate(inner)));
             StringBuilder text = new StringBuilder();
             body.run(inner, text);
             return text.toString();

@@ -1,8 +1,9 @@
 package org.estafette.actor.tokenizer.jinja;
 
+import java.math.BigInteger;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,22 +29,34 @@ public final class Template {
   /**
    * Renders the template.
    *
-   * @param variables strings, numbers, booleans, lists, maps and {@link Function}s
+   * @param variables strings, numbers, booleans, null, lists, maps and {@link Function}s
    * @throws IllegalArgumentException if the template rejects them, or an operation is invalid
    */
   public String render(Map<String, ?> variables) {
     StringBuilder out = new StringBuilder();
-    Scope scope = new Scope(null);
-    scope.set("namespace", (Function) (arguments, named) -> new Namespace(named));
-    scope.set("range", (Function) (arguments, named) -> range(arguments));
-    variables.forEach(scope::set);
-    body.run(scope, out);
+    Scope scope = Globals.scope();
+    variables.forEach((name, value) -> scope.set(name, value(value)));
+    try {
+      body.run(scope, out);
+    } catch (StackOverflowError e) {
+      throw new IllegalArgumentException("a macro of the template calls itself without end", e);
+    }
     return out.toString();
   }
 
-  private static List<Long> range(List<@Nullable Object> arguments) {
-    long from = arguments.size() > 1 ? Values.integer(arguments.getFirst()) : 0;
-    long to = Values.integer(arguments.get(arguments.size() > 1 ? 1 : 0));
-    return LongStream.range(from, Math.min(to, from + 100_000)).boxed().toList();
+  /** A caller's value in the types that templates calculate with. */
+  static @Nullable Object value(@Nullable Object given) {
+    return switch (given) {
+      case Integer n -> n.longValue();
+      case BigInteger n when n.bitLength() < Long.SIZE -> n.longValue();
+      case Float n -> n.doubleValue();
+      case List<?> list -> list.stream().map(Template::value).toList();
+      case Map<?, ?> map -> {
+        Map<@Nullable Object, @Nullable Object> copy = new LinkedHashMap<>();
+        map.forEach((key, value) -> copy.put(value(key), value(value)));
+        yield copy;
+      }
+      case null, default -> given;
+    };
   }
 }

@@ -1,13 +1,8 @@
 package org.estafette.actor.tokenizer.jinja;
 
 /**
- * An undefined value. It renders as an empty string and is falsy.
+ * An undefined value. It renders as an empty string, is falsy and has no elements.
  *
  * @param name for messages
  */
-record Undefined(String name) {
-  @Override
-  public String toString() {
-    return "";
-  }
-}
+record Undefined(String name) {}

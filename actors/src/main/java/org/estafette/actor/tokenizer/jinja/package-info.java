@@ -1,5 +1,6 @@
 /**
- * The subset of Jinja that chat templates use, with Python's semantics.
+ * The subset of Jinja that chat templates use, with Python's semantics. What it lacks is refused by
+ * name.
  *
  * <p>Allowed here: templates and the values they are given. Not allowed: files, models.
  */
