@@ -32,7 +32,7 @@ class TokenizerFolderTest {
   private static final String CLEAN_UP =
       """
       {"clean_up_tokenization_spaces": true,
-       "clean_up_tokenization_spaces_for_bpe_even_though_it_will_corrupt_output": %s}
+       "clean_up_tokenization_spaces_for_bpe_even_though_it_will_corrupt_output": ON}
       """;
 
   @TempDir Path folder;
@@ -97,7 +97,7 @@ class TokenizerFolderTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void streamedTextShouldEqualTheDecodedWhole(boolean cleansUp) throws IOException {
-    Tokenizer tokenizer = stories(CLEAN_UP.formatted(cleansUp));
+    Tokenizer tokenizer = stories(CLEAN_UP.replace("ON", String.valueOf(cleansUp)));
     String[] pieces = {" ", "'", " '", "s", "earch", " n", "'t", " .", "\n", "日", "</s>", " the"};
     for (int seed = 0; seed < 200; seed++) {
       Random random = new Random(seed);

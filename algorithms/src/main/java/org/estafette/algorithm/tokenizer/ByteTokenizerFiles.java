@@ -26,7 +26,7 @@ final class ByteTokenizerFiles {
         "post_processor": null,
         "decoder":
           {"type": "ByteLevel", "add_prefix_space": false, "trim_offsets": false, "use_regex": false},
-        "model": {"type": "BPE", "vocab": {%s}, "merges": []}
+        "model": {"type": "BPE", "vocab": {VOCABULARY}, "merges": []}
       }
       """;
 
@@ -44,7 +44,8 @@ final class ByteTokenizerFiles {
 
   static Map<String, byte[]> create() {
     return Map.of(
-        "tokenizer.json", TOKENIZER.formatted(vocabulary()).getBytes(StandardCharsets.UTF_8),
+        "tokenizer.json",
+            TOKENIZER.replace("VOCABULARY", vocabulary()).getBytes(StandardCharsets.UTF_8),
         "tokenizer_config.json", CONFIG.getBytes(StandardCharsets.UTF_8));
   }
 

@@ -21,8 +21,12 @@ record Builtin<T extends @Nullable Object>(List<String> parameters, Body<T> body
     return new Builtin<>(List.of(parameters), body);
   }
 
+  @SuppressWarnings("NullAway") // It does not see that T itself is nullable for filters and tests.
   @Nullable Object call(
-      String name, T value, List<@Nullable Object> arguments, Map<String, @Nullable Object> named) {
+      String name,
+      @Nullable T value,
+      List<@Nullable Object> arguments,
+      Map<String, @Nullable Object> named) {
     return body.apply(value, new Arguments(name, arguments, named, parameters));
   }
 }
