@@ -64,7 +64,7 @@ def test_a_checkpoint_of_a_byte_model_has_a_tokenizer(estafette: Estafette) -> N
 
 def test_the_export_of_a_released_byte_model_has_a_tokenizer(estafette: Estafette) -> None:
     shutil.copytree(RELEASED, estafette.folder / "run")
-    estafette.run("export", "run", "exported")
+    estafette.run("checkpoint", "export", "run", "exported")
     assert_reads_bytes(estafette.folder / "exported")
 
 
