@@ -17,7 +17,7 @@ record Builtin<T extends @Nullable Object>(List<String> parameters, Body<T> body
     @Nullable Object apply(T value, Arguments arguments);
   }
 
-  static <T extends @Nullable Object> Builtin<T> of(Body<T> body, String... parameters) {
+  static <T extends @Nullable Object> Builtin<T> builtin(Body<T> body, String... parameters) {
     return new Builtin<>(List.of(parameters), body);
   }
 

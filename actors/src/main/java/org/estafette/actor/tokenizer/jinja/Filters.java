@@ -1,6 +1,6 @@
 package org.estafette.actor.tokenizer.jinja;
 
-import static org.estafette.actor.tokenizer.jinja.Builtin.of;
+import static org.estafette.actor.tokenizer.jinja.Builtin.builtin;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -57,11 +57,11 @@ final class Filters {
       case "lower" -> ofText((s, a) -> s.toLowerCase(Locale.ROOT));
       case "capitalize" -> ofText((s, a) -> Strings.capitalized(s));
       case "indent" -> ofText(Filters::indented, "width", "first", "blank");
-      case "title" -> of((v, a) -> Strings.capitalized(Values.text(v), WORD));
-      case "safe" -> of((v, a) -> new Markup(Values.text(v)));
-      case "escape", "e" -> of((v, a) -> new Markup(Markup.escaped(v)));
+      case "title" -> builtin((v, a) -> Strings.capitalized(Values.text(v), WORD));
+      case "safe" -> builtin((v, a) -> new Markup(Values.text(v)));
+      case "escape", "e" -> builtin((v, a) -> new Markup(Markup.escaped(v)));
       case "replace" ->
-          of(
+          builtin(
               (v, a) ->
                   Strings.replaced(
                       Values.text(v),
@@ -72,14 +72,14 @@ final class Filters {
               "new",
               "count");
       case "tojson" ->
-          of(
+          builtin(
               (v, a) -> new JsonText(a).write(v),
               "ensure_ascii",
               "indent",
               "separators",
               "sort_keys");
       case "default", "d" ->
-          of(
+          builtin(
               (v, a) ->
                   v instanceof Undefined || (a.flag("boolean") && !Values.isTrue(v))
                       ? a.get("default_value", "")
@@ -87,7 +87,7 @@ final class Filters {
               "default_value",
               "boolean");
       case "int" ->
-          of(
+          builtin(
               (v, a) ->
                   switch (parsed(v)) {
                     case null -> a.get("default", 0L);
@@ -96,42 +96,43 @@ final class Filters {
                   },
               "default");
       case "float" ->
-          of(
+          builtin(
               (v, a) -> parsed(v) == null ? a.get("default", 0.0) : Values.number(parsed(v)),
               "default");
-      case "abs" -> of((v, a) -> Arithmetic.multiply(v, Values.number(v) < 0 ? -1L : 1L));
-      case "round" -> of(Filters::rounded, "precision");
-      case "length", "count" -> of((v, a) -> Values.length(v));
-      case "list" -> of((v, a) -> Values.elements(v));
-      case "first" -> of((v, a) -> first(v));
-      case "last" -> of((v, a) -> Members.item(Values.elements(v), -1L));
+      case "abs" -> builtin((v, a) -> Arithmetic.multiply(v, Values.number(v) < 0 ? -1L : 1L));
+      case "round" -> builtin(Filters::rounded, "precision");
+      case "length", "count" -> builtin((v, a) -> Values.length(v));
+      case "list" -> builtin((v, a) -> Values.elements(v));
+      case "first" -> builtin((v, a) -> first(v));
+      case "last" -> builtin((v, a) -> Members.item(Values.elements(v), -1L));
       case "reverse" ->
-          of((v, a) ->
+          builtin((v, a) ->
               v instanceof String s
                   ? Strings.reversed(s)
                   : v instanceof Generator
                       ? Values.elements(v).reversed()
                       : new Generator(Values.elements(v).reversed()));
       case "items" ->
-          of((v, a) ->
+          builtin((v, a) ->
               new Generator(Members.pairs(v instanceof Undefined ? Map.of() : Values.map(v))));
       case "join" ->
-          of((v, a) -> joined(attributes(v, a), Values.text(a.get("d", ""))), "d", "attribute");
-      case "sum" -> of(Filters::sum, "attribute", "start");
-      case "unique" -> of(Filters::unique, "case_sensitive", "attribute");
+          builtin(
+              (v, a) -> joined(attributes(v, a), Values.text(a.get("d", ""))), "d", "attribute");
+      case "sum" -> builtin(Filters::sum, "attribute", "start");
+      case "unique" -> builtin(Filters::unique, "case_sensitive", "attribute");
       case "min", "max" ->
-          of(
+          builtin(
               (v, a) -> first(sorted(v, a.get("attribute", null), a, name.equals("max"))),
               "case_sensitive",
               "attribute");
       case "sort" ->
-          of(
+          builtin(
               (v, a) -> sorted(v, a.get("attribute", null), a, a.flag("reverse")),
               "reverse",
               "case_sensitive",
               "attribute");
       case "dictsort" ->
-          of(
+          builtin(
               (v, a) ->
                   sorted(
                       Members.pairs(Values.map(v)),
@@ -148,7 +149,7 @@ final class Filters {
   /** A filter from text to text, which leaves markup markup. */
   private static Builtin<@Nullable Object> ofText(
       BiFunction<String, Arguments, String> filter, String... parameters) {
-    return of(
+    return builtin(
         (value, arguments) -> {
           String text = filter.apply(Values.text(value), arguments);
           return value instanceof Markup ? new Markup(text) : text;

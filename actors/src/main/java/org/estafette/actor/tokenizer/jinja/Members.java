@@ -1,6 +1,6 @@
 package org.estafette.actor.tokenizer.jinja;
 
-import static org.estafette.actor.tokenizer.jinja.Builtin.of;
+import static org.estafette.actor.tokenizer.jinja.Builtin.builtin;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -120,12 +120,12 @@ final class Members {
 
   private static @Nullable Builtin<Map<?, ?>> mapMethod(String name) {
     return switch (name) {
-      case "items" -> of((m, a) -> new View("dict_items", pairs(m)));
-      case "keys" -> of((m, a) -> new View("dict_keys", Values.elements(m)));
-      case "values" -> of((m, a) -> new View("dict_values", new ArrayList<>(m.values())));
-      case "copy" -> of((m, a) -> m);
+      case "items" -> builtin((m, a) -> new View("dict_items", pairs(m)));
+      case "keys" -> builtin((m, a) -> new View("dict_keys", Values.elements(m)));
+      case "values" -> builtin((m, a) -> new View("dict_values", new ArrayList<>(m.values())));
+      case "copy" -> builtin((m, a) -> m);
       case "get" ->
-          of(
+          builtin(
               (m, a) -> {
                 Object key = Values.key(a.get("key"));
                 return m.containsKey(key) ? m.get(key) : a.get("default", null);
@@ -138,10 +138,10 @@ final class Members {
 
   private static @Nullable Builtin<List<?>> listMethod(String name) {
     return switch (name) {
-      case "copy" -> of((l, a) -> l);
-      case "count" -> of((l, a) -> positions(l, a.get("value")).count(), "value");
+      case "copy" -> builtin((l, a) -> l);
+      case "count" -> builtin((l, a) -> positions(l, a.get("value")).count(), "value");
       case "index" ->
-          of(
+          builtin(
               (l, a) ->
                   positions(l, a.get("value"))
                       .findFirst()

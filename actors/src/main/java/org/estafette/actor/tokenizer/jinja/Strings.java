@@ -1,6 +1,6 @@
 package org.estafette.actor.tokenizer.jinja;
 
-import static org.estafette.actor.tokenizer.jinja.Builtin.of;
+import static org.estafette.actor.tokenizer.jinja.Builtin.builtin;
 
 import java.util.Iterator;
 import java.util.List;
@@ -52,39 +52,42 @@ final class Strings {
   private static @Nullable Builtin<String> method(String name) {
     return switch (name) {
       case "strip", "lstrip", "rstrip" ->
-          of(
+          builtin(
               (s, a) ->
                   stripped(
                       s, a.optionalString("chars"), !name.equals("rstrip"), !name.equals("lstrip")),
               "chars");
-      case "upper" -> of((s, a) -> s.toUpperCase(Locale.ROOT));
-      case "lower" -> of((s, a) -> s.toLowerCase(Locale.ROOT));
-      case "title" -> of((s, a) -> capitalized(s, CASED));
-      case "capitalize" -> of((s, a) -> capitalized(s));
-      case "startswith" -> of((s, a) -> affixes(a).anyMatch(s::startsWith), "affix");
-      case "endswith" -> of((s, a) -> affixes(a).anyMatch(s::endsWith), "affix");
-      case "removeprefix" -> of((s, a) -> without(s, "\\A" + Pattern.quote(a.string("a"))), "a");
-      case "removesuffix" -> of((s, a) -> without(s, Pattern.quote(a.string("a")) + "\\z"), "a");
+      case "upper" -> builtin((s, a) -> s.toUpperCase(Locale.ROOT));
+      case "lower" -> builtin((s, a) -> s.toLowerCase(Locale.ROOT));
+      case "title" -> builtin((s, a) -> capitalized(s, CASED));
+      case "capitalize" -> builtin((s, a) -> capitalized(s));
+      case "startswith" -> builtin((s, a) -> affixes(a).anyMatch(s::startsWith), "affix");
+      case "endswith" -> builtin((s, a) -> affixes(a).anyMatch(s::endsWith), "affix");
+      case "removeprefix" ->
+          builtin((s, a) -> without(s, "\\A" + Pattern.quote(a.string("a"))), "a");
+      case "removesuffix" ->
+          builtin((s, a) -> without(s, Pattern.quote(a.string("a")) + "\\z"), "a");
       case "replace" ->
-          of(
+          builtin(
               (s, a) -> replaced(s, a.string("old"), a.string("new"), a.integer("count", -1)),
               "old",
               "new",
               "count");
-      case "split" -> of((s, a) -> split(s, a.optionalString("sep"), limit(a)), "sep", "maxsplit");
+      case "split" ->
+          builtin((s, a) -> split(s, a.optionalString("sep"), limit(a)), "sep", "maxsplit");
       case "rsplit" ->
-          of((s, a) -> splitFromEnd(s, a.optionalString("sep"), limit(a)), "sep", "maxsplit");
+          builtin((s, a) -> splitFromEnd(s, a.optionalString("sep"), limit(a)), "sep", "maxsplit");
       case "partition", "rpartition" ->
-          of((s, a) -> partition(s, a.string("sep"), name.equals("partition")), "sep");
-      case "splitlines" -> of((s, a) -> lines(s));
-      case "find" -> of((s, a) -> position(s, s.indexOf(a.string("sub"))), "sub");
-      case "rfind" -> of((s, a) -> position(s, s.lastIndexOf(a.string("sub"))), "sub");
-      case "count" -> of((s, a) -> split(s, a.string("sub"), -1).size() - 1L, "sub");
-      case "isspace" -> of((s, a) -> SPACES.matcher(s).matches());
-      case "isdigit" -> of((s, a) -> s.matches("[\\p{Nd}²³¹⁰⁴-⁹₀-₉①-⑨]+"));
-      case "isalpha" -> of((s, a) -> s.matches("\\p{L}+"));
+          builtin((s, a) -> partition(s, a.string("sep"), name.equals("partition")), "sep");
+      case "splitlines" -> builtin((s, a) -> lines(s));
+      case "find" -> builtin((s, a) -> position(s, s.indexOf(a.string("sub"))), "sub");
+      case "rfind" -> builtin((s, a) -> position(s, s.lastIndexOf(a.string("sub"))), "sub");
+      case "count" -> builtin((s, a) -> split(s, a.string("sub"), -1).size() - 1L, "sub");
+      case "isspace" -> builtin((s, a) -> SPACES.matcher(s).matches());
+      case "isdigit" -> builtin((s, a) -> s.matches("[\\p{Nd}²³¹⁰⁴-⁹₀-₉①-⑨]+"));
+      case "isalpha" -> builtin((s, a) -> s.matches("\\p{L}+"));
       case "join" ->
-          of(
+          builtin(
               (s, a) ->
                   Values.elements(a.get("iterable")).stream()
                       .map(Values::string)

@@ -1,6 +1,6 @@
 package org.estafette.actor.tokenizer.jinja;
 
-import static org.estafette.actor.tokenizer.jinja.Builtin.of;
+import static org.estafette.actor.tokenizer.jinja.Builtin.builtin;
 
 import java.util.List;
 import java.util.Map;
@@ -20,26 +20,27 @@ final class Tests {
 
   private static Builtin<@Nullable Object> test(String name) {
     return switch (name) {
-      case "defined" -> of((v, a) -> !(v instanceof Undefined));
-      case "undefined" -> of((v, a) -> v instanceof Undefined);
-      case "none", "None" -> of((v, a) -> v == null);
-      case "string" -> of((v, a) -> Values.plain(v) instanceof String);
-      case "number" -> of((v, a) -> Values.isNumber(v));
-      case "integer" -> of((v, a) -> Values.isInteger(v) && !(v instanceof Boolean));
-      case "float" -> of((v, a) -> v instanceof Double);
-      case "boolean" -> of((v, a) -> v instanceof Boolean);
-      case "true", "True" -> of((v, a) -> Boolean.TRUE.equals(v));
-      case "false", "False" -> of((v, a) -> Boolean.FALSE.equals(v));
-      case "mapping" -> of((v, a) -> v instanceof Map);
-      case "sequence" -> of((v, a) -> hasItems(v));
-      case "iterable" -> of((v, a) -> hasItems(v) || v instanceof View || v instanceof Generator);
-      case "callable" -> of((v, a) -> v instanceof Function || v instanceof Undefined);
-      case "odd" -> of((v, a) -> Values.equal(Arithmetic.remainder(v, 2L), 1L));
-      case "even" -> of((v, a) -> Values.equal(Arithmetic.remainder(v, 2L), 0L));
+      case "defined" -> builtin((v, a) -> !(v instanceof Undefined));
+      case "undefined" -> builtin((v, a) -> v instanceof Undefined);
+      case "none", "None" -> builtin((v, a) -> v == null);
+      case "string" -> builtin((v, a) -> Values.plain(v) instanceof String);
+      case "number" -> builtin((v, a) -> Values.isNumber(v));
+      case "integer" -> builtin((v, a) -> Values.isInteger(v) && !(v instanceof Boolean));
+      case "float" -> builtin((v, a) -> v instanceof Double);
+      case "boolean" -> builtin((v, a) -> v instanceof Boolean);
+      case "true", "True" -> builtin((v, a) -> Boolean.TRUE.equals(v));
+      case "false", "False" -> builtin((v, a) -> Boolean.FALSE.equals(v));
+      case "mapping" -> builtin((v, a) -> v instanceof Map);
+      case "sequence" -> builtin((v, a) -> hasItems(v));
+      case "iterable" ->
+          builtin((v, a) -> hasItems(v) || v instanceof View || v instanceof Generator);
+      case "callable" -> builtin((v, a) -> v instanceof Function || v instanceof Undefined);
+      case "odd" -> builtin((v, a) -> Values.equal(Arithmetic.remainder(v, 2L), 1L));
+      case "even" -> builtin((v, a) -> Values.equal(Arithmetic.remainder(v, 2L), 0L));
       case "divisibleby" ->
-          of((v, a) -> Values.equal(Arithmetic.remainder(v, a.get("num")), 0L), "num");
-      case "sameas" -> of((v, a) -> isSame(v, a.get("other")), "other");
-      case "in" -> of((v, a) -> Values.contains(a.get("seq"), v), "seq");
+          builtin((v, a) -> Values.equal(Arithmetic.remainder(v, a.get("num")), 0L), "num");
+      case "sameas" -> builtin((v, a) -> isSame(v, a.get("other")), "other");
+      case "in" -> builtin((v, a) -> Values.contains(a.get("seq"), v), "seq");
       case "==", "eq", "equalto" -> comparison("==");
       case "!=", "ne" -> comparison("!=");
       case ">", "gt", "greaterthan" -> comparison(">");
@@ -51,7 +52,7 @@ final class Tests {
   }
 
   private static Builtin<@Nullable Object> comparison(String operator) {
-    return of((v, a) -> Values.compare(operator, v, a.get("other")), "other");
+    return builtin((v, a) -> Values.compare(operator, v, a.get("other")), "other");
   }
 
   private static boolean hasItems(@Nullable Object value) {
