@@ -109,7 +109,7 @@ public final class TextProvider implements DatasetProvider {
       String named = request.text("path", "");
       Path path = named.isEmpty() ? CorpusReader.jdkSources() : Path.of(named);
       String folder = request.get(TOKENIZER);
-      Tokenizer tokenizer = tokenizer(folder);
+      Tokenizer tokenizer = tokenizer(folder, request.get(RULES));
       Path heldOut = validationPath(request, path);
       if (request.get(RULES) == 1) {
         return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
@@ -135,6 +135,9 @@ public final class TextProvider implements DatasetProvider {
         }
         texts.notices().forEach(request.notices());
         texts.limit(byteLimit);
+        if (request.get(RULES) < 3) {
+          texts.parts(1).forEach(part -> part.corpus().rewrite());
+        }
         return dataset(request, tokenizer, tokenized(request, texts, heldOut, tokenizer));
       }
     } catch (IOException e) {
@@ -142,9 +145,14 @@ public final class TextProvider implements DatasetProvider {
     }
   }
 
-  private static Tokenizer tokenizer(String path) {
+  private static Tokenizer tokenizer(String path, int rules) {
+    if (path.isEmpty()) {
+      return new ByteTokenizer();
+    }
     try {
-      return path.isEmpty() ? new ByteTokenizer() : TokenizerFolder.open(Path.of(path));
+      return rules < 3
+          ? TokenizerFolder.openAsFormerly(Path.of(path))
+          : TokenizerFolder.open(Path.of(path));
     } catch (IOException e) {
       throw new IllegalArgumentException("data.tokenizer: " + e.getMessage(), e);
     }
@@ -271,11 +279,12 @@ public final class TextProvider implements DatasetProvider {
             TokenCache.key(content),
             into -> {
               try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary())) {
+                DocumentEncoder encoder = new DocumentEncoder(tokenizer, request.get(RULES) < 3);
                 for (TextSources.Part part : texts.parts(validation(request))) {
                   CorpusStream corpus = part.corpus();
                   long before = tokens.documents();
                   CorpusTokenizer.run(
-                      corpus, tokenizer, part.validation(), request.progress(), tokens);
+                      corpus, encoder, part.validation(), request.progress(), tokens);
                   corpus.notices().forEach(request.notices());
                   if (tokens.documents() == before) {
                     throw corpus.withoutText();
@@ -313,8 +322,11 @@ public final class TextProvider implements DatasetProvider {
     CorpusReader reader =
         request.get(RULES) == 1
             ? CorpusReader.ofFirstRelease(maxBytes, request.progress())
-            : new CorpusReader(
-                maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
+            : request.get(RULES) == 2
+                ? CorpusReader.composing(
+                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request))
+                : new CorpusReader(
+                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
     LoadedCorpus corpus = reader.read(path);
     if (!isDemonstration(request)) {
       corpus.notices().forEach(request.notices());

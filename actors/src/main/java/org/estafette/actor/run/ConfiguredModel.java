@@ -22,6 +22,7 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -185,8 +186,12 @@ final class ConfiguredModel {
   SavedModel saved() {
     Map<String, Object> known = transformersConfig();
     UnaryOperator<String> names = names(known);
+    // A process tokenizes for itself: bytes are only the default of its data.
+    boolean unknown = config.model().external() && dataset.tokenizer() instanceof ByteTokenizer;
     Map<String, byte[]> tokenizer =
-        known.isEmpty() ? Map.of() : GenerationConfig.complete(dataset.tokenizer().files(), known);
+        known.isEmpty() || unknown
+            ? Map.of()
+            : GenerationConfig.complete(dataset.tokenizer().files(), known);
     if (frozen == null) {
       return new SavedModel(names, known, tokenizer, false);
     }

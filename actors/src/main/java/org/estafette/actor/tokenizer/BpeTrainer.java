@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import org.estafette.algorithm.tokenizer.ByteLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
