@@ -1,5 +1,7 @@
 package org.estafette;
 
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.BaseSettings;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
@@ -111,10 +113,19 @@ public final class TrainingConfig {
 
   OpenedRun open() throws IOException {
     if (resumed == null) {
-      return OpenedRun.fresh(ConfigReader.read(file, settings), folder);
+      Map<String, String> all = withBase(ConfigReader.read(file, settings));
+      return OpenedRun.fresh(ConfigReader.read(file, all), folder);
     }
     RunFolder existing = RunFolder.open(resumed);
-    return OpenedRun.resumed(existing, ConfigReader.recorded(existing.config(), settings));
+    Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), settings));
+    return OpenedRun.resumed(existing, ConfigReader.recorded(existing.config(), all));
+  }
+
+  /** The settings, with those that tie the run to the model it starts from. */
+  private Map<String, String> withBase(RunConfig config) throws IOException {
+    Map<String, String> all = new LinkedHashMap<>(settings);
+    all.putAll(BaseSettings.recorded(config, resumes()));
+    return all;
   }
 
   boolean resumes() {

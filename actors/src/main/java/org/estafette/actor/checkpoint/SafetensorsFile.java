@@ -53,6 +53,7 @@ public final class SafetensorsFile implements AutoCloseable {
    *     tensor and the offset
    */
   public static SafetensorsFile open(Path path) throws IOException {
+    GitLfs.refusePointer(path);
     Arena arena = Arena.ofShared();
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       long size = channel.size();
@@ -169,6 +170,26 @@ public final class SafetensorsFile implements AutoCloseable {
       case BF16 -> Dtype.ofBfloat16(from.getAtIndex(SHORT, i));
       default -> from.getAtIndex(DOUBLE, i);
     };
+  }
+
+  /** Whether two tensors are floating-point numbers of the same shape and values. */
+  boolean hasSameValues(StoredTensor tensor, SafetensorsFile file, StoredTensor other) {
+    if (!tensor.shape().equals(other.shape())
+        || !tensor.dtype().isFloating()
+        || !other.dtype().isFloating()) {
+      return false;
+    }
+    MemorySegment ours = segment(tensor);
+    MemorySegment theirs = file.segment(other);
+    if (tensor.dtype() == other.dtype()) {
+      return ours.mismatch(theirs) < 0;
+    }
+    for (long i = 0; i < tensor.size(); i++) {
+      if (element(tensor, ours, i) != element(other, theirs, i)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** CRC32C of a tensor's bytes. */

@@ -29,6 +29,7 @@ public final class WeightFiles implements AutoCloseable {
 
   private final Path folder;
   private final List<SafetensorsFile> files = new ArrayList<>();
+  private final List<String> fileNames = new ArrayList<>();
   private final Map<String, SafetensorsFile> byTensor = new TreeMap<>();
 
   private WeightFiles(Path folder) {
@@ -60,9 +61,15 @@ public final class WeightFiles implements AutoCloseable {
     }
   }
 
+  /** Whether a folder has the weights of a whole model, not only adapters. */
+  public static boolean hasFullModel(Path folder) {
+    return Files.exists(folder.resolve(Checkpoint.MODEL)) || Files.exists(folder.resolve(INDEX));
+  }
+
   private SafetensorsFile add(String name) throws IOException {
     SafetensorsFile file = SafetensorsFile.open(folder.resolve(name));
     files.add(file);
+    fileNames.add(name);
     return file;
   }
 
@@ -73,6 +80,8 @@ public final class WeightFiles implements AutoCloseable {
 
   private void addIndexed() throws IOException {
     Path index = folder.resolve(INDEX);
+    GitLfs.refusePointer(index);
+    fileNames.add(INDEX);
     Map<String, SafetensorsFile> opened = new TreeMap<>();
     for (Map.Entry<String, JsonNode> entry :
         new ObjectMapper().readTree(index.toFile()).path("weight_map").properties()) {
@@ -105,6 +114,16 @@ public final class WeightFiles implements AutoCloseable {
         Files.newDirectoryStream(folder, "*.{bin,pt,pth,ckpt,pkl}")) {
       found.forEach(file -> pickles.add(file.getFileName().toString()));
     }
+    // Trainer saves its arguments as a pickle too.
+    pickles.remove("training_args.bin");
+    if (Files.exists(folder.resolve("adapter_config.json"))) {
+      return new CheckpointException(
+          folder + " has no " + Checkpoint.ADAPTERS + " (expected it beside adapter_config.json)"
+              + (pickles.isEmpty()
+                  ? ""
+                  : "; a pickle can execute arbitrary code when loaded, so save the adapter again with"
+                      + " a recent peft"));
+    }
     if (pickles.isEmpty()) {
       return new CheckpointException(
           folder + " has no weights (expected " + Checkpoint.MODEL + " or " + INDEX + ")");
@@ -136,6 +155,26 @@ public final class WeightFiles implements AutoCloseable {
     return List.copyOf(files);
   }
 
+  /** The names of all files that are read, with the index if there is one. */
+  public List<String> fileNames() {
+    return List.copyOf(fileNames);
+  }
+
+  /**
+   * The tensor with that name.
+   *
+   * @throws CheckpointException if there is none
+   */
+  public StoredTensor get(String name) throws CheckpointException {
+    return file(name).get(name);
+  }
+
+  /** Whether a tensor has the shape and values of one in other files, or in these. */
+  public boolean hasSameValues(String name, WeightFiles others, String other)
+      throws CheckpointException {
+    return file(name).hasSameValues(get(name), others.file(other), others.get(other));
+  }
+
   /**
    * Fills a vector with the tensors of its layout, converted to its precision. All are checked
    * before the first one is read.
@@ -147,14 +186,24 @@ public final class WeightFiles implements AutoCloseable {
   public void readInto(Layout layout, FlatVector vector, UnaryOperator<String> names)
       throws CheckpointException {
     SafetensorsFile.checkLength(layout, vector);
+    check(layout, names);
     for (TensorSpec spec : layout.tensors()) {
-      SafetensorsFile file = file(names.apply(spec.name()));
-      file.check(file.get(names.apply(spec.name())), spec);
+      read(names.apply(spec.name()), spec, vector);
     }
+  }
+
+  /** The checks of {@link #readInto} alone. */
+  public void check(Layout layout, UnaryOperator<String> names) throws CheckpointException {
     for (TensorSpec spec : layout.tensors()) {
-      SafetensorsFile file = file(names.apply(spec.name()));
-      file.read(file.get(names.apply(spec.name())), spec, vector);
+      String name = names.apply(spec.name());
+      file(name).check(get(name), spec);
     }
+  }
+
+  /** As {@link #readInto}, for one tensor. */
+  public void read(String name, TensorSpec spec, FlatVector vector) throws CheckpointException {
+    file(name).check(get(name), spec);
+    file(name).read(get(name), spec, vector);
   }
 
   private SafetensorsFile file(String tensor) throws CheckpointException {

@@ -20,6 +20,7 @@ import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +44,8 @@ final class EvaluateCommand implements Callable<Integer> {
       paramLabel = "MODEL",
       description = "A checkpoint of a run, a run folder for its newest, or a model's folder.")
   Path path = Path.of("");
+
+  @Mixin BaseOption base = new BaseOption();
 
   @Option(
       names = "--data",
@@ -85,7 +88,7 @@ final class EvaluateCommand implements Callable<Integer> {
       throw new ConfigException(
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
     }
-    RunConfig config = ConfigReader.recorded(conf, settings(Map.of()));
+    RunConfig config = ConfigReader.recorded(conf, settings(base.settings(ConfigReader.recorded(conf, Map.of()))));
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
     boolean other = !config.data().path().equals(trained);
     try (RunFactory factory = open(config, other)) {
@@ -119,13 +122,15 @@ final class EvaluateCommand implements Callable<Integer> {
               + path
               + " (expected a run, because gradients are compared with its settings)");
     }
-    PretrainedSettings model = PretrainedSettings.of(path);
+    PretrainedSettings model = PretrainedSettings.of(path, base.folder);
     Map<String, String> settings = new LinkedHashMap<>(model.defaults());
     settings.putAll(model.settings());
     // Nothing is trained: allocate no moments, and activations for one block only.
     settings.put("inner.optimizer", "sgd");
     settings.put("model.recompute", "true");
-    try (RunFactory factory = open(ConfigReader.read(null, settings(settings)), true)) {
+    RunConfig config = ConfigReader.read(null, settings(settings));
+    model.checkTokenizer(config);
+    try (RunFactory factory = open(config, true)) {
       measure(factory, factory.initialParameters(), null, path);
     }
     return ExitStatus.OK.code();

@@ -1,5 +1,9 @@
 package org.estafette.actor.cli;
 
+import picocli.CommandLine.Mixin;
+import java.nio.file.Files;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.run.BaseSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -37,6 +41,8 @@ final class ExportCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "DIR", description = "The new folder.")
   Path target = Path.of("");
 
+  @Mixin BaseOption base = new BaseOption();
+
   @Option(
       names = "--dtype",
       paramLabel = "T",
@@ -47,20 +53,37 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    ModelFolder folder = StoredModel.open(path);
+    ModelFolder folder = StoredModel.open(path, base.folder);
     ModelArchitecture form = folder.form();
-    String type = dtype == null ? form.dtype() : dtype;
+    String type = dtype == null ? originalDtype(folder) : dtype;
     Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.
     Map<String, Object> config = form.content(type);
+    Map<String, byte[]> tokenizer = Map.of();
+    if (folder.hasTokenizer()) {
+      tokenizer = folder.tokenizer().files();
+    } else {
+      System.err.println("  caution   " + folder.path() + " has no tokenizer, so the export has none");
+    }
     new ModelExport(
             form.layout(),
             folder.parameters(),
             Transformers.names(),
             config,
-            GenerationConfig.complete(folder.tokenizer().files(), config))
+            GenerationConfig.complete(tokenizer, config))
         .write(target, written);
     System.out.println("  model     " + target + ", " + type);
     return ExitStatus.OK.code();
+  }
+
+  private static String originalDtype(ModelFolder folder) {
+    String type = folder.form().dtype();
+    // The checkpoints of release 1e0611e0 all say float32, but their run knows better.
+    Path conf = folder.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
+    if (type.equals("float32") && !StoredModel.isExternal(folder.path()) && Files.isRegularFile(conf)) {
+      String begun = BaseSettings.architecture(ConfigReader.recorded(conf, Map.of()));
+      type = begun.isEmpty() ? type : ModelArchitecture.parse(begun).dtype();
+    }
+    return type.equals("float16") || type.equals("bfloat16") ? type : "float32";
   }
 
   private static Dtype dtype(String name) {

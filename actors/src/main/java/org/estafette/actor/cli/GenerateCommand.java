@@ -22,6 +22,7 @@ import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,6 +49,8 @@ final class GenerateCommand implements Callable<Integer> {
       paramLabel = "MODEL",
       description = "A checkpoint, a run folder for its newest, or a model's folder.")
   Path path = Path.of("");
+
+  @Mixin BaseOption base = new BaseOption();
 
   @Option(
       names = "--prompt",
@@ -94,7 +97,7 @@ final class GenerateCommand implements Callable<Integer> {
     RunOptions.atLeast(0, "--tokens", tokens);
     RunOptions.atLeast(0, "--temperature", temperature);
     RunOptions.atLeast(0, "--top-k", topK);
-    ModelFolder folder = StoredModel.open(path);
+    ModelFolder folder = StoredModel.open(path, base.folder);
     Tokenizer tokenizer = folder.tokenizer();
     Conversation conversation = chat ? new Conversation(tokenizer) : null;
     boolean bytes = tokenizer.files().isEmpty();

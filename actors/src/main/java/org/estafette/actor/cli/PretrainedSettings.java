@@ -1,5 +1,12 @@
 package org.estafette.actor.cli;
 
+import java.nio.file.Files;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.estafette.actor.pretrained.StoredAdapter;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.BaseSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -12,10 +19,11 @@ import org.estafette.actor.pretrained.PretrainedProvider;
 /**
  * The settings that {@code --model DIR} implies.
  *
+ * @param folder the model
  * @param settings the model and its tokenizer
  * @param defaults apply unless the configuration or the command line overrides them
  */
-record PretrainedSettings(Map<String, String> settings, Map<String, String> defaults) {
+record PretrainedSettings(ModelFolder folder, Map<String, String> settings, Map<String, String> defaults) {
   /** Fine-tuning rarely needs a longer context, which takes a lot of memory. */
   private static final int CONTEXT = 512;
 
@@ -28,15 +36,25 @@ record PretrainedSettings(Map<String, String> settings, Map<String, String> defa
   /** Above this rate, small models pretrained on similar text get worse before they get better. */
   private static final double MAX_RATE = 1e-4;
 
-  static PretrainedSettings of(Path path) throws IOException {
-    ModelFolder folder = StoredModel.open(path);
+  private static final String NONE = RunOptions.quoted("");
+
+  private static final Pattern TOKENIZER_FILE =
+      Pattern.compile("(tokenizer|vocab|merges|special_tokens|added_tokens|chat_template).*");
+
+  static PretrainedSettings of(Path path, @Nullable Path base) throws IOException {
+    ModelFolder folder = StoredModel.open(path, base);
     ModelArchitecture form = folder.form();
     String location = RunOptions.absolute(folder.path());
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("model.kind", PretrainedProvider.KIND);
     settings.put("model.pretrained.config", RunOptions.quoted(form.text()));
-    settings.put("model.init", location);
-    settings.put("data.tokenizer", location);
+    StoredAdapter adapter = folder.adapters();
+    settings.put("model.init", adapter == null ? location : RunOptions.absolute(adapter.base().path()));
+    settings.put("model.adapter", adapter == null ? NONE : location);
+    // The configuration may be a copy of that of another model's run.
+    settings.put("model.digest", NONE);
+    settings.put("model.lora.config", NONE);
+    settings.put("data.tokenizer", RunOptions.absolute(tokenizer(folder)));
     Map<String, String> defaults = new LinkedHashMap<>();
     defaults.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
     defaults.put("compute.precision", "auto");
@@ -44,6 +62,33 @@ record PretrainedSettings(Map<String, String> settings, Map<String, String> defa
     defaults.put("inner.optimizer", "adamw");
     double rate = Math.min(MAX_RATE, RATE / form.width());
     defaults.put("inner.rate", String.format(Locale.ROOT, "%.2g", rate));
-    return new PretrainedSettings(settings, defaults);
+    return new PretrainedSettings(folder, settings, defaults);
+  }
+
+  /** An adapter's copy of its base's tokenizer is not used, so that nodes need only the base. */
+  private static Path tokenizer(ModelFolder folder) throws IOException {
+    StoredAdapter adapter = folder.adapters();
+    Path own = folder.tokenizerFolder();
+    if (adapter == null) {
+      return own;
+    }
+    Path original = adapter.base().tokenizerFolder();
+    try (Stream<Path> files = Stream.concat(Files.list(own), Files.list(original))) {
+      for (Path name : files.map(Path::getFileName).filter(n -> TOKENIZER_FILE.matcher(n.toString()).matches()).toList()) {
+        if (!Files.exists(own.resolve(name))
+            || !Files.exists(original.resolve(name))
+            || Files.mismatch(own.resolve(name), original.resolve(name)) >= 0) {
+          return own;
+        }
+      }
+    }
+    return original;
+  }
+
+  /** Refuses a run that would feed bytes to a model whose tokenizer is missing. */
+  void checkTokenizer(RunConfig config) throws IOException {
+    if (RunOptions.quoted(BaseSettings.tokenizer(config)).equals(settings.get("data.tokenizer"))) {
+      folder.checkTokenizer();
+    }
   }
 }

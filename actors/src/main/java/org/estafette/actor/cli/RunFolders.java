@@ -25,7 +25,7 @@ final class RunFolders {
                 + options.out
                 + " (expected a new or an empty folder; to continue the run in it, add --resume)");
       }
-      return OpenedRun.fresh(options.read(null), options.out);
+      return OpenedRun.fresh(options.readWithBase(null), options.out);
     }
     Path path = options.out != null ? options.out : newest(Path.of(options.read(null).runFolder()));
     RunFolder folder;
@@ -34,7 +34,7 @@ final class RunFolders {
     } catch (IOException e) {
       throw new ConfigException("--resume: " + e.getMessage());
     }
-    return OpenedRun.resumed(folder, options.read(folder.config()));
+    return OpenedRun.resumed(folder, options.readWithBase(folder.config()));
   }
 
   private static boolean isNewOrEmpty(Path out) throws IOException {

@@ -1,5 +1,7 @@
 package org.estafette.actor.cli;
 
+import picocli.CommandLine.Mixin;
+import org.estafette.actor.run.BaseSettings;
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,8 +36,10 @@ final class RunOptions {
   @Option(
       names = "--model",
       paramLabel = "DIR",
-      description = "Model to fine-tune: a Hugging Face model folder, or a checkpoint.")
+      description = "Model to fine-tune: a Hugging Face model or adapter, or a checkpoint.")
   @Nullable Path model;
+
+  @Mixin BaseOption base = new BaseOption();
 
   @Option(
       names = "--tokenizer",
@@ -96,19 +100,21 @@ final class RunOptions {
   /** Settings that apply unless the configuration or the command line overrides them. */
   Map<String, String> defaults = Map.of();
 
-  private Map<String, String> modelSettings = Map.of();
+  private @Nullable PretrainedSettings pretrained;
+
+  /** What follows from the stored model that the run starts from; overrides all else. */
+  private final Map<String, String> derived = new LinkedHashMap<>();
 
   /** Reads what kind of model {@code --model} names. Must come before the configuration is read. */
   void openModel() throws IOException {
     if (model != null) {
-      PretrainedSettings pretrained = PretrainedSettings.of(model);
-      modelSettings = pretrained.settings();
+      pretrained = PretrainedSettings.of(model, base.folder);
       defaults = pretrained.defaults();
     }
   }
 
   Map<String, String> settings() {
-    Map<String, String> settings = new LinkedHashMap<>(modelSettings);
+    Map<String, String> settings = new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
     put(settings, "workers.count", workers);
@@ -120,6 +126,7 @@ final class RunOptions {
       settings.put("faults.enabled", "true");
     }
     settings.putAll(parse(set));
+    settings.putAll(derived);
     return settings;
   }
 
@@ -195,6 +202,26 @@ final class RunOptions {
       }
       throw e;
     }
+  }
+
+  /** As {@link #read}, with the settings that tie the run to the model it starts from. */
+  RunConfig readWithBase(@Nullable Path recorded) throws IOException {
+    RunConfig config = read(recorded);
+    if (pretrained == null) {
+      derived.putAll(base.settings(config));
+    } else if (recorded == null) {
+      pretrained.checkTokenizer(config);
+    }
+    if (config.model().init().isEmpty()) {
+      return config;
+    }
+    if (recorded != null && (conf != null || model != null)) {
+      Map<String, String> kept = BaseSettings.kept(ConfigReader.recorded(recorded, Map.of()), config);
+      kept.keySet().removeAll(parse(set).keySet());
+      derived.putAll(kept);
+    }
+    derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
+    return read(recorded);
   }
 
   /** The file at that path, or the bundled plan with that name. */

@@ -1,5 +1,7 @@
 package org.estafette.actor.cli;
 
+import org.jspecify.annotations.Nullable;
+import org.estafette.actor.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,18 +15,25 @@ final class StoredModel {
   /**
    * The model's folder: a Hugging Face folder, a checkpoint, or a run's newest one. Checkpoints are
    * verified.
+   *
+   * @param base the value of {@code --base}; null if it is not given
    */
-  static ModelFolder open(Path path) throws IOException {
-    if (isExternal(path)) {
-      return ModelFolder.open(path);
-    }
-    Path checkpoint = CheckpointLocator.open(path).path();
-    if (!ModelFolder.is(checkpoint)) {
+  static ModelFolder open(Path path, @Nullable Path base) throws IOException {
+    Path found = isExternal(path) ? path : CheckpointLocator.open(path).path();
+    if (!ModelFolder.is(found)) {
       throw new CheckpointException(
-          checkpoint
-              + " does not contain a language model (expected a config.json that describes one)");
+          found + " does not contain a language model (expected a config.json that describes one)");
     }
-    return ModelFolder.open(checkpoint);
+    if (base != null && !ModelFolder.hasAdapters(found)) {
+      throw new ConfigException(
+          "--base with " + found + ", which is a whole model (expected an adapter)");
+    }
+    ModelFolder folder = ModelFolder.open(found, base);
+    String unused = folder.unusedTensors();
+    if (unused != null) {
+      System.err.println("  caution   " + unused);
+    }
+    return folder;
   }
 
   /** Whether a path is a model's folder that no run has written. */

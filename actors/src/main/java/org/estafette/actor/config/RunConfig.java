@@ -281,6 +281,9 @@ public record RunConfig(
    * @param recompute whether to compute activations again for the gradient; empty to decide by the
    *     memory
    * @param lora the adapters that are trained in place of the model; empty if it is trained itself
+   * @param adapter folder of an adapter for {@code init} to start from; empty for none
+   * @param loraConfig that adapter's configuration, if it is trained on; empty if it is merged
+   * @param digest of the files of {@code init} and of the tokenizer; empty if none was recorded
    */
   public record ModelChoice(
       MethodChoice kind,
@@ -289,7 +292,10 @@ public record RunConfig(
       int context,
       String init,
       Optional<Boolean> recompute,
-      Optional<LoraConfig> lora) {
+      Optional<LoraConfig> lora,
+      String adapter,
+      String loraConfig,
+      String digest) {
     /** Samples of a local step. */
     public int stepBatch() {
       return Math.multiplyExact(batch, accumulate);

@@ -352,7 +352,10 @@ final class RunConfigParser {
         v.count("model.context", 1),
         v.text("model.init"),
         v.is("model.recompute", "auto") ? Optional.empty() : Optional.of(v.flag("model.recompute")),
-        lora());
+        lora(),
+        v.text("model.adapter"),
+        v.text("model.lora.config"),
+        v.text("model.digest"));
   }
 
   private Optional<LoraConfig> lora() {

@@ -1,5 +1,9 @@
 package org.estafette.actor.pretrained;
 
+import java.util.Map;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Arrays;
 import java.util.List;
@@ -16,6 +20,38 @@ final class ConfigJson {
     this.root = root;
   }
 
+  /**
+   * @throws IllegalArgumentException if the text is not a JSON object
+   */
+  static ObjectNode parse(String text) {
+    try {
+      if (new ObjectMapper().readTree(text) instanceof ObjectNode object) {
+        return object;
+      }
+      throw new IllegalArgumentException("it is not a JSON object");
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("it is not valid JSON: " + e.getOriginalMessage(), e);
+    }
+  }
+
+  /** The keys, in the file's order. */
+  List<String> keys() {
+    return root.propertyStream().map(Map.Entry::getKey).toList();
+  }
+
+  /** Whether the value counts as true in Python: it is not null, false, zero or empty. */
+  boolean isSet(String key) {
+    JsonNode value = root.path(key);
+    if (value.isTextual()) {
+      return !value.asText().isEmpty();
+    }
+    return value.isContainerNode() ? !value.isEmpty() : value.asDouble() != 0;
+  }
+
+  boolean isText(String key) {
+    return root.path(key).isTextual();
+  }
+
   boolean has(String key) {
     return root.hasNonNull(key);
   }
@@ -30,8 +66,11 @@ final class ConfigJson {
     return new ConfigJson(root.path(key));
   }
 
-  /** A list of strings; empty if the key is missing. */
+  /** A list, or a single value, as strings; empty if the key is missing. */
   List<String> strings(String key) {
+    if (has(key) && root.path(key).isValueNode()) {
+      return List.of(root.path(key).asText());
+    }
     return root.path(key).valueStream().map(JsonNode::asText).toList();
   }
 

@@ -13,12 +13,13 @@ final class GptReader {
     c.expect("scale_attn_weights", true);
     c.expect("scale_attn_by_inverse_layer_idx", false);
     c.expect("add_cross_attention", false);
-    int width = c.positiveInt("n_embd", c.positiveInt("hidden_size", 768));
+    // The names that all families share win over GPT-2's own.
+    int width = c.positiveInt("hidden_size", c.positiveInt("n_embd", 768));
     return new GptConfig(
         c.positiveInt("vocab_size", 50257),
-        c.positiveInt("n_positions", c.positiveInt("max_position_embeddings", 1024)),
-        c.positiveInt("n_layer", c.positiveInt("num_hidden_layers", 12)),
-        c.positiveInt("n_head", c.positiveInt("num_attention_heads", 12)),
+        c.positiveInt("max_position_embeddings", c.positiveInt("n_positions", 1024)),
+        c.positiveInt("num_hidden_layers", c.positiveInt("n_layer", 12)),
+        c.positiveInt("num_attention_heads", c.positiveInt("n_head", 12)),
         width,
         c.positiveInt("n_inner", 4 * width),
         c.flag("tie_word_embeddings", true));

@@ -14,6 +14,8 @@ import org.estafette.algorithm.model.llama.Rotary;
 final class LlamaReader {
   private static final String SLIDING = "sliding_attention";
 
+  private static final String FULL = "full_attention";
+
   private static final Map<String, Defaults> DEFAULTS =
       Map.of(
           "llama", new Defaults(32000, 11008, 0, 0, 2048),
@@ -60,8 +62,8 @@ final class LlamaReader {
     c.oneOf("hidden_act", "silu", "swish");
     int width = c.positiveInt("hidden_size", 4096);
     int heads = c.positiveInt("num_attention_heads", 32);
-    int keyHeads =
-        c.positiveInt("num_key_value_heads", defaults.keyHeads == 0 ? heads : defaults.keyHeads);
+    boolean perHead = defaults.keyHeads == 0 || c.isNull("num_key_value_heads");
+    int keyHeads = c.positiveInt("num_key_value_heads", perHead ? heads : defaults.keyHeads);
     int headWidth =
         c.positiveInt(
             "head_dim", defaults.headWidth == 0 ? Math.max(1, width / heads) : defaults.headWidth);
@@ -88,14 +90,17 @@ final class LlamaReader {
   /** The attention window of each block, in tokens. */
   private List<Integer> windows(int layers) {
     int window = window();
-    if (window == LlamaConfig.ALL || type.equals("mistral")) {
+    List<String> types = c.strings("layer_types");
+    if (!List.of(FULL, SLIDING).containsAll(types)) {
+      throw c.unsupported("layer_types", FULL + " or " + SLIDING + " for each layer");
+    }
+    if (window == LlamaConfig.ALL) {
       return Collections.nCopies(layers, window);
     }
-    List<String> types = c.strings("layer_types");
     if (!types.isEmpty() && types.size() != layers) {
       throw c.unsupported("layer_types", "one for each of num_hidden_layers=" + layers);
     }
-    int first = (int) c.number("max_window_layers", 28);
+    int first = type.equals("mistral") ? 0 : (int) c.number("max_window_layers", 28);
     List<Integer> windows = new ArrayList<>();
     for (int l = 0; l < layers; l++) {
       boolean sliding = types.isEmpty() ? l >= first : types.get(l).equals(SLIDING);
@@ -117,13 +122,20 @@ final class LlamaReader {
         : LlamaConfig.ALL;
   }
 
-  /** Newer releases of transformers put all RoPE settings in {@code rope_parameters}. */
+  /**
+   * Newer releases of transformers put all RoPE settings in {@code rope_parameters}, but a {@code
+   * rope_scaling} replaces that whole section.
+   */
   private Rotary rotary() {
-    ConfigJson all = c.section("rope_parameters");
-    ConfigJson scaling = c.has("rope_parameters") ? all : c.section("rope_scaling");
+    String section = c.isSet("rope_scaling") ? "rope_scaling" : "rope_parameters";
+    ConfigJson scaling = c.section(section);
+    if (scaling.has(FULL) || scaling.has(SLIDING)) {
+      throw c.unsupported(section, "the same settings for all types of layers");
+    }
     c.expect("partial_rotary_factor", 1);
-    all.expect("partial_rotary_factor", 1);
-    double base = all.number("rope_theta", c.number("rope_theta", 10_000));
+    scaling.expect("partial_rotary_factor", 1);
+    double base = scaling.number("rope_theta", c.number("rope_theta", 10_000));
+    String original = "original_max_position_embeddings";
     String key = scaling.has("rope_type") ? "rope_type" : "type";
     return new Rotary(
         base,
@@ -134,7 +146,7 @@ final class LlamaReader {
                   scaling.number("factor"),
                   scaling.number("low_freq_factor"),
                   scaling.number("high_freq_factor"),
-                  scaling.number("original_max_position_embeddings"));
+                  c.number(original, scaling.number(original, positions())));
           default -> new Rotary.None();
         });
   }

@@ -1,8 +1,7 @@
 package org.estafette.actor.pretrained;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import org.estafette.actor.checkpoint.Dtype;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
@@ -19,6 +18,13 @@ import org.estafette.memory.Layout;
 
 /** A language model's architecture, as described by a {@code config.json}. */
 public final class ModelArchitecture {
+  /** The name of the output matrix, in layouts and in files. */
+  static final String HEAD = "lm_head.weight";
+
+  /** Checkpoints are in float32; under this key they remember the type of the model they came from. */
+  private static final String ORIGINAL_DTYPE = "original_dtype";
+
+  private static final String FLOAT32 = "float32";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ObjectNode json;
@@ -37,19 +43,17 @@ public final class ModelArchitecture {
    * @throws IllegalArgumentException if the model is not supported; the message says why
    */
   public static ModelArchitecture parse(String text) {
-    try {
-      return of(JSON.readTree(text));
-    } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("it is not valid JSON: " + e.getOriginalMessage());
-    }
+    return of(ConfigJson.parse(text));
   }
 
-  private static ModelArchitecture of(JsonNode node) {
-    if (!(node instanceof ObjectNode json)) {
-      throw new IllegalArgumentException("it is not a JSON object");
-    }
+  private static ModelArchitecture of(ObjectNode json) {
     ConfigJson config = new ConfigJson(json);
     config.expectAbsent("quantization_config", "weights in float32, float16 or bfloat16");
+    config.expectAbsent("transformers_weights", "weights in model.safetensors, or its shards");
+    config.expect("is_causal", true);
+    if (config.isSet("per_layer_config")) {
+      throw config.unsupported("per_layer_config", "the same settings for all layers");
+    }
     for (String architecture : config.strings("architectures")) {
       if (!architecture.endsWith("ForCausalLM")
           && !architecture.endsWith("LMHeadModel")
@@ -81,6 +85,34 @@ public final class ModelArchitecture {
     return config instanceof GptConfig;
   }
 
+  /** The name of the token table in the layout. */
+  String table() {
+    return isTransposed() ? "wte.weight" : "model.embed_tokens.weight";
+  }
+
+  /** Whether the token table is also the output matrix. */
+  boolean isTied() {
+    return new ConfigJson(json).flag("tie_word_embeddings", isTransposed());
+  }
+
+  /** The same with an output matrix of its own. */
+  ModelArchitecture untied() {
+    return isTied() ? of(json.deepCopy().put("tie_word_embeddings", false)) : this;
+  }
+
+  ModelArchitecture withVocabulary(int tokens) {
+    return tokens == vocabulary() ? this : of(json.deepCopy().put("vocab_size", tokens));
+  }
+
+  /** The same with the type of its stored weights, unless config.json names a type. */
+  ModelArchitecture storedAs(Dtype stored) {
+    ConfigJson values = new ConfigJson(json);
+    if (values.has("dtype") || values.has("torch_dtype") || stored.bytes() != 2) {
+      return this;
+    }
+    return of(json.deepCopy().put("torch_dtype", stored == Dtype.BF16 ? "bfloat16" : "float16"));
+  }
+
   /** The hidden size. */
   public int width() {
     return config.width();
@@ -98,34 +130,51 @@ public final class ModelArchitecture {
 
   /**
    * Maps the names of the layout's tensors to those in given files. The files use the names of
-   * {@link Transformers#names}, with or without the leading prefix.
+   * {@link Transformers#names}, with or without the leading prefix. A tied model may have its token table under either name.
    *
    * @param stored names in the files
    */
   public UnaryOperator<String> names(Set<String> stored) {
     String prefix = isTransposed() ? "transformer." : "model.";
     boolean bare = stored.stream().noneMatch(name -> name.startsWith(prefix));
-    return name -> {
-      String saved = Transformers.names().apply(name);
-      return bare && saved.startsWith(prefix) ? saved.substring(prefix.length()) : saved;
-    };
+    UnaryOperator<String> names =
+        name -> {
+          String saved = Transformers.names().apply(name);
+          return bare && saved.startsWith(prefix) ? saved.substring(prefix.length()) : saved;
+        };
+    if (!isTied()) {
+      return names;
+    }
+    String table = names.apply(table());
+    String shared = !stored.contains(table) && stored.contains(HEAD) ? HEAD : table;
+    return name -> name.equals(HEAD) || name.equals(table()) ? shared : names.apply(name);
   }
 
-  /** The weights' dtype according to config.json; float32 by default. */
+  /** The dtype of the weights before any training here; float32 by default. */
   public String dtype() {
     ConfigJson values = new ConfigJson(json);
-    return values.string("dtype", values.string("torch_dtype", "float32"));
+    return values.string(ORIGINAL_DTYPE, values.string("dtype", values.string("torch_dtype", FLOAT32)));
   }
 
-  /** The content of config.json for weights in float32. */
+  /** The content of config.json for a checkpoint, whose weights are in float32. */
   public Map<String, Object> content() {
-    return content("float32");
+    Map<String, Object> content = content(FLOAT32);
+    if (!dtype().equals(FLOAT32)) {
+      content.put(ORIGINAL_DTYPE, dtype());
+    }
+    return content;
   }
 
   /** The content of config.json for weights of that type. */
   public Map<String, Object> content(String dtype) {
     ObjectNode written = json.deepCopy();
-    written.put(written.has("dtype") ? "dtype" : "torch_dtype", dtype);
+    written.remove(ORIGINAL_DTYPE);
+    if (written.has("dtype")) {
+      written.put("dtype", dtype);
+    }
+    if (written.has("torch_dtype") || !written.has("dtype")) {
+      written.put("torch_dtype", dtype);
+    }
     return JSON.convertValue(written, new TypeReference<LinkedHashMap<String, Object>>() {});
   }
 

@@ -1,5 +1,7 @@
 package org.estafette.actor.run;
 
+import java.util.Set;
+import java.util.function.Consumer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -39,56 +41,36 @@ final class ConfiguredModel {
 
   private final Layout layout;
 
-  /** Parameters of the model without adapters. */
-  private final long baseParameters;
+  /** The tensors of the model without adapters. */
+  private final Layout baseLayout;
 
   private final boolean languageModel;
-  private final @Nullable Frozen frozen;
+  private final @Nullable FrozenModel frozen;
   private volatile boolean recompute;
 
   /**
    * @param device on which the model is created once to obtain its layout
    */
-  ConfiguredModel(RunConfig config, Dataset dataset, Device device) {
+  ConfiguredModel(RunConfig config, Dataset dataset, Device device, Consumer<String> notices) {
     this.config = config;
     this.dataset = dataset;
     this.device = device;
     this.recompute = config.model().recompute().orElse(false);
+    if (!config.model().adapter().isEmpty() && config.model().init().isEmpty()) {
+      throw new IllegalArgumentException(
+          "model.adapter without model.init (expected the model that it adapts, or --model DIR)");
+    }
+    if (config.model().adapter().isEmpty() && !config.model().loraConfig().isEmpty()) {
+      throw new IllegalArgumentException(
+          "model.lora.config without model.adapter (expected --model with an adapter, which sets both)");
+    }
+    InitialModel.checkTokenizer(config);
     try (Model probe = createBase(device, recompute)) {
       this.languageModel = probe instanceof LanguageModel;
-      this.baseParameters = probe.layout().parameters();
-      this.frozen = config.model().lora().map(lora -> freeze(lora, probe)).orElse(null);
-      this.layout = frozen == null ? probe.layout() : frozen.layout.adapters();
+      this.baseLayout = probe.layout();
+      this.frozen = config.model().lora().map(lora -> FrozenModel.read(config, lora, probe, names(transformersConfig()), notices)).orElse(null);
+      this.layout = frozen == null ? probe.layout() : frozen.layout().adapters();
     }
-  }
-
-  /**
-   * The base model, which is frozen while adapters are trained.
-   *
-   * @param weights shared by all workers of a node
-   * @param transposed whether its matrices are stored inputs × outputs
-   */
-  private record Frozen(LoraLayout layout, Float32Vector weights, boolean transposed) {}
-
-  private Frozen freeze(LoraConfig lora, Model model) {
-    if (config.model().init().isEmpty()) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "model.lora.rank=%d without a trained model (expected --model DIR, or model.init)",
-              lora.rank()));
-    }
-    if (!(model instanceof LanguageModel)) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "model.lora.rank=%d with model.kind=%s (expected a language model)",
-              lora.rank(),
-              config.model().kind().name()));
-    }
-    boolean transposed = model instanceof Gpt;
-    return new Frozen(
-        new LoraLayout(lora, model.layout(), transposed), initial(model.layout()), transposed);
   }
 
   private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
@@ -112,7 +94,7 @@ final class ConfiguredModel {
     Model base = createBase(on, recomputing);
     return frozen == null
         ? base
-        : new LoraModel(on, (LanguageModel) base, frozen.layout, frozen.weights);
+        : new LoraModel(on, (LanguageModel) base, frozen.layout(), frozen.weights());
   }
 
   private Model createBase(Device on, boolean recomputing) {
@@ -130,8 +112,9 @@ final class ConfiguredModel {
     StringBuilder text = new StringBuilder(m.kind().name());
     if (m.kind().name().equals(PretrainedProvider.KIND) && type != null) {
       text = new StringBuilder(type + " from " + m.init());
+      text.append(m.adapter().isEmpty() ? "" : " with " + m.adapter());
     }
-    text.append(String.format(Locale.ROOT, ", %,d parameters", baseParameters));
+    text.append(String.format(Locale.ROOT, ", %,d parameters", baseLayout.parameters()));
     if (frozen != null) {
       text.append(String.format(Locale.ROOT, " and %,d in adapters", layout.parameters()));
     }
@@ -191,31 +174,22 @@ final class ConfiguredModel {
       return new SavedModel(names, known, tokenizer, false);
     }
     Map<String, byte[]> files = new TreeMap<>(tokenizer);
-    Path base = Path.of(config.model().init()).toAbsolutePath();
-    files.put(AdapterConfig.NAME, AdapterConfig.content(base, frozen.layout, frozen.transposed));
+    files.putAll(frozen.files(config.model()));
     return new SavedModel(AdapterConfig.names(names), Map.of(), files, true);
   }
 
   /** See {@link RunFactory#initialParameters}. */
   Float32Vector initialParameters() {
-    if (config.model().init().isEmpty() || frozen != null) {
-      Float32Vector parameters = Float32Vector.allocate(layout.length());
-      try (Model model = create(device)) {
-        model.initialize(parameters, config.seed());
-      }
-      return parameters;
+    RunConfig.ModelChoice m = config.model();
+    if (frozen == null && !m.init().isEmpty()) {
+      return InitialModel.read(m, layout, names(transformersConfig()), Set.of());
     }
-    return initial(layout);
-  }
-
-  /** Reads the parameters from {@code model.init}. */
-  private Float32Vector initial(Layout tensors) {
-    Float32Vector parameters = Float32Vector.allocate(tensors.length());
-    Path init = Path.of(config.model().init());
-    if (Files.isDirectory(init)) {
-      InitialModel.readFolder(init, tensors, parameters);
-    } else {
-      InitialModel.read(init, tensors, parameters, names(transformersConfig()));
+    if (!m.loraConfig().isEmpty()) {
+      return InitialModel.readAdapter(m, baseLayout, layout);
+    }
+    Float32Vector parameters = Float32Vector.allocate(layout.length());
+    try (Model model = create(device)) {
+      model.initialize(parameters, config.seed());
     }
     return parameters;
   }

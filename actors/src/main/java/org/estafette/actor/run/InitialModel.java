@@ -1,5 +1,12 @@
 package org.estafette.actor.run;
 
+import java.util.Set;
+import java.util.Objects;
+import java.nio.file.NoSuchFileException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.pretrained.FileDigests;
+import org.estafette.actor.pretrained.AdapterConfig;
+import org.estafette.actor.pretrained.PretrainedProvider;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -68,38 +75,95 @@ public final class InitialModel {
   }
 
   /**
-   * Reads the parameters.
+   * Reads the model in {@code model.init}, with {@code model.adapter} merged into it unless that is
+   * trained on.
    *
-   * @param names maps tensor names of the layout to those in the file
-   * @throws UncheckedIOException if the file cannot be read, or holds a different model
+   * @param names maps tensor names of the layout to those in a single file
+   * @param replaced tensors that an adapter replaces, and that need not be read
+   * @throws UncheckedIOException if it cannot be read, or is a different model
    */
-  static void read(
-      Path file, Layout layout, Float32Vector parameters, UnaryOperator<String> names) {
-    try (SafetensorsFile tensors = SafetensorsFile.open(file)) {
-      tensors.readInto(layout, parameters, names);
+  static Float32Vector read(
+      RunConfig.ModelChoice m, Layout layout, UnaryOperator<String> names, Set<String> replaced) {
+    Path init = Path.of(m.init());
+    try {
+      if (!Files.exists(init)) {
+        throw new NoSuchFileException(
+            init.toString(), null, "no such file or folder (expected the model that model.init names); if it has moved, say where it is with --base DIR");
+      }
+      ModelFolder folder = Files.isDirectory(init) ? ModelFolder.open(init) : null;
+      FileDigests.parse(m.digest()).checkModel(init);
+      boolean trainedOn = m.lora().isPresent() && !m.loraConfig().isEmpty();
+      if (!m.adapter().isEmpty() && !trainedOn) {
+        folder = adapter(m);
+      }
+      Float32Vector parameters = Float32Vector.allocate(layout.length());
+      if (folder == null) {
+        try (SafetensorsFile tensors = SafetensorsFile.open(init)) {
+          tensors.readInto(layout, parameters, names);
+        }
+        return parameters;
+      }
+      // An adapter may untie its base or add tokens; its own layout is checked where it is read.
+      if (!trainedOn) {
+        check(folder, layout, m);
+      }
+      folder.readInto(layout, parameters, replaced);
+      return parameters;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static void check(ModelFolder folder, Layout layout, RunConfig.ModelChoice m)
+      throws IOException {
+    // Runs of release 1e0611e0 took config.json's word that a model is tied, and stay so.
+    boolean asBegun =
+        m.kind().name().equals(PretrainedProvider.KIND)
+            && folder.declaredForm().layout().equals(layout);
+    if (!asBegun && !folder.form().layout().equals(layout)) {
+      throw new CheckpointException(
+          String.format(
+              Locale.ROOT,
+              "%s has a model with %s (expected %s, according to model.kind and its options)",
+              folder.path(),
+              folder.form().layout(),
+              layout));
+    }
+  }
+
+  private static ModelFolder adapter(RunConfig.ModelChoice m) throws IOException {
+    if (!ModelFolder.hasAdapters(Path.of(m.adapter()))) {
+      throw new CheckpointException(
+          "model.adapter=" + m.adapter() + " (expected a folder with " + AdapterConfig.NAME + ")");
+    }
+    return ModelFolder.open(Path.of(m.adapter()), Path.of(m.init()));
+  }
+
+  /**
+   * Reads the tensors of {@code model.adapter}, to train them on.
+   *
+   * @param model the layout of the run's model, which the adapted one must have
+   * @throws UncheckedIOException if they cannot be read, or are not those of the layout
+   */
+  static Float32Vector readAdapter(RunConfig.ModelChoice m, Layout model, Layout layout) {
+    try {
+      ModelFolder folder = adapter(m);
+      check(folder, model, m);
+      return Objects.requireNonNull(folder.adapters()).parameters(layout);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /**
-   * Reads the parameters from a model's folder.
+   * Refuses a tokenizer other than the one that the run began with.
    *
-   * @throws UncheckedIOException if it cannot be read, or has another model
+   * @throws UncheckedIOException naming the file that differs
    */
-  static void readFolder(Path folder, Layout layout, Float32Vector parameters) {
+  static void checkTokenizer(RunConfig config) {
     try {
-      ModelFolder model = ModelFolder.open(folder);
-      if (!model.form().layout().equals(layout)) {
-        throw new CheckpointException(
-            String.format(
-                Locale.ROOT,
-                "%s has a model with %s (expected %s, according to model.kind and its options)",
-                folder,
-                model.form().layout(),
-                layout));
-      }
-      parameters.copyFrom(model.parameters());
+      FileDigests.parse(config.model().digest())
+          .checkTokenizer(Path.of(BaseSettings.tokenizer(config)));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -87,7 +87,7 @@ public final class RunFactory implements AutoCloseable {
     this.notices = notices;
     this.processes = processes;
     this.usage = new ProcessUsage(processes != null, devices::uses);
-    this.model = new ConfiguredModel(config, dataset, devices.of(0));
+    this.model = new ConfiguredModel(config, dataset, devices.of(0), notices);
     ConfiguredMethods.checkGradients(config, () -> model.create(devices.of(0)));
     // An underestimate is corrected later; an overestimate could end the run before that.
     this.tokensPerStep =
@@ -407,6 +407,7 @@ public final class RunFactory implements AutoCloseable {
    */
   public boolean seeded() {
     return !config.model().external()
+        && config.model().adapter().isEmpty()
         && (config.model().init().isEmpty() || config.model().lora().isPresent());
   }
 

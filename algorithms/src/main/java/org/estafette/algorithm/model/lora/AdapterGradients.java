@@ -1,5 +1,7 @@
 package org.estafette.algorithm.model.lora;
 
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.LanguageModel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +16,9 @@ import org.estafette.device.DeviceVector;
  *
  * <pre>dB = s·dOutᵀ·(in·Aᵀ),   dA = s·(dOut·B)ᵀ·in</pre>
  */
-final class AdapterGradients implements FrozenProducts {
+final class AdapterGradients implements AdapterBackward, FrozenProducts {
   private final Device device;
+  private final LanguageModel base;
   private final LoraLayout layout;
   private final Map<String, Integer> targets = new HashMap<>();
 
@@ -28,35 +31,30 @@ final class AdapterGradients implements FrozenProducts {
   private AdapterMatrices parameters;
   private AdapterMatrices gradient;
 
-  /**
-   * @param rows maximum rows per pass
-   */
-  AdapterGradients(Device device, LoraLayout layout, int rows, SliceAllocator allocator) {
+  AdapterGradients(Device device, LanguageModel base, LoraLayout layout, SliceAllocator allocator) {
     this.device = device;
+    this.base = base;
     this.layout = layout;
     List<LoraLayout.Target> all = layout.targets();
     long widest = 0;
+    long rank = 0;
     for (int i = 0; i < all.size(); i++) {
       targets.put(all.get(i).matrix().name(), i);
       widest = Math.max(widest, all.get(i).outputs());
+      rank = Math.max(rank, all.get(i).rank());
     }
-    narrow = allocator.next((long) rows * layout.config().rank());
-    columns = allocator.next(rows * widest);
+    narrow = allocator.next(base.tokensAtOnce() * rank);
+    columns = allocator.next(base.tokensAtOnce() * widest);
     parameters = AdapterMatrices.NONE;
     gradient = AdapterMatrices.NONE;
   }
 
-  /** Call before each batch. */
-  void begin(AdapterMatrices parameters, AdapterMatrices gradient) {
+  @Override
+  public double lossAndGradient(
+      Batch batch, DeviceVector merged, AdapterMatrices parameters, AdapterMatrices gradient) {
     this.parameters = parameters;
     this.gradient = gradient;
-    // Accumulating into zeros gives float32 results, whatever precision the device computes in.
-    device.fill(gradient.source, 0);
-  }
-
-  /** Call after each batch. */
-  void finish() {
-    device.scale(gradient.source, (float) layout.config().scale());
+    return base.lossAndProducts(batch, merged, this);
   }
 
   @Override
@@ -84,7 +82,7 @@ final class AdapterGradients implements FrozenProducts {
 
   private void add(
       int target, DeviceVector dOut, int outputs, DeviceVector in, int inputs, int rows) {
-    int r = layout.config().rank();
+    int r = layout.targets().get(target).rank();
     device.multiply(false, true, rows, r, inputs, in, parameters.a[target], false, narrow);
     device.multiply(true, false, outputs, r, rows, dOut, narrow, true, gradient.b[target]);
     device.multiply(false, false, rows, r, outputs, dOut, parameters.b[target], false, narrow);

@@ -8,14 +8,12 @@ import org.estafette.memory.Float32Vector;
 /** Adds adapters to matrices on a device. */
 public final class Adapters {
   private final Device device;
-  private final LoraLayout layout;
 
-  /** A, scaled by alpha/r. */
+  /** A, scaled. */
   private final DeviceVector scaled;
 
-  Adapters(Device device, LoraLayout layout, DeviceVector scaled) {
+  Adapters(Device device, DeviceVector scaled) {
     this.device = device;
-    this.layout = layout;
     this.scaled = scaled;
   }
 
@@ -24,12 +22,12 @@ public final class Adapters {
     return layout.targets().stream().mapToLong(t -> t.a().size()).max().orElse(0);
   }
 
-  /** weights += alpha/r·B·A. */
+  /** weights += scale·B·A. */
   void add(LoraLayout.Target t, DeviceVector a, DeviceVector b, DeviceVector weights) {
-    int r = layout.config().rank();
+    int r = t.rank();
     DeviceVector factor = scaled.slice(0, a.length());
     device.copy(a, factor);
-    device.scale(factor, (float) layout.config().scale());
+    device.scale(factor, t.scale());
     if (t.transposed()) {
       device.multiply(true, true, t.inputs(), t.outputs(), r, factor, b, true, weights);
     } else {
@@ -44,6 +42,9 @@ public final class Adapters {
    */
   public static void merge(
       Device device, LoraLayout layout, Float32Vector adapters, Float32Vector weights) {
+    for (LoraLayout.Copy c : layout.copies()) {
+      weights.view(c.original()).copyFrom(adapters.view(c.trained()));
+    }
     for (LoraLayout.Target t : layout.targets()) {
       long a = t.a().size();
       long b = t.b().size();
@@ -57,7 +58,7 @@ public final class Adapters {
         device.upload(adapters.view(t.a()), first);
         device.upload(adapters.view(t.b()), second);
         device.upload(target, matrix);
-        new Adapters(device, layout, all.slice(a + b + w, a)).add(t, first, second, matrix);
+        new Adapters(device, all.slice(a + b + w, a)).add(t, first, second, matrix);
         device.download(matrix, target);
       }
     }

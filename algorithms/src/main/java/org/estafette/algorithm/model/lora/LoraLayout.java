@@ -3,26 +3,28 @@ package org.estafette.algorithm.model.lora;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 
 /**
- * The adapters of a model. Each has two matrices, A of r × inputs and B of outputs × r, named like
- * the adapted one with {@code lora_A} and {@code lora_B}, as in Python's peft.
+ * What is trained in place of a model: low-rank adapters, each with two matrices, A of r × inputs
+ * and B of outputs × r, and copies of tensors that are trained in full.
  */
 public final class LoraLayout {
-  private final LoraConfig config;
   private final Layout adapters;
   private final List<Target> targets = new ArrayList<>();
+  private final List<Copy> copies = new ArrayList<>();
+  private final boolean onlyHidden;
 
   /**
    * An adapted matrix.
    *
    * @param matrix in the model's layout
-   * @param transposed whether it is stored inputs × outputs, as in GPT-2
    */
-  record Target(TensorSpec matrix, TensorSpec a, TensorSpec b, boolean transposed) {
+  record Target(LowRank adapter, TensorSpec matrix, TensorSpec a, TensorSpec b) {
     int inputs() {
       return a.shape().get(1);
     }
@@ -30,23 +32,74 @@ public final class LoraLayout {
     int outputs() {
       return b.shape().get(0);
     }
+
+    int rank() {
+      return adapter.rank();
+    }
+
+    float scale() {
+      return (float) adapter.scale();
+    }
+
+    /** Whether the matrix is stored inputs × outputs. */
+    boolean transposed() {
+      return adapter.kind() != LowRank.Kind.LINEAR;
+    }
   }
 
   /**
-   * Finds the matrices.
+   * A tensor that is trained in full.
+   *
+   * @param original in the model's layout
+   * @param trained in the adapters' layout
+   */
+  record Copy(TensorSpec original, TensorSpec trained) {}
+
+  /**
+   * Adapters of one size for the hidden matrices that a configuration names.
    *
    * @param transposed whether the model's matrices are stored inputs × outputs
    * @throws IllegalArgumentException if no matrix has such a name
    */
   public LoraLayout(LoraConfig config, Layout base, boolean transposed) {
-    this.config = config;
+    this(base, select(config, base, transposed), List.of());
+  }
+
+  /**
+   * Any adapters.
+   *
+   * @param inFull names of the tensors that are trained in full
+   */
+  public LoraLayout(Layout base, List<LowRank> lowRank, List<String> inFull) {
     Layout.Builder builder = Layout.builder();
-    List<TensorSpec> matrices =
+    for (LowRank adapter : lowRank) {
+      List<Integer> shape = base.get(adapter.matrix()).shape();
+      int inputs = adapter.kind() == LowRank.Kind.LINEAR ? 1 : 0;
+      builder.add(adapter.a(), adapter.rank(), shape.get(inputs));
+      builder.add(adapter.b(), shape.get(1 - inputs), adapter.rank());
+    }
+    for (String name : inFull) {
+      builder.add(name, base.get(name).shape().stream().mapToInt(Integer::intValue).toArray());
+    }
+    adapters = builder.build();
+    for (LowRank l : lowRank) {
+      targets.add(new Target(l, base.get(l.matrix()), adapters.get(l.a()), adapters.get(l.b())));
+    }
+    inFull.forEach(name -> copies.add(new Copy(base.get(name), adapters.get(name))));
+    Set<TensorSpec> hidden =
+        base.hidden().stream().map(HiddenWeights::tensor).collect(Collectors.toSet());
+    onlyHidden = copies.isEmpty() && targets.stream().allMatch(t -> hidden.contains(t.matrix()));
+  }
+
+  private static List<LowRank> select(LoraConfig config, Layout base, boolean transposed) {
+    LowRank.Kind kind = transposed ? LowRank.Kind.TRANSPOSED : LowRank.Kind.LINEAR;
+    List<LowRank> selected =
         base.hidden().stream()
             .map(HiddenWeights::tensor)
             .filter(t -> t.shape().size() == 2 && config.targets(t.name()))
+            .map(t -> new LowRank(t.name(), kind, config.rank(), config.scale()))
             .toList();
-    if (matrices.isEmpty()) {
+    if (selected.isEmpty()) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
@@ -54,25 +107,7 @@ public final class LoraLayout {
               config.targets(),
               base.hidden().stream().map(h -> last(h.tensor().name())).distinct().toList()));
     }
-    for (TensorSpec matrix : matrices) {
-      int inputs = matrix.shape().get(transposed ? 0 : 1);
-      int outputs = matrix.shape().get(transposed ? 1 : 0);
-      builder.add(name(matrix, "A"), config.rank(), inputs);
-      builder.add(name(matrix, "B"), outputs, config.rank());
-    }
-    adapters = builder.build();
-    for (TensorSpec matrix : matrices) {
-      targets.add(
-          new Target(
-              matrix,
-              adapters.get(name(matrix, "A")),
-              adapters.get(name(matrix, "B")),
-              transposed));
-    }
-  }
-
-  private static String name(TensorSpec matrix, String which) {
-    return matrix.name().replaceFirst("\\.weight$", "") + ".lora_" + which + ".weight";
+    return selected;
   }
 
   /** The name of the part that a matrix belongs to, such as q_proj. */
@@ -86,17 +121,31 @@ public final class LoraLayout {
     return targets.stream().map(t -> last(t.matrix().name())).distinct().toList();
   }
 
-  /** Rank, factor and targets. */
-  public LoraConfig config() {
-    return config;
+  /** The low-rank adapters. */
+  public List<LowRank> lowRank() {
+    return targets.stream().map(Target::adapter).toList();
   }
 
-  /** The adapters' tensors. */
+  /** Names of the tensors that are trained in full. */
+  public List<String> inFull() {
+    return copies.stream().map(c -> c.original().name()).toList();
+  }
+
+  /** The tensors that are trained. */
   public Layout adapters() {
     return adapters;
   }
 
   List<Target> targets() {
     return targets;
+  }
+
+  List<Copy> copies() {
+    return copies;
+  }
+
+  /** Whether there are only adapters of hidden matrices, whose products a frozen model reports. */
+  boolean onlyHidden() {
+    return onlyHidden;
   }
 }

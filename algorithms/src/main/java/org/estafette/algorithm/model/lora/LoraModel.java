@@ -39,10 +39,13 @@ public final class LoraModel implements Model {
     final DeviceVector[] frozen;
 
     final Adapters adapters;
-    final AdapterGradients gradients;
+    final AdapterBackward gradients;
     final DeviceVector activations;
 
     private final DeviceVector[] matrices;
+
+    /** Where the tensors that are trained in full belong. */
+    private final DeviceVector[] originals;
 
     Buffers(SliceAllocator allocator) {
       List<LoraLayout.Target> targets = layout.targets();
@@ -54,8 +57,12 @@ public final class LoraModel implements Model {
         frozen[i] = allocator.next(matrix.size());
         matrices[i] = merged.slice(matrix);
       }
-      adapters = new Adapters(device, layout, allocator.next(Adapters.workspace(layout)));
-      gradients = new AdapterGradients(device, layout, base.tokensAtOnce(), allocator);
+      originals = new DeviceVector[layout.copies().size()];
+      for (int i = 0; i < originals.length; i++) {
+        originals[i] = merged.slice(layout.copies().get(i).original());
+      }
+      adapters = new Adapters(device, allocator.next(Adapters.workspace(layout)));
+      gradients = layout.onlyHidden() ? new AdapterGradients(device, base, layout, allocator) : new ProjectedGradients(device, base, layout, allocator);
       activations = allocator.next(base.memory().elements());
     }
 
@@ -73,6 +80,9 @@ public final class LoraModel implements Model {
       for (int i = 0; i < frozen.length; i++) {
         device.copy(frozen[i], matrices[i]);
         adapters.add(layout.targets().get(i), parameters.a[i], parameters.b[i], matrices[i]);
+      }
+      for (int i = 0; i < originals.length; i++) {
+        device.copy(parameters.copies[i], originals[i]);
       }
     }
   }
@@ -113,24 +123,32 @@ public final class LoraModel implements Model {
     for (LoraLayout.Target t : layout.targets()) {
       InitialValues.uniform(x, layout.adapters(), t.a().name(), 1 / Math.sqrt(t.inputs()), seed);
     }
+    for (LoraLayout.Copy c : layout.copies()) {
+      x.view(c.trained()).copyFrom(weights.view(c.original()));
+    }
   }
 
   @Override
   public double lossAndGradient(Batch batch, DeviceVector x, DeviceVector dx) {
     Buffers buffers = workspace.get();
-    parameters = parameters.in(x, layout.targets());
-    gradient = gradient.in(dx, layout.targets());
+    parameters = parameters.in(x, layout);
+    gradient = gradient.in(dx, layout);
     buffers.merge(parameters);
-    buffers.gradients.begin(parameters, gradient);
-    double loss = base.lossAndProducts(batch, buffers.merged, buffers.gradients);
-    buffers.gradients.finish();
+    // Accumulating into zeros gives float32 results, whatever precision the device computes in.
+    device.fill(dx, 0);
+    double loss = buffers.gradients.lossAndGradient(batch, buffers.merged, parameters, gradient);
+    for (int i = 0; i < gradient.a.length; i++) {
+      float scale = layout.targets().get(i).scale();
+      device.scale(gradient.a[i], scale);
+      device.scale(gradient.b[i], scale);
+    }
     return loss;
   }
 
   @Override
   public double loss(Batch batch, DeviceVector x) {
     Buffers buffers = workspace.get();
-    parameters = parameters.in(x, layout.targets());
+    parameters = parameters.in(x, layout);
     buffers.merge(parameters);
     return base.loss(batch, buffers.merged);
   }

@@ -1,0 +1,56 @@
+"""The loss that transformers and PEFT compute, which `estafette evaluate` must report."""
+
+from __future__ import annotations
+
+import warnings
+from pathlib import Path
+from typing import Any
+
+import peft
+import torch
+import transformers
+
+from launcher import Estafette, settings
+
+#: Tokens that a model sees at once.
+CONTEXT = 32
+
+
+def load(folder: Path, adapter: Path | None = None, tokens: int | None = None) -> Any:
+    """A model in float32. A missing or unexpected tensor fails.
+
+    tokens: the size of the vocabulary, if the adapter has added to it.
+    """
+    model, report = transformers.AutoModelForCausalLM.from_pretrained(
+        folder, dtype=torch.float32, output_loading_info=True
+    )
+    assert not any(report.values()), report
+    if tokens:
+        model.resize_token_embeddings(tokens, mean_resizing=False)
+    if adapter is None:
+        return model.eval()
+    with warnings.catch_warnings():
+        warnings.filterwarnings("error", message=".*(missing adapter keys|Unexpected keyword).*")
+        return peft.PeftModel.from_pretrained(model, adapter).eval()
+
+
+def expected_loss(model: Any, tokenizer_folder: Path, text: Path) -> float:
+    """The mean loss per token, over consecutive windows of the context; the last may be shorter."""
+    tokenizer = transformers.AutoTokenizer.from_pretrained(tokenizer_folder)
+    # A text file is one document, between a BOS and an EOS token.
+    tokens = tokenizer(text.read_text(), add_special_tokens=False, verbose=False)["input_ids"]
+    stream = torch.tensor([tokenizer.bos_token_id, *tokens, tokenizer.eos_token_id])
+    losses = []
+    for start in range(0, len(stream) - 1, CONTEXT):
+        window = stream[start:start + CONTEXT + 1]
+        with torch.no_grad():
+            logits = model(input_ids=window[None, :-1]).logits[0]
+        losses.append(torch.nn.functional.cross_entropy(logits, window[1:], reduction="none"))
+    return float(torch.cat(losses).double().mean())
+
+
+def our_loss(estafette: Estafette, model: Path, text: Path, *options: object) -> float:
+    """What `evaluate` reports."""
+    sizes = settings({"model.context": CONTEXT, "model.batch": 1})
+    command = estafette.run("evaluate", model, "--data", text, "--json", *sizes, *options)
+    return float(command.json()["validation_loss"])

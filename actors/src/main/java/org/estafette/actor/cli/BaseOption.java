@@ -1,0 +1,42 @@
+package org.estafette.actor.cli;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.pretrained.ModelFolder;
+import org.estafette.actor.run.BaseSettings;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code --base}, for the commands that read a base model. */
+final class BaseOption {
+  @Option(
+      names = "--base",
+      paramLabel = "DIR",
+      description = "Where the base model of an adapter or a run is now.")
+  @Nullable Path folder;
+
+  /** The settings that lead a run to this folder; none if the option is not given. */
+  Map<String, String> settings(RunConfig config) {
+    String init = config.model().init();
+    if (folder == null) {
+      // Otherwise only the tokenizer would be reported as missing.
+      if (BaseSettings.tokenizer(config).equals(init) && !Files.exists(Path.of(init))) {
+        throw new ConfigException(
+            init + " does not exist (expected the run's base model); say where it is now with --base DIR");
+      }
+      return Map.of();
+    }
+    if (init.isEmpty()) {
+      throw new ConfigException(
+          "--base for a run that starts from no model (expected an adapter as --model, or a run"
+              + " that began with --model)");
+    }
+    if (!ModelFolder.is(folder)) {
+      throw new ConfigException("--base " + folder + " (expected a model's folder, with config.json)");
+    }
+    return BaseSettings.moved(config, folder);
+  }
+}

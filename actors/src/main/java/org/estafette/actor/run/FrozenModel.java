@@ -1,0 +1,111 @@
+package org.estafette.actor.run;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.pretrained.AdapterConfig;
+import org.estafette.actor.pretrained.FileDigests;
+import org.estafette.algorithm.model.Gpt;
+import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.memory.Float32Vector;
+import java.util.Set;
+
+/**
+ * The base model, which is frozen while adapters are trained.
+ *
+ * @param weights shared by all workers of a node
+ */
+record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weights) {
+  /**
+   * Reads it, after checking that it is the one that the run began with.
+   *
+   * @param model gives the tensors
+   * @param names maps their names to those in files
+   */
+  static FrozenModel read(
+      RunConfig config,
+      LoraConfig lora,
+      Model model,
+      UnaryOperator<String> names,
+      Consumer<String> notices) {
+    RunConfig.ModelChoice m = config.model();
+    if (m.init().isEmpty()) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "model.lora.rank=%d without a trained model (expected --model DIR, or model.init)",
+              lora.rank()));
+    }
+    if (!(model instanceof LanguageModel)) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "model.lora.rank=%d with model.kind=%s (expected a language model)",
+              lora.rank(),
+              m.kind().name()));
+    }
+    boolean transposed = model instanceof Gpt;
+    AdapterConfig adapter;
+    LoraLayout layout;
+    if (m.loraConfig().isEmpty()) {
+      adapter = AdapterConfig.of(lora, model.layout(), transposed, names);
+      layout = new LoraLayout(lora, model.layout(), transposed);
+      reportUnusedTargets(config, lora, layout, notices);
+    } else {
+      adapter = AdapterConfig.parse(m.loraConfig());
+      layout = adapter.layout(model.layout(), transposed);
+      reportUnusedKeys(config, lora, adapter, notices);
+    }
+    return new FrozenModel(
+        adapter, layout, InitialModel.read(m, model.layout(), names, Set.copyOf(layout.inFull())));
+  }
+
+  private static void reportUnusedTargets(
+      RunConfig config, LoraConfig lora, LoraLayout layout, Consumer<String> notices) {
+    List<String> unused =
+        lora.targets().stream()
+            .filter(t -> !t.equals(LoraConfig.ALL))
+            .filter(t -> layout.lowRank().stream().noneMatch(l -> l.matrix().contains(t)))
+            .toList();
+    // The default has names for each family.
+    if (!unused.isEmpty() && !ConfigReader.isDefault(config, "model.lora.targets")) {
+      notices.accept(
+          "caution   model.lora.targets: no matrix in the model's blocks is named "
+              + String.join(" or ", unused));
+    }
+  }
+
+  private static void reportUnusedKeys(
+      RunConfig config, LoraConfig lora, AdapterConfig adapter, Consumer<String> notices) {
+    String own = "caution   no effect in this run: model.lora.%s (the given adapter keeps its %s)";
+    if (lora.rank() != adapter.rank()) {
+      notices.accept(String.format(Locale.ROOT, own, "rank=" + lora.rank(), "rank of " + adapter.rank()));
+    }
+    if (lora.alpha() != adapter.alpha() && !ConfigReader.isDefault(config, "model.lora.alpha")) {
+      notices.accept(String.format(Locale.ROOT, own, "alpha", "alpha of " + adapter.alpha()));
+    }
+    if (!ConfigReader.isDefault(config, "model.lora.targets")) {
+      notices.accept(String.format(Locale.ROOT, own, "targets", "targets"));
+    }
+  }
+
+  /** The files that describe the adapter and its base model in a checkpoint. */
+  Map<String, byte[]> files(RunConfig.ModelChoice m) {
+    // A run of release 1e0611e0 may have put a second adapter on top of the given one.
+    boolean stacked = !m.adapter().isEmpty() && m.loraConfig().isEmpty();
+    byte[] config = adapter.content(Path.of(stacked ? m.adapter() : m.init()).toAbsolutePath());
+    return stacked || m.digest().isEmpty()
+        ? Map.of(AdapterConfig.NAME, config)
+        : Map.of(
+            AdapterConfig.NAME, config, FileDigests.NAME, m.digest().getBytes(StandardCharsets.UTF_8));
+  }
+}
