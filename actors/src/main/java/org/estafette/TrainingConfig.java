@@ -1,7 +1,5 @@
 package org.estafette;
 
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import java.io.IOException;
@@ -11,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.BaseSettings;
 import org.estafette.actor.session.OpenedRun;
 import org.jspecify.annotations.Nullable;
 

@@ -118,11 +118,14 @@ public final class WeightFiles implements AutoCloseable {
     pickles.remove("training_args.bin");
     if (Files.exists(folder.resolve("adapter_config.json"))) {
       return new CheckpointException(
-          folder + " has no " + Checkpoint.ADAPTERS + " (expected it beside adapter_config.json)"
+          folder
+              + " has no "
+              + Checkpoint.ADAPTERS
+              + " (expected it beside adapter_config.json)"
               + (pickles.isEmpty()
                   ? ""
-                  : "; a pickle can execute arbitrary code when loaded, so save the adapter again with"
-                      + " a recent peft"));
+                  : "; a pickle can execute arbitrary code when loaded, so save the adapter again"
+                      + " with a recent peft"));
     }
     if (pickles.isEmpty()) {
       return new CheckpointException(

@@ -25,7 +25,9 @@ final class BaseOption {
       // Otherwise only the tokenizer would be reported as missing.
       if (BaseSettings.tokenizer(config).equals(init) && !Files.exists(Path.of(init))) {
         throw new ConfigException(
-            init + " does not exist (expected the run's base model); say where it is now with --base DIR");
+            init
+                + " does not exist (expected the run's base model); say where it is now with --base"
+                + " DIR");
       }
       return Map.of();
     }
@@ -35,7 +37,8 @@ final class BaseOption {
               + " that began with --model)");
     }
     if (!ModelFolder.is(folder)) {
-      throw new ConfigException("--base " + folder + " (expected a model's folder, with config.json)");
+      throw new ConfigException(
+          "--base " + folder + " (expected a model's folder, with config.json)");
     }
     return BaseSettings.moved(config, folder);
   }

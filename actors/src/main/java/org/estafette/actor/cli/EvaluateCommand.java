@@ -88,7 +88,8 @@ final class EvaluateCommand implements Callable<Integer> {
       throw new ConfigException(
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
     }
-    RunConfig config = ConfigReader.recorded(conf, settings(base.settings(ConfigReader.recorded(conf, Map.of()))));
+    RunConfig config =
+        ConfigReader.recorded(conf, settings(base.settings(ConfigReader.recorded(conf, Map.of()))));
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
     boolean other = !config.data().path().equals(trained);
     try (RunFactory factory = open(config, other)) {

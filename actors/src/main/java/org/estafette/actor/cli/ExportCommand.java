@@ -1,9 +1,6 @@
 package org.estafette.actor.cli;
 
-import picocli.CommandLine.Mixin;
 import java.nio.file.Files;
-import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.run.BaseSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -11,11 +8,14 @@ import org.estafette.actor.checkpoint.Dtype;
 import org.estafette.actor.checkpoint.ModelExport;
 import org.estafette.actor.checkpoint.Transformers;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.pretrained.GenerationConfig;
 import org.estafette.actor.pretrained.ModelArchitecture;
 import org.estafette.actor.pretrained.ModelFolder;
+import org.estafette.actor.run.BaseSettings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -62,7 +62,8 @@ final class ExportCommand implements Callable<Integer> {
     if (folder.hasTokenizer()) {
       tokenizer = folder.tokenizer().files();
     } else {
-      System.err.println("  caution   " + folder.path() + " has no tokenizer, so the export has none");
+      System.err.println(
+          "  caution   " + folder.path() + " has no tokenizer, so the export has none");
     }
     new ModelExport(
             form.layout(),
@@ -79,7 +80,9 @@ final class ExportCommand implements Callable<Integer> {
     String type = folder.form().dtype();
     // The checkpoints of release 1e0611e0 all say float32, but their run knows better.
     Path conf = folder.path().toAbsolutePath().normalize().resolve("../../config.conf").normalize();
-    if (type.equals("float32") && !StoredModel.isExternal(folder.path()) && Files.isRegularFile(conf)) {
+    if (type.equals("float32")
+        && !StoredModel.isExternal(folder.path())
+        && Files.isRegularFile(conf)) {
       String begun = BaseSettings.architecture(ConfigReader.recorded(conf, Map.of()));
       type = begun.isEmpty() ? type : ModelArchitecture.parse(begun).dtype();
     }

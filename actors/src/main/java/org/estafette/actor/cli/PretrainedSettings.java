@@ -1,20 +1,20 @@
 package org.estafette.actor.cli;
 
-import java.nio.file.Files;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.estafette.actor.pretrained.StoredAdapter;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.BaseSettings;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.pretrained.ModelArchitecture;
 import org.estafette.actor.pretrained.ModelFolder;
 import org.estafette.actor.pretrained.PretrainedProvider;
+import org.estafette.actor.pretrained.StoredAdapter;
+import org.estafette.actor.run.BaseSettings;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that {@code --model DIR} implies.
@@ -23,7 +23,8 @@ import org.estafette.actor.pretrained.PretrainedProvider;
  * @param settings the model and its tokenizer
  * @param defaults apply unless the configuration or the command line overrides them
  */
-record PretrainedSettings(ModelFolder folder, Map<String, String> settings, Map<String, String> defaults) {
+record PretrainedSettings(
+    ModelFolder folder, Map<String, String> settings, Map<String, String> defaults) {
   /** Fine-tuning rarely needs a longer context, which takes a lot of memory. */
   private static final int CONTEXT = 512;
 
@@ -49,7 +50,8 @@ record PretrainedSettings(ModelFolder folder, Map<String, String> settings, Map<
     settings.put("model.kind", PretrainedProvider.KIND);
     settings.put("model.pretrained.config", RunOptions.quoted(form.text()));
     StoredAdapter adapter = folder.adapters();
-    settings.put("model.init", adapter == null ? location : RunOptions.absolute(adapter.base().path()));
+    settings.put(
+        "model.init", adapter == null ? location : RunOptions.absolute(adapter.base().path()));
     settings.put("model.adapter", adapter == null ? NONE : location);
     // The configuration may be a copy of that of another model's run.
     settings.put("model.digest", NONE);
@@ -74,7 +76,11 @@ record PretrainedSettings(ModelFolder folder, Map<String, String> settings, Map<
     }
     Path original = adapter.base().tokenizerFolder();
     try (Stream<Path> files = Stream.concat(Files.list(own), Files.list(original))) {
-      for (Path name : files.map(Path::getFileName).filter(n -> TOKENIZER_FILE.matcher(n.toString()).matches()).toList()) {
+      for (Path name :
+          files
+              .map(Path::getFileName)
+              .filter(n -> TOKENIZER_FILE.matcher(n.toString()).matches())
+              .toList()) {
         if (!Files.exists(own.resolve(name))
             || !Files.exists(original.resolve(name))
             || Files.mismatch(own.resolve(name), original.resolve(name)) >= 0) {

@@ -1,7 +1,5 @@
 package org.estafette.actor.cli;
 
-import picocli.CommandLine.Mixin;
-import org.estafette.actor.run.BaseSettings;
 import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +11,9 @@ import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.BaseSettings;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -114,7 +114,8 @@ final class RunOptions {
   }
 
   Map<String, String> settings() {
-    Map<String, String> settings = new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
+    Map<String, String> settings =
+        new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
     put(settings, "workers.count", workers);
@@ -216,7 +217,8 @@ final class RunOptions {
       return config;
     }
     if (recorded != null && (conf != null || model != null)) {
-      Map<String, String> kept = BaseSettings.kept(ConfigReader.recorded(recorded, Map.of()), config);
+      Map<String, String> kept =
+          BaseSettings.kept(ConfigReader.recorded(recorded, Map.of()), config);
       kept.keySet().removeAll(parse(set).keySet());
       derived.putAll(kept);
     }

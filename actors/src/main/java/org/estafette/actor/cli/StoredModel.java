@@ -1,12 +1,12 @@
 package org.estafette.actor.cli;
 
-import org.jspecify.annotations.Nullable;
-import org.estafette.actor.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.pretrained.ModelFolder;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the language model that a path refers to. */
 final class StoredModel {

@@ -35,8 +35,19 @@ public final class AdapterConfig {
   /** Other keys that are applied, or checked one by one. */
   private static final Set<String> READ =
       Set.of(
-          BASE, TARGETS, "peft_type", "task_type", "bias", "init_lora_weights", "r", "lora_alpha",
-          "rank_pattern", "alpha_pattern", "use_rslora", "modules_to_save", "ensure_weight_tying");
+          BASE,
+          TARGETS,
+          "peft_type",
+          "task_type",
+          "bias",
+          "init_lora_weights",
+          "r",
+          "lora_alpha",
+          "rank_pattern",
+          "alpha_pattern",
+          "use_rslora",
+          "modules_to_save",
+          "ensure_weight_tying");
 
   /**
    * Keys that do not change what a trained adapter computes, or only together with a key that is
@@ -44,9 +55,18 @@ public final class AdapterConfig {
    */
   private static final Set<String> WITHOUT_EFFECT =
       Set.of(
-          "auto_mapping", "peft_version", "revision", "inference_mode", "runtime_config",
-          "lora_dropout", "fan_in_fan_out", "megatron_core", "qalora_group_size", "eva_config",
-          "loftq_config", "corda_config");
+          "auto_mapping",
+          "peft_version",
+          "revision",
+          "inference_mode",
+          "runtime_config",
+          "lora_dropout",
+          "fan_in_fan_out",
+          "megatron_core",
+          "qalora_group_size",
+          "eva_config",
+          "loftq_config",
+          "corda_config");
 
   private static final String MERGE =
       "; merge such an adapter with peft's merge_and_unload(), and use the saved model";
@@ -114,7 +134,8 @@ public final class AdapterConfig {
             .map(h -> ModuleNames.of(h.tensor().name()))
             .filter(module -> ModuleNames.endsWithAny(module, parts))
             .count();
-    List<String> targets = meant == layout.lowRank().size() ? parts : modules(layout.lowRank(), names);
+    List<String> targets =
+        meant == layout.lowRank().size() ? parts : modules(layout.lowRank(), names);
     targets.forEach(json.putArray(TARGETS)::add);
     return new AdapterConfig(json);
   }
@@ -166,8 +187,10 @@ public final class AdapterConfig {
           boolean head = tensor.name().equals(ModelArchitecture.HEAD);
           kind = head ? LowRank.Kind.LINEAR : LowRank.Kind.EMBEDDING;
         }
-        int rank = c.section("rank_pattern").positiveInt(modules.key("rank_pattern", module), rank());
-        double alpha = c.section("alpha_pattern").number(modules.key("alpha_pattern", module), alpha());
+        int rank =
+            c.section("rank_pattern").positiveInt(modules.key("rank_pattern", module), rank());
+        double alpha =
+            c.section("alpha_pattern").number(modules.key("alpha_pattern", module), alpha());
         double scale = alpha / (c.flag("use_rslora", false) ? Math.sqrt(rank) : rank);
         lowRank.add(new LowRank(tensor.name(), kind, rank, scale));
       }

@@ -39,7 +39,8 @@ public record FileDigests(Map<String, String> sha256) {
   public static final String NAME = "base_model_sha256.json";
 
   /** The files that decide which token gets which ID. */
-  private static final List<String> TOKENIZER = List.of("tokenizer.json", "vocab.json", "merges.txt");
+  private static final List<String> TOKENIZER =
+      List.of("tokenizer.json", "vocab.json", "merges.txt");
 
   private static final ObjectMapper JSON = new ObjectMapper();
 

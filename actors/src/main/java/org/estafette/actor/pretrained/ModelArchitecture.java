@@ -1,6 +1,5 @@
 package org.estafette.actor.pretrained;
 
-import org.estafette.actor.checkpoint.Dtype;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import org.estafette.actor.checkpoint.Dtype;
 import org.estafette.actor.checkpoint.Transformers;
 import org.estafette.algorithm.model.DecoderConfig;
 import org.estafette.algorithm.model.GptConfig;
@@ -21,7 +21,9 @@ public final class ModelArchitecture {
   /** The name of the output matrix, in layouts and in files. */
   static final String HEAD = "lm_head.weight";
 
-  /** Checkpoints are in float32; under this key they remember the type of the model they came from. */
+  /**
+   * Checkpoints are in float32; under this key they remember the type of the model they came from.
+   */
   private static final String ORIGINAL_DTYPE = "original_dtype";
 
   private static final String FLOAT32 = "float32";
@@ -130,7 +132,8 @@ public final class ModelArchitecture {
 
   /**
    * Maps the names of the layout's tensors to those in given files. The files use the names of
-   * {@link Transformers#names}, with or without the leading prefix. A tied model may have its token table under either name.
+   * {@link Transformers#names}, with or without the leading prefix. A tied model may have its token
+   * table under either name.
    *
    * @param stored names in the files
    */
@@ -153,7 +156,8 @@ public final class ModelArchitecture {
   /** The dtype of the weights before any training here; float32 by default. */
   public String dtype() {
     ConfigJson values = new ConfigJson(json);
-    return values.string(ORIGINAL_DTYPE, values.string("dtype", values.string("torch_dtype", FLOAT32)));
+    return values.string(
+        ORIGINAL_DTYPE, values.string("dtype", values.string("torch_dtype", FLOAT32)));
   }
 
   /** The content of config.json for a checkpoint, whose weights are in float32. */

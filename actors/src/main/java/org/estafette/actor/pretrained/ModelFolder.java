@@ -138,7 +138,11 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
 
   /** The architecture according to config.json alone, which may wrongly say that it is tied. */
   public ModelArchitecture declaredForm() throws IOException {
-    return adapters == null ? ModelArchitecture.parse(Files.readString(path.resolve(CONFIG))) : form;
+    if (adapters == null) {
+      return ModelArchitecture.parse(Files.readString(path.resolve(CONFIG)));
+    }
+    ModelFolder base = adapters.base();
+    return form.layout().equals(base.form.layout()) ? base.declaredForm() : form;
   }
 
   /** A sentence on tensors that the model has no use for; transformers skips them too. */
@@ -150,7 +154,8 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
       Set<String> unused = new TreeSet<>(weights.names());
       UnaryOperator<String> names = form.names(weights.names());
       form.layout().tensors().forEach(t -> unused.remove(names.apply(t.name())));
-      unused.removeIf(name -> name.equals(ModelArchitecture.HEAD) || BUFFER.matcher(name).matches());
+      unused.removeIf(
+          name -> name.equals(ModelArchitecture.HEAD) || BUFFER.matcher(name).matches());
       return unused.isEmpty()
           ? null
           : path.resolve(CONFIG) + " has no use for " + some(new ArrayList<>(unused));
@@ -184,11 +189,11 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
   public void readInto(Layout layout, Float32Vector parameters, Set<String> replaced)
       throws IOException {
     if (adapters != null) {
-      if (!layout.equals(form.layout())) {
+      if (!adapters.fits(layout)) {
         throw new CheckpointException(
             path + " adapts a model with " + form.layout() + " (expected " + layout + ")");
       }
-      adapters.readMerged(parameters);
+      adapters.readMerged(layout, parameters);
       return;
     }
     try (WeightFiles weights = WeightFiles.open(path)) {
@@ -209,7 +214,11 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
   }
 
   private static @Nullable Path vocabularyFile(Path folder) {
-    return VOCABULARIES.stream().map(folder::resolve).filter(Files::exists).findFirst().orElse(null);
+    return VOCABULARIES.stream()
+        .map(folder::resolve)
+        .filter(Files::exists)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Whether there is a tokenizer, or the model reads bytes and needs none. */

@@ -70,7 +70,8 @@ final class ModuleNames {
     }
     List<String> lists = c.isSet("layers_pattern") ? c.strings("layers_pattern") : List.of("[^.]*");
     for (String list : lists) {
-      Matcher layer = regex("layers_pattern", "(?:^|\\.)" + list + "\\.(?<n>\\d+)\\.").matcher(module);
+      Matcher layer =
+          regex("layers_pattern", "(?:^|\\.)" + list + "\\.(?<n>\\d+)\\.").matcher(module);
       if (layer.find()) {
         return layers.contains(layer.group("n"));
       }

@@ -165,11 +165,20 @@ public final class StoredAdapter {
     return trained;
   }
 
-  /** Reads the base model, and merges the adapter into it. */
-  void readMerged(Float32Vector parameters) throws IOException {
+  /** Whether it applies unchanged to a variant of its model, such as the tied one. */
+  boolean fits(Layout model) {
+    return config.layout(model, form.isTransposed()).adapters().equals(layout.adapters())
+        && model.tensors().stream().map(TensorSpec::name).toList().containsAll(frozen.keySet());
+  }
+
+  /**
+   * Reads the base model, and merges the adapter into it.
+   *
+   * @param model a layout that it {@link #fits}
+   */
+  void readMerged(Layout model, Float32Vector parameters) throws IOException {
     Set<String> replaced = new HashSet<>(layout.inFull());
     replaced.addAll(frozen.keySet());
-    Layout model = form.layout();
     base.readInto(model, parameters, replaced);
     try (WeightFiles weights = WeightFiles.open(path)) {
       for (Map.Entry<String, String> e : frozen.entrySet()) {
@@ -177,7 +186,11 @@ public final class StoredAdapter {
       }
     }
     try (Device cpu = Devices.open("cpu")) {
-      Adapters.merge(cpu, layout, parameters(layout.adapters()), parameters);
+      Adapters.merge(
+          cpu,
+          config.layout(model, form.isTransposed()),
+          parameters(layout.adapters()),
+          parameters);
     }
   }
 
@@ -197,8 +210,13 @@ public final class StoredAdapter {
       for (Map.Entry<String, String> e : frozen.entrySet()) {
         if (!own.hasSameValues(e.getValue(), original, names.apply(e.getKey()))) {
           throw new CheckpointException(
-              path + ": the frozen tensor " + e.getValue() + " differs from that in " + base.path()
-                  + " (expected the same, or its module in modules_to_save)" + remedy);
+              path
+                  + ": the frozen tensor "
+                  + e.getValue()
+                  + " differs from that in "
+                  + base.path()
+                  + " (expected the same, or its module in modules_to_save)"
+                  + remedy);
         }
       }
     }

@@ -50,7 +50,10 @@ public final class BaseSettings {
     Map<String, String> settings = new LinkedHashMap<>();
     Path init = Path.of(m.init());
     // A resumed run without adapters has all weights in its checkpoint.
-    if (m.init().isEmpty() || m.external() || !Files.exists(init) || (resumed && m.lora().isEmpty())) {
+    if (m.init().isEmpty()
+        || m.external()
+        || !Files.exists(init)
+        || (resumed && m.lora().isEmpty())) {
       return settings;
     }
     StoredAdapter adapter = null;

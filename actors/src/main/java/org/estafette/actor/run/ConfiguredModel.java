@@ -1,13 +1,12 @@
 package org.estafette.actor.run;
 
-import java.util.Set;
-import java.util.function.Consumer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.checkpoint.Transformers;
 import org.estafette.actor.config.MethodKind;
@@ -16,13 +15,10 @@ import org.estafette.actor.pretrained.AdapterConfig;
 import org.estafette.actor.pretrained.GenerationConfig;
 import org.estafette.actor.pretrained.PretrainedProvider;
 import org.estafette.algorithm.data.Dataset;
-import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.model.TextLimits;
-import org.estafette.algorithm.model.lora.LoraConfig;
-import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
@@ -62,13 +58,20 @@ final class ConfiguredModel {
     }
     if (config.model().adapter().isEmpty() && !config.model().loraConfig().isEmpty()) {
       throw new IllegalArgumentException(
-          "model.lora.config without model.adapter (expected --model with an adapter, which sets both)");
+          "model.lora.config without model.adapter (expected --model with an adapter, which sets"
+              + " both)");
     }
     InitialModel.checkTokenizer(config);
     try (Model probe = createBase(device, recompute)) {
       this.languageModel = probe instanceof LanguageModel;
       this.baseLayout = probe.layout();
-      this.frozen = config.model().lora().map(lora -> FrozenModel.read(config, lora, probe, names(transformersConfig()), notices)).orElse(null);
+      this.frozen =
+          config
+              .model()
+              .lora()
+              .map(lora ->
+                  FrozenModel.read(config, lora, probe, names(transformersConfig()), notices))
+              .orElse(null);
       this.layout = frozen == null ? probe.layout() : frozen.layout().adapters();
     }
   }

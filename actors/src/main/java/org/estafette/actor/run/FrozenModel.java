@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigReader;
@@ -17,7 +18,6 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.memory.Float32Vector;
-import java.util.Set;
 
 /**
  * The base model, which is frozen while adapters are trained.
@@ -88,7 +88,8 @@ record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weigh
       RunConfig config, LoraConfig lora, AdapterConfig adapter, Consumer<String> notices) {
     String own = "caution   no effect in this run: model.lora.%s (the given adapter keeps its %s)";
     if (lora.rank() != adapter.rank()) {
-      notices.accept(String.format(Locale.ROOT, own, "rank=" + lora.rank(), "rank of " + adapter.rank()));
+      notices.accept(
+          String.format(Locale.ROOT, own, "rank=" + lora.rank(), "rank of " + adapter.rank()));
     }
     if (lora.alpha() != adapter.alpha() && !ConfigReader.isDefault(config, "model.lora.alpha")) {
       notices.accept(String.format(Locale.ROOT, own, "alpha", "alpha of " + adapter.alpha()));
@@ -106,6 +107,9 @@ record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weigh
     return stacked || m.digest().isEmpty()
         ? Map.of(AdapterConfig.NAME, config)
         : Map.of(
-            AdapterConfig.NAME, config, FileDigests.NAME, m.digest().getBytes(StandardCharsets.UTF_8));
+            AdapterConfig.NAME,
+            config,
+            FileDigests.NAME,
+            m.digest().getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -1,29 +1,29 @@
 package org.estafette.actor.run;
 
-import java.util.Set;
-import java.util.Objects;
-import java.nio.file.NoSuchFileException;
-import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.pretrained.FileDigests;
-import org.estafette.actor.pretrained.AdapterConfig;
-import org.estafette.actor.pretrained.PretrainedProvider;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.SafetensorsFile;
 import org.estafette.actor.checkpoint.SafetensorsWriter;
 import org.estafette.actor.checkpoint.StoredTensor;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.pretrained.AdapterConfig;
+import org.estafette.actor.pretrained.FileDigests;
 import org.estafette.actor.pretrained.ModelFolder;
+import org.estafette.actor.pretrained.PretrainedProvider;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
@@ -88,7 +88,10 @@ public final class InitialModel {
     try {
       if (!Files.exists(init)) {
         throw new NoSuchFileException(
-            init.toString(), null, "no such file or folder (expected the model that model.init names); if it has moved, say where it is with --base DIR");
+            init.toString(),
+            null,
+            "no such file or folder (expected the model that model.init names); if it has moved,"
+                + " say where it is with --base DIR");
       }
       ModelFolder folder = Files.isDirectory(init) ? ModelFolder.open(init) : null;
       FileDigests.parse(m.digest()).checkModel(init);

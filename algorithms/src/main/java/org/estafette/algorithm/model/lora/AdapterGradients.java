@@ -1,11 +1,11 @@
 package org.estafette.algorithm.model.lora;
 
-import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.model.LanguageModel;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.FrozenProducts;
+import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;

@@ -62,7 +62,10 @@ public final class LoraModel implements Model {
         originals[i] = merged.slice(layout.copies().get(i).original());
       }
       adapters = new Adapters(device, allocator.next(Adapters.workspace(layout)));
-      gradients = layout.onlyHidden() ? new AdapterGradients(device, base, layout, allocator) : new ProjectedGradients(device, base, layout, allocator);
+      gradients =
+          layout.onlyHidden()
+              ? new AdapterGradients(device, base, layout, allocator)
+              : new ProjectedGradients(device, base, layout, allocator);
       activations = allocator.next(base.memory().elements());
     }
 

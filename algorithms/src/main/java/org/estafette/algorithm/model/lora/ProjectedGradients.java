@@ -28,8 +28,10 @@ final class ProjectedGradients implements AdapterBackward {
     this.layout = layout;
     DeviceVector all = allocator.next(base.layout().length());
     whole = all;
-    matrices = layout.targets().stream().map(t -> all.slice(t.matrix())).toArray(DeviceVector[]::new);
-    originals = layout.copies().stream().map(c -> all.slice(c.original())).toArray(DeviceVector[]::new);
+    matrices =
+        layout.targets().stream().map(t -> all.slice(t.matrix())).toArray(DeviceVector[]::new);
+    originals =
+        layout.copies().stream().map(c -> all.slice(c.original())).toArray(DeviceVector[]::new);
   }
 
   @Override
@@ -40,8 +42,10 @@ final class ProjectedGradients implements AdapterBackward {
       LoraLayout.Target t = layout.targets().get(i);
       DeviceVector dW = matrices[i];
       boolean transposed = t.transposed();
-      device.multiply(transposed, true, t.outputs(), t.rank(), t.inputs(), dW, p.a[i], true, g.b[i]);
-      device.multiply(true, transposed, t.rank(), t.inputs(), t.outputs(), p.b[i], dW, true, g.a[i]);
+      device.multiply(
+          transposed, true, t.outputs(), t.rank(), t.inputs(), dW, p.a[i], true, g.b[i]);
+      device.multiply(
+          true, transposed, t.rank(), t.inputs(), t.outputs(), p.b[i], dW, true, g.a[i]);
     }
     for (int i = 0; i < originals.length; i++) {
       device.copy(originals[i], g.copies[i]);

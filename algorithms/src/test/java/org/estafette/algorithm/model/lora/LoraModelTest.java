@@ -66,6 +66,41 @@ class LoraModelTest {
   }
 
   @Test
+  void gradientsOfTablesAndOfTensorsTrainedInFullShouldMatchFiniteDifferences() {
+    Gpt model = new Gpt(device, new GptConfig(13, 9, 2, 2, 12, false), 3);
+    LoraLayout layout =
+        new LoraLayout(
+            model.layout(),
+            List.of(
+                new LowRank("wte.weight", LowRank.Kind.EMBEDDING, 2, 1.5),
+                new LowRank("h.0.mlp.c_fc.weight", LowRank.Kind.TRANSPOSED, 3, 0.5),
+                new LowRank("lm_head.weight", LowRank.Kind.LINEAR, 4, 2)),
+            List.of("ln_f.weight", "h.1.attn.c_proj.weight"));
+    new GradientCheck(device, random)
+        .check(
+            new LoraModel(device, model, layout, weights(model)),
+            GradientCheck.tokens(random, 3, 9, 13),
+            0.3);
+  }
+
+  @Test
+  void gradientsOfAdaptersOfDifferentSizesShouldMatchFiniteDifferences() {
+    Llama model = llama();
+    LoraLayout layout =
+        new LoraLayout(
+            model.layout(),
+            List.of(
+                new LowRank("model.layers.0.self_attn.k_proj.weight", LowRank.Kind.LINEAR, 2, 1.5),
+                new LowRank("model.layers.1.mlp.up_proj.weight", LowRank.Kind.LINEAR, 5, 0.5)),
+            List.of());
+    new GradientCheck(device, random)
+        .check(
+            new LoraModel(device, model, layout, weights(model)),
+            GradientCheck.tokens(random, 3, 9, 13),
+            0.3);
+  }
+
+  @Test
   void shouldMatchTheBaseModelAtFirstAndTheMergedModelLater() {
     Batch batch = GradientCheck.tokens(random, 3, 9, 13);
     for (LanguageModel model : List.of(llama(), gpt())) {
