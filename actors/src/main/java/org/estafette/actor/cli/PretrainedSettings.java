@@ -75,9 +75,10 @@ record PretrainedSettings(
       return own;
     }
     Path original = adapter.base().tokenizerFolder();
-    try (Stream<Path> files = Stream.concat(Files.list(own), Files.list(original))) {
+    try (Stream<Path> ours = Files.list(own);
+        Stream<Path> theirs = Files.list(original)) {
       for (Path name :
-          files
+          Stream.concat(ours, theirs)
               .map(Path::getFileName)
               .filter(n -> TOKENIZER_FILE.matcher(n.toString()).matches())
               .toList()) {

@@ -50,7 +50,7 @@ public final class StoredAdapter {
       this.form = resized(untied(base.form()), weights);
       this.layout = config.layout(form.layout(), form.isTransposed());
       weights.check(layout.adapters(), NAMES);
-      findFrozen(weights.names());
+      findFrozen(weights);
     }
   }
 
@@ -104,8 +104,8 @@ public final class StoredAdapter {
         name.substring(0, dot) + ".original_module" + name.substring(dot));
   }
 
-  private void findFrozen(Set<String> stored) throws CheckpointException {
-    Set<String> unused = new TreeSet<>(stored);
+  private void findFrozen(WeightFiles weights) throws CheckpointException {
+    Set<String> unused = new TreeSet<>(weights.names());
     layout.adapters().tensors().forEach(t -> unused.remove(NAMES.apply(t.name())));
     Set<String> adapted = new HashSet<>();
     layout.lowRank().forEach(l -> adapted.add(l.module()));
@@ -120,7 +120,15 @@ public final class StoredAdapter {
         (tied ? shared : List.of(name)).forEach(each -> frozen.put(each, saved));
       }
     }
-    inFull.forEach(frozen::remove);
+    for (String name : inFull) {
+      frozen.remove(name);
+      // After tokens were added, peft saves a trained table or head twice.
+      String saved = NAMES.apply(name);
+      String twice = saved.replaceFirst("\\.weight$", ".modules_to_save.weight");
+      if (unused.contains(twice) && weights.hasSameValues(twice, weights, saved)) {
+        unused.remove(twice);
+      }
+    }
     if (form.isTied()) {
       frozen.remove(ModelArchitecture.HEAD);
     }
