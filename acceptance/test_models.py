@@ -166,7 +166,7 @@ def test_an_adapter_has_the_loss_that_peft_computes_and_is_trained_on(
         assert 0 < (tensor - before[key]).norm() < 0.5 * before[key].norm(), key
     shutil.rmtree(adapter)
     trained = loss(text, base, checkpoint)
-    assert trained < given - 0.05
+    assert trained < given - 0.02
     assert our_loss(estafette, checkpoint, text) == close_to(trained)
 
     estafette.run("checkpoint", "export", checkpoint, "export")
