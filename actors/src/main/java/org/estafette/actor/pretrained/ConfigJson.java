@@ -1,9 +1,13 @@
 package org.estafette.actor.pretrained;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * The values of a {@code config.json}. A value that is null counts as missing, as in Python's
@@ -14,6 +18,38 @@ final class ConfigJson {
 
   ConfigJson(JsonNode root) {
     this.root = root;
+  }
+
+  /**
+   * @throws IllegalArgumentException if the text is not a JSON object
+   */
+  static ObjectNode parse(String text) {
+    try {
+      if (new ObjectMapper().readTree(text) instanceof ObjectNode object) {
+        return object;
+      }
+      throw new IllegalArgumentException("it is not a JSON object");
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("it is not valid JSON: " + e.getOriginalMessage(), e);
+    }
+  }
+
+  /** The keys, in the file's order. */
+  List<String> keys() {
+    return root.propertyStream().map(Map.Entry::getKey).toList();
+  }
+
+  /** Whether the value counts as true in Python: it is not null, false, zero or empty. */
+  boolean isSet(String key) {
+    JsonNode value = root.path(key);
+    if (value.isTextual()) {
+      return !value.asText().isEmpty();
+    }
+    return value.isContainerNode() ? !value.isEmpty() : value.asDouble() != 0;
+  }
+
+  boolean isText(String key) {
+    return root.path(key).isTextual();
   }
 
   boolean has(String key) {
@@ -30,8 +66,11 @@ final class ConfigJson {
     return new ConfigJson(root.path(key));
   }
 
-  /** A list of strings; empty if the key is missing. */
+  /** A list, or a single value, as strings; empty if the key is missing. */
   List<String> strings(String key) {
+    if (has(key) && root.path(key).isValueNode()) {
+      return List.of(root.path(key).asText());
+    }
     return root.path(key).valueStream().map(JsonNode::asText).toList();
   }
 
