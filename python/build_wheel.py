@@ -40,7 +40,7 @@ def _wheel(folder: str, files: dict[str, bytes]) -> str:
 
 
 def build_wheel(folder: str, settings: Any = None, metadata: Optional[str] = None) -> str:
-    package = [HERE / "estafette" / name for name in ("__init__.py", "py.typed")]
+    package = [*sorted((HERE / "estafette").glob("*.py")), HERE / "estafette" / "py.typed"]
     return _wheel(folder, {f"estafette/{f.name}": f.read_bytes() for f in package})
 
 

@@ -1,4 +1,4 @@
-"""A small GPT on text, as nanoGPT trains it: three lines make it a worker of a run.
+"""A small GPT on text, as nanoGPT trains it: four lines make it a worker of a run.
 
     estafette train --workers 2 -- python3 gpt.py --data book.txt
 
@@ -114,8 +114,8 @@ text = torch.frombuffer(bytearray(read()), dtype=torch.uint8)
 parts = {"train": text[: int(0.9 * len(text))], "validation": text[int(0.9 * len(text)) :]}
 
 
-def batch(part, generator=None):
-    data = parts[part]
+def sample(generator):
+    data = parts["validation"]
     starts = torch.randint(len(data) - args.context - 1, (args.batch,), generator=generator)
     rows = torch.stack([data[s : s + args.context + 1] for s in starts]).long().to(args.device)
     return rows[:, :-1], rows[:, 1:]
@@ -123,12 +123,12 @@ def batch(part, generator=None):
 
 def validate():
     same = torch.Generator().manual_seed(1)
-    return sum(model(*batch("validation", same)).item() for _ in range(16)) / 16
+    return sum(model(*sample(same)).item() for _ in range(16)) / 16
 
 
 model = GPT().to(args.device)
 if args.checkpoint:
-    model.load_state_dict(estafette.load(args.checkpoint))
+    estafette.load_into(model, args.checkpoint)
     with torch.no_grad():
         print(f"validation {validate():.3f} nats")
     raise SystemExit
@@ -140,8 +140,11 @@ optimizer = torch.optim.AdamW(groups, lr=args.rate, betas=(0.9, 0.99))
 worker = estafette.join(model, optimizer=optimizer)  # 2
 worker.evaluate(validate)
 
-while True:
-    tokens, targets = batch("train")
+windows = parts["train"].unfold(0, args.context + 1, args.context)
+loader = torch.utils.data.DataLoader(windows, args.batch, shuffle=True, drop_last=True)
+for rows in worker.share(loader, epochs=None):  # 3
+    rows = rows.long().to(args.device)
+    tokens, targets = rows[:, :-1], rows[:, 1:]
     loss = model(tokens, targets)
     for group in optimizer.param_groups:
         group["lr"] = args.rate * worker.learning_rate_scale  # Or a schedule of your own.
@@ -149,4 +152,7 @@ while True:
     loss.backward()
     nn.utils.clip_grad_norm_(model.parameters(), 1.0)
     optimizer.step()
-    worker.step(loss, tokens=tokens.numel())  # 3
+    worker.step(loss, tokens=tokens.numel())  # 4
+
+with torch.no_grad():  # The model now holds the run's final parameters.
+    print(f"validation {validate():.3f} nats")

@@ -35,9 +35,9 @@ def validate() -> tuple[float, float]:
 
 
 worker.evaluate(validate)
-mine = np.random.default_rng(100 + worker.shard)  # Each worker sees other rows.
 while not worker.should_stop:
-    rows, labels = batch(32, mine)
+    # Without a loader to share: other rows for each worker and step, also after --resume.
+    rows, labels = batch(32, np.random.default_rng([100, worker.shard, worker.position]))
     guess = likelihood(rows)
     rate = 0.3 * worker.learning_rate_scale
     model["weights"] -= rate * rows.T @ (guess - labels) / len(rows)

@@ -2,7 +2,8 @@
 
     estafette train --workers 2 -- python3 lora.py
 
-With peft it is the same: estafette.join(get_peft_model(model, config)).
+With peft it is the same: estafette.join(get_peft_model(model, config)), and
+PeftModel opens the checkpoints.
 """
 
 import estafette
@@ -37,9 +38,8 @@ def loss_of(rows):
 
 
 worker.evaluate(lambda: loss_of(torch.randn(2000, 256, generator=torch.Generator().manual_seed(2))))
-torch.manual_seed(100 + worker.shard)  # Each worker sees other rows.
-while not worker.should_stop:
-    rows = torch.randn(64, 256)
+loader = torch.utils.data.DataLoader(torch.randn(50_000, 256), batch_size=64, shuffle=True)
+for rows in worker.share(loader, epochs=None):
     loss = loss_of(rows)
     optimizer.zero_grad()
     loss.backward()

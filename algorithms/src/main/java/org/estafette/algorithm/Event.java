@@ -40,7 +40,7 @@ public sealed interface Event {
 
     /** Whether the loss or the pseudo-gradient is NaN or infinite. */
     public boolean diverged() {
-      return !Double.isFinite(result.meanLoss()) || !delta.vector().isFinite();
+      return result.diverged() || !delta.vector().isFinite();
     }
   }
 

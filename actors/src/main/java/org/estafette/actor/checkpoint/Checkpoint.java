@@ -31,6 +31,7 @@ public final class Checkpoint {
   private final NamedVector model;
   private final UnaryOperator<String> modelNames;
   private final boolean adapters;
+  private final @Nullable ScriptWeights scriptWeights;
   private final @Nullable Map<String, Object> modelConfig;
   private final List<NamedVector> vectors;
   private final Map<String, byte[]> files;
@@ -42,6 +43,7 @@ public final class Checkpoint {
     this.model = model;
     this.modelNames = b.modelNames;
     this.adapters = b.adapters;
+    this.scriptWeights = b.scriptWeights;
     this.modelConfig = b.modelConfig == null ? null : new LinkedHashMap<>(b.modelConfig);
     this.vectors = List.copyOf(b.vectors);
     this.files = new LinkedHashMap<>(b.files);
@@ -88,6 +90,10 @@ public final class Checkpoint {
     return adapters ? ADAPTERS : MODEL;
   }
 
+  @Nullable ScriptWeights scriptWeights() {
+    return scriptWeights;
+  }
+
   @Nullable Map<String, Object> modelConfig() {
     return modelConfig;
   }
@@ -111,6 +117,7 @@ public final class Checkpoint {
     private @Nullable NamedVector model;
     private UnaryOperator<String> modelNames = UnaryOperator.identity();
     private boolean adapters;
+    private @Nullable ScriptWeights scriptWeights;
     private @Nullable Map<String, Object> modelConfig;
     private final List<NamedVector> vectors = new ArrayList<>();
     private final Map<String, byte[]> files = new LinkedHashMap<>();
@@ -138,6 +145,12 @@ public final class Checkpoint {
     /** Marks the parameters as adapters, to be written to {@code adapter_model.safetensors}. */
     public Builder adapters() {
       this.adapters = true;
+      return this;
+    }
+
+    /** Completes the parameters that a user's script trains. */
+    public Builder scriptWeights(ScriptWeights weights) {
+      this.scriptWeights = weights;
       return this;
     }
 

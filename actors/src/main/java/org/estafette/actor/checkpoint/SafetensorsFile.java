@@ -206,7 +206,7 @@ public final class SafetensorsFile implements AutoCloseable {
     return -1;
   }
 
-  private MemorySegment segment(StoredTensor tensor) {
+  MemorySegment segment(StoredTensor tensor) {
     return bytes.asSlice(tensor.offset(), tensor.bytes());
   }
 

@@ -108,6 +108,18 @@ public final class SafetensorsWriter {
     sources.add(new Source(name, dtype, shape, bytes, data));
   }
 
+  /** Adds a tensor of a file as it is. The file must stay open until this one is written. */
+  void copy(SafetensorsFile file, StoredTensor tensor) {
+    MemorySegment bytes = file.segment(tensor);
+    Data data =
+        sink -> {
+          for (long done = 0; done < bytes.byteSize(); done += CHUNK) {
+            sink.write(bytes.asSlice(done, Math.min(CHUNK, bytes.byteSize() - done)).asByteBuffer());
+          }
+        };
+    add(tensor.name(), tensor.dtype(), tensor.shape(), tensor.bytes(), data);
+  }
+
   /** Whether no tensor was added. */
   public boolean isEmpty() {
     return sources.isEmpty();

@@ -11,6 +11,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.data.UnreadableDataException;
+import org.estafette.actor.pretrained.ModelFolder;
 import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.algorithm.data.Batch;
@@ -86,6 +87,9 @@ final class EvaluateCommand implements Callable<Integer> {
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
     }
     RunConfig config = ConfigReader.recorded(conf, settings(Map.of()));
+    if (config.model().external()) {
+      return evaluateScriptsModel(checkpoint.path());
+    }
     String trained = ConfigReader.recorded(conf, Map.of()).data().path();
     boolean other = !config.data().path().equals(trained);
     try (RunFactory factory = open(config, other)) {
@@ -105,6 +109,24 @@ final class EvaluateCommand implements Callable<Integer> {
       }
     }
     return ExitStatus.OK.code();
+  }
+
+  /** Evaluates what a user's script has trained like a model that comes from no run. */
+  private int evaluateScriptsModel(Path checkpoint) throws Exception {
+    boolean described = ModelFolder.is(checkpoint);
+    if (data == null || !described) {
+      throw new ConfigException(
+          path
+              + " was trained by your own script, and only that has its "
+              + (described
+                  ? "validation data (expected --data with a text to evaluate on)"
+                  : "model's code (expected a language model of transformers or PEFT); evaluate"
+                      + " it in Python after estafette.load_into(model, \""
+                      + checkpoint
+                      + "\")"));
+    }
+    path = checkpoint;
+    return evaluateFolder();
   }
 
   /** Evaluates a model that comes from no run, so all of the data counts as held out. */

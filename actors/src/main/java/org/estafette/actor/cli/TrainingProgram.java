@@ -14,6 +14,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.InitialModel;
+import org.estafette.actor.run.ScriptFiles;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.algorithm.model.LayoutText;
 import org.estafette.memory.Layout;
@@ -117,6 +118,7 @@ final class TrainingProgram {
   static RunConfig fetchModel(Processes processes, RunConfig config, RunFolder folder)
       throws IOException {
     Processes.FirstModel first = processes.begin();
+    processes.saveFiles(ScriptFiles.in(folder.path()));
     Map<String, String> model = new LinkedHashMap<>();
     if (config.model().init().isEmpty()) {
       Path file =

@@ -201,6 +201,8 @@ final class WorkerSupervisor implements AutoCloseable {
     }
     restarts.shutdownNow();
     left.forEach(Process::destroy);
-    left.forEach(p -> ChildJvm.awaitOrKill(p, TimeUnit.SECONDS.toNanos(10)));
+    // A node waits for the code after its script's loop, and limits that time itself.
+    long script = program.isEmpty() ? 0 : config.workers().timeout().toNanos() * 31;
+    left.forEach(p -> ChildJvm.awaitOrKill(p, TimeUnit.SECONDS.toNanos(10) + script));
   }
 }

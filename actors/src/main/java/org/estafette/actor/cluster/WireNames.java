@@ -45,7 +45,10 @@ final class WireNames {
           entry("estafette.WorkerKeys", ServerMessage.Keys.class),
           entry("estafette.ServerKeys", WorkerMessage.Keys.class),
           entry("estafette.Telemetry", ServerMessage.Telemetry.class),
+          entry("estafette.OutOfData", ServerMessage.OutOfData.class),
+          entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
           // To a worker.
+          entry("estafette.ModelPromised", WorkerMessage.ModelPromised.class),
           entry("estafette.SetPace", WorkerMessage.SetPace.class),
           entry(
               "org.estafette.actor.node.WorkerMessage$Admitted",

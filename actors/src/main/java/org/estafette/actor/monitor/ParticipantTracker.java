@@ -36,6 +36,11 @@ final class ParticipantTracker {
     departures.put(worker, new Departure(cause, orderly));
   }
 
+  /** Its next incarnation counts as its first. */
+  void forget(PeerId worker) {
+    seen.remove(worker);
+  }
+
   Metric.WorkerEvent joined(double at, Decision.Joined j) {
     // A worker's first incarnation in this part of the run is not a restart, whatever its number.
     boolean again = !seen.add(j.worker());

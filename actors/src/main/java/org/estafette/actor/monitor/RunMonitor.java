@@ -254,6 +254,11 @@ public final class RunMonitor {
     participants.departs(worker, cause, orderly);
   }
 
+  /** A worker that has left may join again without that counting as a restart. */
+  public void expectBack(PeerId worker) {
+    participants.forget(worker);
+  }
+
   /** Continues the progress of a resumed run. */
   public void resume(long tokens, long localSteps, long version) {
     this.tokens = tokens;

@@ -18,8 +18,16 @@ import org.estafette.memory.TensorSpec;
  * @param interactive whether a user drives the steps, so that they never time out
  * @param stacks number of the signal that makes it dump its stack traces; 0 for none
  * @param config JSON for the {@code config.json} next to the saved model; empty for none
+ * @param files whether it has files to save with the model
+ * @param wantsModel whether it wants the run's model after its loop
  */
-record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String config) {
+record JoinRequest(
+    List<Tensor> tensors,
+    boolean interactive,
+    int stacks,
+    String config,
+    boolean files,
+    boolean wantsModel) {
   private static final int VERSION = 1;
   private static final int DIFFERENCES_SHOWN = 5;
 
@@ -70,7 +78,9 @@ record JoinRequest(List<Tensor> tensors, boolean interactive, int stacks, String
         tensors,
         message.path("interactive").asBoolean(),
         Math.clamp(message.path("stacks").asInt(), 0, 64),
-        config.isObject() ? config.toPrettyString() : "");
+        config.isObject() ? config.toPrettyString() : "",
+        message.path("files").asBoolean(),
+        message.path("final").asBoolean());
   }
 
   /** A layout with these tensors, in this order. */

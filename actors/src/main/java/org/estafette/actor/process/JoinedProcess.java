@@ -26,6 +26,7 @@ final class JoinedProcess implements AutoCloseable {
   private List<VectorParts.Part> parts = List.of();
   private String lastCommand = "";
   private boolean worked;
+  private long endSeconds = END_SECONDS;
 
   /**
    * Reads the process's first message.
@@ -134,6 +135,11 @@ final class JoinedProcess implements AutoCloseable {
     return interrupted ? ProcessFailure.left(process + " was interrupted") : failure;
   }
 
+  /** Gives the process at least that long after the run's end. */
+  void allowAtEnd(double seconds) {
+    endSeconds = Math.max(END_SECONDS, (long) seconds);
+  }
+
   /** Asks the process to exit. */
   void requestExit() {
     try {
@@ -147,7 +153,7 @@ final class JoinedProcess implements AutoCloseable {
   @Override
   public void close() {
     requestExit();
-    close(END_SECONDS);
+    close(endSeconds);
   }
 
   private void close(long seconds) {

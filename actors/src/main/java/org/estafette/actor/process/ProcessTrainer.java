@@ -4,11 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.LearningRate;
-import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
@@ -20,18 +20,25 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Delegates a worker's local steps to a process, one at a time, so that pauses, faults and
  * slowdowns apply to it as to any other worker. Work on vectors that can wait is done while the
  * process is in a step.
  */
-final class ProcessTrainer implements LocalTrainer {
+final class ProcessTrainer implements ExternalTrainer {
+  private static final Logger LOG = LoggerFactory.getLogger(ProcessTrainer.class);
+
   /** A step may take this multiple of the longest earlier step, plus five timeouts. */
   private static final double LONGEST_STEP_FACTOR = 20;
 
   /** Timeouts allowed for the first step, which may compile the model. */
   private static final double FIRST_STEP_TIMEOUTS = 30;
+
+  /** Timeouts allowed for the code after the loop, which may save or evaluate the model. */
+  private static final double AFTER_LOOP_TIMEOUTS = 30;
 
   private static final Map<String, Integer> READ = Map.of("vector", SharedVectors.IN);
   private static final Map<String, Integer> WRITE = Map.of("vector", SharedVectors.OUT);
@@ -51,6 +58,7 @@ final class ProcessTrainer implements LocalTrainer {
   private @Nullable Deferred deferred;
   private boolean diverged;
   private boolean last;
+  private OptionalLong outOfData = OptionalLong.empty();
   private double longestStep;
   private int shard;
   private long shardStep;
@@ -131,6 +139,9 @@ final class ProcessTrainer implements LocalTrainer {
       double rate = schedule.at(order.scheduleStep() + taken * order.scheduleStride());
       JsonNode answer = step(rate, order.shardStep() + taken);
       last = answer.path("last").asBoolean();
+      if (last && answer.path("wait").isIntegralNumber()) {
+        outOfData = OptionalLong.of(answer.path("wait").asLong());
+      }
       if (!last) {
         tokens += answer.path("tokens").asLong();
         rates += rate;
@@ -141,14 +152,22 @@ final class ProcessTrainer implements LocalTrainer {
     if (report.path("state").isObject()) {
       state.accept(report.path("state"));
     }
+    if (report.path("warning").isTextual()) {
+      LOG.warn("{}: {}", process, report.path("warning").asText());
+    }
+    // If the parameters are finite, a step without a loss has done no harm.
+    boolean finite = report.path("finite").asBoolean();
     double sum = 0;
     double newest = Double.NaN;
-    int losses = 0;
+    int counted = 0;
     for (JsonNode loss : report.path("losses")) {
-      newest = loss.isNumber() ? loss.doubleValue() : Double.NaN;
-      sum += newest;
-      losses++;
+      if (loss.isNumber() || !finite) {
+        newest = loss.isNumber() ? loss.doubleValue() : Double.NaN;
+        sum += newest;
+        counted++;
+      }
     }
+    int losses = report.path("losses").size();
     if (losses != taken) {
       throw process.failed(
           "reported " + losses + " losses for " + taken + " steps (expected one for each)");
@@ -161,11 +180,52 @@ final class ProcessTrainer implements LocalTrainer {
     return new TrainedRound(
         taken,
         tokens,
-        taken == 0 ? Double.NaN : sum / taken,
+        counted == 0 ? Double.NaN : sum / counted,
         newest,
         rates,
         report.path("rate").asDouble(Double.NaN),
-        report.path("norm").asDouble(Double.NaN));
+        report.path("norm").asDouble(Double.NaN),
+        taken > 0 && counted == 0);
+  }
+
+  @Override
+  public boolean wantsModel() {
+    return process.request().wantsModel();
+  }
+
+  @Override
+  public OptionalLong outOfData() {
+    return outOfData;
+  }
+
+  /** Whether the script is ending, and takes no more models. */
+  private boolean exiting() {
+    return last && outOfData.isEmpty();
+  }
+
+  @Override
+  public void release(FlatVector model) {
+    in.copyFrom(model);
+    process.ask("read", read(Map.of()));
+    outOfData = OptionalLong.empty();
+    last = process.ask("idle", Map.of()).path("last").asBoolean();
+    if (last) {
+      process.allowAtEnd(AFTER_LOOP_TIMEOUTS * plan.timeout());
+      throw ProcessFailure.left(process + " has finished");
+    }
+  }
+
+  @Override
+  public void finish(FlatVector model) {
+    if (exiting()) {
+      return;
+    }
+    deferred = null;
+    in.copyFrom(model);
+    JsonNode answer = process.ask("read", Map.of("vector", SharedVectors.IN, "final", true));
+    if (answer.path("stays").asBoolean()) {
+      process.allowAtEnd(AFTER_LOOP_TIMEOUTS * plan.timeout());
+    }
   }
 
   private JsonNode step(double rate, long at) {
@@ -217,7 +277,7 @@ final class ProcessTrainer implements LocalTrainer {
       subtract(before, v);
     }
     prepare(v, shard, shardStep);
-    if (last) {
+    if (exiting()) {
       process.requestExit(); // It need not wait until its push is answered.
     }
   }
@@ -282,7 +342,7 @@ final class ProcessTrainer implements LocalTrainer {
    */
   @Override
   public @Nullable Score evaluate(FlatVector parameters) {
-    if (last) {
+    if (exiting()) {
       return null;
     }
     Float32Vector evaluated = vectors.evaluated();

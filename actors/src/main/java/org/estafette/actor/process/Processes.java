@@ -83,6 +83,23 @@ public final class Processes implements AutoCloseable {
     return new FirstModel(layout, parameters, first.request().config());
   }
 
+  /**
+   * After {@link #begin}: lets the first process save the files that belong in each checkpoint, if
+   * it has any.
+   *
+   * @throws ProcessFailure if it cannot
+   */
+  public void saveFiles(Path into) throws IOException {
+    JoinedProcess first;
+    synchronized (this) {
+      first = joined.get(0);
+    }
+    if (first != null && first.request().files()) {
+      Files.createDirectories(into);
+      first.ask("save", Map.of("folder", into.toAbsolutePath().toString()));
+    }
+  }
+
   private synchronized StartingProcess start(int index) {
     if (closed) {
       throw ProcessFailure.left("the run is over");

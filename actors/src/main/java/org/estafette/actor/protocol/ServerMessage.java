@@ -36,9 +36,34 @@ public sealed interface ServerMessage {
    *     predecessor's key and gets its slot
    * @param worker receives the reply
    * @param endpoint address for tensors to the worker
+   * @param wantsModel whether its script wants the run's model after its loop; false from releases
+   *     that do not say
    */
-  record Register(String key, ActorRef<WorkerMessage> worker, Endpoint endpoint)
-      implements ServerMessage, ControlMessage {}
+  record Register(String key, ActorRef<WorkerMessage> worker, Endpoint endpoint, boolean wantsModel)
+      implements ServerMessage, ControlMessage {
+    /** A worker that needs no model at the end. */
+    public Register(String key, ActorRef<WorkerMessage> worker, Endpoint endpoint) {
+      this(key, worker, endpoint, false);
+    }
+  }
+
+  /** Concerns the ends of the loops in users' scripts. */
+  sealed interface OfScripts extends ServerMessage {}
+
+  /** A worker's script has ended its loop after that many epochs, and waits for the model. */
+  record OutOfData(int slot, int incarnation, long epochs) implements OfScripts, ControlMessage {}
+
+  /** A worker has the model for its script that was sent under that number. */
+  record ModelReceived(long id, int slot) implements OfScripts, ControlMessage {}
+
+  /** That model could not be sent to a worker. */
+  record HandoverFailed(long id, int slot, String reason) implements OfScripts {}
+
+  /** The time to confirm that model is over. */
+  record HandoverOverdue(long id) implements OfScripts {}
+
+  /** Scripts that are out of data have waited long enough for workers that have not joined. */
+  record WorkersOverdue() implements OfScripts {}
 
   /**
    * {@link org.estafette.algorithm.Pull} as a control message.

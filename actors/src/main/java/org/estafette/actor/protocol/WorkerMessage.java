@@ -191,6 +191,18 @@ public sealed interface WorkerMessage {
   /** Starts the replacement of a killed worker. */
   record Restart() implements WorkerMessage {}
 
+  /** The run will send its model for the worker's script; older releases do not. */
+  record ModelPromised() implements WorkerMessage, ControlMessage {}
+
+  /** The worker's script has ended its loop after that many epochs, and waits for the model. */
+  record OutOfData(long epochs) implements WorkerMessage {}
+
+  /** The script has begun another loop. */
+  record MoreData() implements WorkerMessage {}
+
+  /** The model that was sent under that number has reached the training thread. */
+  record ModelReceived(long id) implements WorkerMessage {}
+
   /** The run has ended. */
   record RunOver(String reason) implements WorkerMessage, ControlMessage {}
 

@@ -48,6 +48,7 @@ public final class RunCheckpoints {
   private final Layout layout;
   private final SavedModel model;
   private final String run;
+  private final ScriptFiles scriptFiles;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
 
   /** The part of a {@link ServerState} that is not a vector. */
@@ -75,6 +76,7 @@ public final class RunCheckpoints {
     this.layout = factory.layout();
     this.model = factory.savedModel();
     this.run = run;
+    this.scriptFiles = ScriptFiles.beside(folder);
   }
 
   /** The folder that holds them. */
@@ -212,6 +214,7 @@ public final class RunCheckpoints {
       b.adapters();
     }
     model.files().forEach(b::file);
+    scriptFiles.addTo(b);
     b.file(
         STATE,
         JSON.writeValueAsBytes(

@@ -228,9 +228,21 @@ final class MeanModel implements ModelSource {
       collection = null;
     }
     if (outdated && collection == null) {
-      gather(false);
+      gather(false, false);
     }
     return !outdated && answered ? state : null;
+  }
+
+  @Override
+  public boolean settle() {
+    if (collection != null && collection.awaitsRound()) {
+      collection.close(); // That round will not come.
+      collection = null;
+    }
+    if (outdated && collection == null) {
+      gather(false, true);
+    }
+    return collection == null;
   }
 
   /**
@@ -238,10 +250,12 @@ final class MeanModel implements ModelSource {
    * first one that no worker has completed yet or, at the end of the run, the latest one that any
    * worker has completed. Asynchronous workers, and those of a paused or stopped run, send their
    * current parameters.
+   *
+   * @param idle whether the workers take no more steps, so that they answer at once
    */
-  private void gather(boolean last) {
+  private void gather(boolean last, boolean idle) {
     boolean stopped = last && !ending.equals(RunActor.FINISHED);
-    boolean now = stopped || pausable.paused() || setup.factory().asynchronousPeers();
+    boolean now = idle || stopped || pausable.paused() || setup.factory().asynchronousPeers();
     ParameterCollection c = new ParameterCollection(++lastRequestId, !now, workers.all());
     collection = c;
     long newest = rounds.values().stream().mapToLong(Long::longValue).max().orElse(0);
@@ -369,7 +383,7 @@ final class MeanModel implements ModelSource {
       collection = null;
     }
     if (peers.started()) {
-      gather(true);
+      gather(true, false);
     } else {
       workers.dismiss(reason);
     }

@@ -50,13 +50,21 @@ interface ModelSource extends AutoCloseable {
    */
   @Nullable ServerState current(boolean now);
 
+  /**
+   * Brings {@link #last} up to date before the last workers go; false until that is done. They take
+   * no more steps.
+   */
+  default boolean settle() {
+    return true;
+  }
+
   /** Ends training and dismisses the workers, unless they may still have to evaluate the model. */
   void end(String reason);
 
   /** Whether {@link #last} is available, after {@link #end}. */
   boolean ended();
 
-  /** The final model; null if there is none. */
+  /** The final model, or the settled one; null if there is none. */
   @Nullable ServerState last();
 
   @Override

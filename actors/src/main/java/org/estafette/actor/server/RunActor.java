@@ -55,6 +55,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final @Nullable WorkerEvaluator workerEvaluator;
   private final ValidationScheduler validations;
   private final CheckpointScheduler checkpoints;
+  private final ScriptEndings scripts;
   private final UpdateSink sink;
 
   /** Why the run ends; empty until then. */
@@ -119,6 +120,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             config,
             workerEvaluator == null ? new Evaluator(setup.factory(), io) : workerEvaluator);
     this.checkpoints = new CheckpointScheduler(context, timers, setup, config, io);
+    this.scripts = new ScriptEndings(context, setup, workers, model, validations, this::excuse);
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
     setup.port().register(PeerId.SERVER, sink);
     model.start();
@@ -179,6 +181,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
           workerEvaluator.on(m);
         }
       }
+      case ServerMessage.OfScripts m -> scripts.on(m);
       case ServerMessage.Telemetry m -> telemetry(m);
       case ServerMessage.Validated m -> validations.done(m);
       case ServerMessage.CheckpointDue m -> checkpoints.intervalOver();
@@ -198,13 +201,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void runDueWork() {
     if (ending.isEmpty()) {
       setup.faults().version(monitor.now().version());
-      if (model.finished() || tokensUsedUp()) {
+      if (model.finished() || tokensUsedUp() || scripts.completed()) {
         end(FINISHED);
       } else if (!monitor.divergenceReason().isEmpty()) {
         end(monitor.divergenceReason());
       }
     }
     if (ending.isEmpty()) {
+      scripts.advance();
       validateAndSave();
     } else {
       conclude();
@@ -260,6 +264,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     }
     gone(workers.find(m.key()), MemberMonitor.Cause.REPLACED);
     RegisteredWorker worker = workers.register(m.key(), m.worker(), m.endpoint());
+    if (m.wantsModel()) {
+      workers.promiseModel(worker);
+    }
+    getContext().unwatch(m.worker()); // It may have waited as an earlier incarnation.
     getContext().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
     setup.faults().joined(worker);
     setup
@@ -282,24 +290,43 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * @param reported why it is gone; null if nobody has reported that
    */
   private void gone(PeerId id, int incarnation, MemberMonitor.@Nullable Cause reported) {
-    RegisteredWorker worker = workers.remove(id, incarnation);
+    RegisteredWorker worker =
+        workers.present().stream()
+            .filter(w -> w.id().equals(id) && w.incarnation() == incarnation)
+            .findFirst()
+            .orElse(null);
     if (worker == null) {
       return;
     }
     MemberMonitor.Cause cause = reported == null ? nodes.cause(worker) : reported;
-    monitor.departs(id, cause.text(), cause.orderly());
-    pauses.gone(id);
-    setup.faults().left(id, incarnation);
-    if (workers.all().stream().noneMatch(w -> w.endpoint().equals(worker.endpoint()))) {
+    boolean trained = workers.remove(id, incarnation) != null;
+    scripts.gone(worker, cause.orderly());
+    if (workers.present().stream().noneMatch(w -> w.endpoint().equals(worker.endpoint()))) {
       setup.port().forget(worker.endpoint());
     }
     if (ending.isEmpty()) {
       getContext().getLog().info("{} (incarnation {}) is gone: {}", id, incarnation, cause.text());
     }
-    model.left(worker);
+    if (trained) {
+      leftRounds(worker, cause);
+    }
     if (workerEvaluator != null) {
       workerEvaluator.left(worker);
     }
+  }
+
+  /** Takes a worker whose script is out of data out of the rounds. */
+  private void excuse(RegisteredWorker worker) {
+    workers.remove(worker.id(), worker.incarnation());
+    leftRounds(worker, new MemberMonitor.Cause("its script is out of data", true));
+    monitor.expectBack(worker.id());
+  }
+
+  private void leftRounds(RegisteredWorker worker, MemberMonitor.Cause cause) {
+    monitor.departs(worker.id(), cause.text(), cause.orderly());
+    pauses.gone(worker.id());
+    setup.faults().left(worker.id(), worker.incarnation());
+    model.left(worker);
   }
 
   private void telemetry(ServerMessage.Telemetry m) {
@@ -408,9 +435,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       savedLast = true;
       checkpoints.write(last);
     }
-    if (!checkpoints.inProgress()) {
+    if (!checkpoints.inProgress() && scripts.conclude(last)) {
       over = true;
-      workers.dismiss(ending);
+      workers.dismissAll(ending);
       setup.live().ended(ending);
       setup.result().complete(checkpoints.result(ending));
     }
@@ -420,6 +447,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     sink.close(); // It stays registered: updates may still arrive, and are discarded.
     model.close();
     validations.close();
+    scripts.close();
     DownedNode.ended(
         setup.result(),
         new IllegalStateException("the run's actor ended before the run did"),

@@ -64,9 +64,9 @@ final class WorkerEvaluator implements ModelEvaluator {
   }
 
   private void ask(Lease parameters, CompletableFuture<@Nullable Validation> result) {
-    withoutData.retainAll(workers.all());
+    withoutData.retainAll(workers.evaluators());
     RegisteredWorker worker =
-        workers.all().stream()
+        workers.evaluators().stream()
             .filter(w -> !withoutData.contains(w))
             .min(Comparator.comparingLong(w -> lastRequests.getOrDefault(w.id(), 0L)))
             .orElse(null);

@@ -3,11 +3,14 @@ package org.estafette.actor.server;
 import akka.actor.typed.ActorRef;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.PeerId;
@@ -26,6 +29,8 @@ final class WorkerRegistry {
   private final Map<String, Integer> slots = new HashMap<>();
   private final Map<Integer, Integer> incarnations = new HashMap<>();
   private final TreeMap<Integer, RegisteredWorker> live = new TreeMap<>();
+  private final WaitingWorkers waiting = new WaitingWorkers();
+  private final Set<PeerId> wantingModel = new HashSet<>();
   private final int incarnationOffset;
 
   /**
@@ -51,6 +56,8 @@ final class WorkerRegistry {
     RegisteredWorker worker =
         new RegisteredWorker(PeerId.worker(slot), key, incarnation, actor, endpoint);
     live.put(slot, worker);
+    waiting.registered(worker.id());
+    wantingModel.remove(worker.id());
     return worker;
   }
 
@@ -93,9 +100,46 @@ final class WorkerRegistry {
     return live.values();
   }
 
-  /** Tells all workers that the run is over. */
+  /** Whether the worker takes part in rounds. */
+  boolean trains(RegisteredWorker worker) {
+    return holds(worker.id(), worker.incarnation());
+  }
+
+  /** The workers whose scripts are out of data. */
+  WaitingWorkers waiting() {
+    return waiting;
+  }
+
+  /** Those that train and those that wait. */
+  List<RegisteredWorker> present() {
+    return Stream.concat(live.values().stream(), waiting.all().stream()).distinct().toList();
+  }
+
+  /** Those that train, and those whose scripts have nothing to do. */
+  List<RegisteredWorker> evaluators() {
+    return Stream.concat(live.values().stream(), waiting.idle().stream()).distinct().toList();
+  }
+
+  /** Promises a worker the model for the code after its script's loop. */
+  void promiseModel(RegisteredWorker worker) {
+    wantingModel.add(worker.id());
+    worker.actor().tell(new WorkerMessage.ModelPromised());
+  }
+
+  List<RegisteredWorker> wantingModel() {
+    return present().stream().filter(w -> wantingModel.contains(w.id())).toList();
+  }
+
+  /** Tells the workers that the run is over, except those that still get its final model. */
   void dismiss(String reason) {
-    tellAll(new WorkerMessage.RunOver(reason));
+    live.values().stream()
+        .filter(w -> !wantingModel.contains(w.id()))
+        .forEach(w -> w.actor().tell(new WorkerMessage.RunOver(reason)));
+  }
+
+  /** Tells all workers that the run is over. */
+  void dismissAll(String reason) {
+    present().forEach(w -> w.actor().tell(new WorkerMessage.RunOver(reason)));
   }
 
   void tellAll(WorkerMessage message) {

@@ -59,6 +59,9 @@ public final class RecordedRun implements AutoCloseable {
           new RunMonitor(
               factory.config().tokens(),
               fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
+      if (factory.measuresTokens()) { // The scripts choose their batches themselves.
+        monitor.follow(new IdenticalLosses(messages));
+      }
       monitor.reportPrivacy(factory.privacySpent());
       if (resumed != null && resumed.counters() != null) {
         monitor.restoreCounters(resumed.counters());

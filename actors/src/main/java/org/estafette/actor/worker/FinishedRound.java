@@ -18,7 +18,7 @@ record FinishedRound(int registration, long round, TrainedRound result, double s
    * diverged.
    */
   boolean complete(TrainOrder order) {
-    return result.steps() == order.steps() && Double.isFinite(result.meanLoss());
+    return result.steps() == order.steps() && !result.diverged();
   }
 
   /** The message that passes the result and the pseudo-gradient to the actor. */

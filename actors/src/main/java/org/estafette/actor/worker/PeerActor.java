@@ -98,7 +98,7 @@ final class PeerActor extends TrainingActor {
       case WorkerMessage.NeighbourPull m -> onPull(m);
       case WorkerMessage.ParametersWanted m -> onWanted(m);
       case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
-      case WorkerMessage.RegisterAgain m -> onRegisterAgain();
+      case WorkerMessage.RegisterAgain m -> registerAgain();
       case WorkerMessage.NotSent m ->
           getContext().getLog().info("{}: a message was lost: {}", setup.key(), m.reason());
       default -> {}
@@ -244,7 +244,8 @@ final class PeerActor extends TrainingActor {
   }
 
   /** The registrar removed this worker as lost, so the others refuse its messages. */
-  private void onRegisterAgain() {
+  @Override
+  protected void registerAgain() {
     leave();
     registered = null;
     server.register();

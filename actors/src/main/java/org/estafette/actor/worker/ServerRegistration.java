@@ -27,6 +27,7 @@ final class ServerRegistration {
   private final WorkerSetup setup;
   private @Nullable ActorRef<ServerMessage> server;
   private boolean ready;
+  private boolean wantsModel;
 
   ServerRegistration(
       ActorContext<WorkerMessage> context,
@@ -57,8 +58,13 @@ final class ServerRegistration {
     }
   }
 
-  /** The model is loaded: the worker can train now. */
-  void ready() {
+  /**
+   * The model is loaded: the worker can train now.
+   *
+   * @param scriptWantsModel whether its script wants the run's model after its loop
+   */
+  void ready(boolean scriptWantsModel) {
+    wantsModel = scriptWantsModel;
     ready = true;
     register();
   }
@@ -69,7 +75,7 @@ final class ServerRegistration {
       return;
     }
     server.tell(
-        new ServerMessage.Register(setup.key(), context.getSelf(), setup.port().endpoint()));
+        new ServerMessage.Register(setup.key(), context.getSelf(), setup.port().endpoint(), wantsModel));
     timers.startSingleTimer(REGISTER, new WorkerMessage.TimerDue(REGISTER), RETRY_INTERVAL);
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.process.ProcessFailure;
+import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.ProcessUsage;
@@ -55,7 +56,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final RunClock clock = new RunClock(0);
   private final PausableTimers<WorkerMessage> pausable;
   private final StagedVectors staged;
-  private final Consumer<Update> evaluations = this::evaluate;
+  private final Consumer<Update> evaluations = this::forProcess;
   private final ErrorFeedbackFile errors;
 
   /**
@@ -68,6 +69,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private long pause;
 
   private boolean leaving;
+  private boolean modelPromised;
   private boolean telemetry;
   private double telemetryDue;
 
@@ -143,13 +145,23 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     }
   }
 
-  /** Receives a model for the training process to evaluate; called on the channel's thread. */
-  private void evaluate(Update update) {
-    if (update instanceof GlobalModel model) {
-      thread.evaluate(model.header().version(), model.parameters());
-    } else {
+  /** Receives a model for the training process; called on the channel's thread. */
+  private void forProcess(Update update) {
+    if (!(update instanceof GlobalModel model)) {
       update.discard();
+      return;
     }
+    long id = model.header().version();
+    switch (ModelPurpose.of(model.answers())) {
+      case EVALUATE -> thread.evaluate(id, model.parameters());
+      case RELEASE -> thread.release(id, model.parameters());
+      case FINAL -> thread.finishWith(id, model.parameters());
+    }
+  }
+
+  /** Registers as a new incarnation, after the run has stopped counting on this one. */
+  protected void registerAgain() {
+    server.register();
   }
 
   /** The participant; null before the worker is registered. */
@@ -223,6 +235,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.FaultOver m -> onFaultOver(m);
       case WorkerMessage.Kill m -> onKill(m);
       case WorkerMessage.Unfreeze m -> {}
+      case WorkerMessage.ModelPromised m -> modelPromised = true;
       default -> onOther(message);
     }
     return this;
@@ -230,7 +243,21 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
 
   private Behavior<WorkerMessage> onWaiting() {
     switch (inbox.poll()) {
-      case WorkerMessage.Ready m -> server.ready();
+      case WorkerMessage.Ready m -> server.ready(thread.wantsModel());
+      case WorkerMessage.OutOfData m -> {
+        if (leaving || !modelPromised || self == null) {
+          deregister(null);
+          return Behaviors.stopped();
+        }
+        roundUnderWay = false;
+        server.tell(new ServerMessage.OutOfData(self.slot(), incarnation, m.epochs()));
+      }
+      case WorkerMessage.MoreData m -> registerAgain();
+      case WorkerMessage.ModelReceived m -> {
+        if (self != null) {
+          server.tell(new ServerMessage.ModelReceived(m.id(), self.slot()));
+        }
+      }
       case WorkerMessage.Arrived m -> {
         if (leaving) {
           m.update().discard(); // The last push has been answered.

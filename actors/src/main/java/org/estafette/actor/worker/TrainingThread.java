@@ -6,6 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.estafette.actor.process.ExternalTrainer;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -60,6 +61,14 @@ final class TrainingThread extends Thread {
     }
   }
 
+  /** Gives the run's model to a script that is out of data. */
+  private record Release(Lease model) implements Task {
+    @Override
+    public void close() {
+      model.close();
+    }
+  }
+
   private record End() implements Task {}
 
   private final LinkedBlockingQueue<Task> tasks = new LinkedBlockingQueue<>();
@@ -72,6 +81,10 @@ final class TrainingThread extends Thread {
   private volatile int registration;
   private volatile double speed = 1;
   private volatile boolean loaded;
+  private volatile boolean wantsModel;
+  private volatile boolean released;
+  private volatile @Nullable Lease finalModel;
+  private boolean ended;
   private long stepsTaken;
 
   /** A task that arrived during a provisional round, to be done next. */
@@ -141,16 +154,50 @@ final class TrainingThread extends Thread {
    * @param id of the request
    */
   void evaluate(long id, Lease model) {
-    tasks.add(new Evaluate(id, model));
-    if (ending) {
-      tasks.removeIf(task -> {
-        boolean late = task instanceof Evaluate;
-        if (late) {
-          task.close(); // The thread may have ended just before it was added.
-        }
-        return late;
-      });
+    offer(new Evaluate(id, model));
+  }
+
+  /**
+   * Lets a script that is out of data go on with this model. This thread owns the lease from now
+   * on.
+   *
+   * @param id to confirm
+   */
+  void release(long id, Lease model) {
+    offer(new Release(model));
+    tell.accept(new WorkerMessage.ModelReceived(id));
+  }
+
+  private void offer(Task task) {
+    tasks.add(task);
+    if (ending && tasks.remove(task)) {
+      task.close(); // The thread may have ended just before it was added.
     }
+  }
+
+  /**
+   * Keeps the run's final model, to give it to the script at the {@link #end}. This thread owns the
+   * lease from now on.
+   *
+   * @param id to confirm
+   */
+  synchronized void finishWith(long id, Lease model) {
+    if (ended || finalModel != null) {
+      model.close();
+    } else {
+      finalModel = model;
+    }
+    tell.accept(new WorkerMessage.ModelReceived(id));
+  }
+
+  /** Whether its script wants the run's model after its loop; known once the model is loaded. */
+  boolean wantsModel() {
+    return wantsModel;
+  }
+
+  /** Whether the code after a script's loop runs or is about to, which takes its time. */
+  boolean afterLoop() {
+    return released || finalModel != null;
   }
 
   /**
@@ -193,6 +240,7 @@ final class TrainingThread extends Thread {
   public void run() {
     try (LocalTrainer t = trainer.get()) {
       loaded = true;
+      wantsModel = t instanceof ExternalTrainer script && script.wantsModel();
       tell.accept(new WorkerMessage.Ready());
       for (Task task = tasks.take(); !(task instanceof End); task = next()) {
         if (task instanceof Train train) {
@@ -204,9 +252,15 @@ final class TrainingThread extends Thread {
           }
         } else if (task instanceof Evaluate e) {
           evaluateNow(t, e);
+        } else if (task instanceof Release r && t instanceof ExternalTrainer script) {
+          releaseNow(script, r);
         } else {
           task.close(); // It was for a provisional round that is already over.
         }
+      }
+      Lease last = finalModel;
+      if (last != null && t instanceof ExternalTrainer script) {
+        script.finish(last.vector());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -220,7 +274,34 @@ final class TrainingThread extends Thread {
       for (Task left = tasks.poll(); left != null; left = tasks.poll()) {
         left.close();
       }
+      closeFinalModel();
     }
+  }
+
+  private synchronized void closeFinalModel() {
+    ended = true;
+    Lease last = finalModel;
+    if (last != null) {
+      last.close();
+    }
+  }
+
+  private void releaseNow(ExternalTrainer script, Release task) {
+    released = true;
+    try (Lease model = task.model()) {
+      script.release(model.vector());
+    }
+    released = false;
+    tell.accept(new WorkerMessage.MoreData());
+  }
+
+  /** Tells the actor if the trainer's script is out of data. */
+  private boolean reportsOutOfData(LocalTrainer t) {
+    if (t instanceof ExternalTrainer script && script.outOfData().isPresent()) {
+      tell.accept(new WorkerMessage.OutOfData(script.outOfData().getAsLong()));
+      return true;
+    }
+    return false;
   }
 
   private void evaluateNow(LocalTrainer t, Evaluate task) {
@@ -239,6 +320,9 @@ final class TrainingThread extends Thread {
 
   private void train(LocalTrainer t, Train task) throws InterruptedException {
     try {
+      if (reportsOutOfData(t)) {
+        return;
+      }
       t.load(task.start().vector());
       if (!task.moments().isEmpty()) {
         t.restore(
@@ -252,6 +336,9 @@ final class TrainingThread extends Thread {
     TrainedRound result = t.train(order, pace::betweenSteps);
     FinishedRound done = new FinishedRound(task.registration(), task.round(), result, pace.end());
     stepsTaken += result.steps();
+    if (result.steps() == 0 && reportsOutOfData(t)) {
+      return; // There is nothing to submit.
+    }
     TrainOrder ahead = task.ahead();
     // A task that has arrived meanwhile takes precedence.
     while (ahead != null
@@ -313,6 +400,7 @@ final class TrainingThread extends Thread {
       case Rebase r -> round.base(r);
       case GiveUp g -> round.giveUp(g.why());
       case Evaluate e -> evaluateNow(trainer, e);
+      case Release r -> r.close(); // A script that trains does not wait for it.
       case Train t -> {
         upcoming = t;
         round.giveUp("another round was assigned");

@@ -28,6 +28,7 @@ public final class TrainingThreads {
 
   /**
    * Ends all threads and waits for them; false if one was still in a step after {@code seconds}.
+   * The code after a script's loop, which may save a large model, gets the time that it needs.
    */
   public boolean end(long seconds) {
     long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
@@ -36,6 +37,9 @@ public final class TrainingThreads {
     for (TrainingThread t : running) {
       try {
         t.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime())));
+        while (t.isAlive() && t.afterLoop()) {
+          t.join(100);
+        }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return false;

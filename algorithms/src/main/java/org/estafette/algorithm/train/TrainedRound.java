@@ -11,6 +11,7 @@ package org.estafette.algorithm.train;
  * @param learningRate of the last step; NaN if only the user's process knows it
  * @param gradientNorm L2 norm of the last step's gradient before clipping; NaN if it was not
  *     measured
+ * @param lossUnknown whether the loss is NaN only because the user's process reported none
  */
 public record TrainedRound(
     int steps,
@@ -19,14 +20,32 @@ public record TrainedRound(
     double lastLoss,
     double rate,
     double learningRate,
-    double gradientNorm) {
+    double gradientNorm,
+    boolean lossUnknown) {
+  /** With a known loss. */
+  public TrainedRound(
+      int steps,
+      long tokens,
+      double meanLoss,
+      double lastLoss,
+      double rate,
+      double learningRate,
+      double gradientNorm) {
+    this(steps, tokens, meanLoss, lastLoss, rate, learningRate, gradientNorm, false);
+  }
+
   /** Without the diagnostic values. */
   public TrainedRound(int steps, long tokens, double meanLoss, double lastLoss, double rate) {
     this(steps, tokens, meanLoss, lastLoss, rate, Double.NaN, Double.NaN);
   }
 
+  /** Whether the loss was NaN or infinite. */
+  public boolean diverged() {
+    return !lossUnknown && !Double.isFinite(meanLoss);
+  }
+
   /** This result with another token count. */
   TrainedRound withTokens(long other) {
-    return new TrainedRound(steps, other, meanLoss, lastLoss, rate, learningRate, gradientNorm);
+    return new TrainedRound(steps, other, meanLoss, lastLoss, rate, learningRate, gradientNorm, lossUnknown);
   }
 }

@@ -1,0 +1,27 @@
+package org.estafette.actor.protocol;
+
+/** Why the run sends its model to a worker's process. It travels in the model's {@code answers}. */
+public enum ModelPurpose {
+  /** The process is to evaluate it. */
+  EVALUATE(0),
+  /** All scripts are out of data, and go on with it after their loops. */
+  RELEASE(1),
+  /** The run is over. */
+  FINAL(2);
+
+  private final int code;
+
+  ModelPurpose(int code) {
+    this.code = code;
+  }
+
+  /** Its number on the wire. */
+  public int code() {
+    return code;
+  }
+
+  /** The purpose with that number. */
+  public static ModelPurpose of(long code) {
+    return code == RELEASE.code ? RELEASE : code == FINAL.code ? FINAL : EVALUATE;
+  }
+}

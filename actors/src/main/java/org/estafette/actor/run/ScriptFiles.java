@@ -1,0 +1,81 @@
+package org.estafette.actor.run;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.estafette.actor.checkpoint.Checkpoint;
+import org.estafette.actor.checkpoint.ScriptWeights;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that the first training process saves for all checkpoints of its run: configuration,
+ * tokenizer and frozen tensors.
+ */
+public final class ScriptFiles {
+  private static final String CONFIG = "config.json";
+  private static final String FROZEN = "frozen.safetensors";
+  private static final String ADAPTER_NAMES = "adapter_names.json";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Map<String, byte[]> files = new TreeMap<>();
+  private Map<String, Object> config = Map.of();
+  private Map<String, String> adapterNames = Map.of();
+  private @Nullable Path frozen;
+
+  private ScriptFiles() {}
+
+  /** Where they are in a run's folder. */
+  public static Path in(Path run) {
+    return run.resolve("init").resolve("files");
+  }
+
+  /** Reads those of the run with that folder of checkpoints; most runs have none. */
+  static ScriptFiles beside(Path checkpoints) throws IOException {
+    ScriptFiles found = new ScriptFiles();
+    Path folder = in(checkpoints.toAbsolutePath().resolve("..").normalize());
+    if (Files.isDirectory(folder)) {
+      try (Stream<Path> listed = Files.list(folder)) {
+        for (Path file : listed.toList()) {
+          found.add(file);
+        }
+      }
+    }
+    return found;
+  }
+
+  private void add(Path file) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    switch (name) {
+      case FROZEN -> frozen = file;
+      case CONFIG ->
+          config = JSON.readValue(file.toFile(), new TypeReference<LinkedHashMap<String, Object>>() {});
+      case ADAPTER_NAMES ->
+          adapterNames = JSON.readValue(file.toFile(), new TypeReference<Map<String, String>>() {});
+      default -> {
+        try {
+          // Refuses now what no checkpoint could hold later.
+          Checkpoint.builder("", 0).file(name, new byte[0]);
+          files.put(name, Files.readAllBytes(file));
+        } catch (IllegalArgumentException | IOException e) {
+          throw new IOException(file + " cannot be part of a checkpoint: " + e.getMessage(), e);
+        }
+      }
+    }
+  }
+
+  void addTo(Checkpoint.Builder checkpoint) {
+    files.forEach(checkpoint::file);
+    if (!config.isEmpty()) {
+      checkpoint.modelConfig(config);
+    }
+    if (frozen != null || !adapterNames.isEmpty()) {
+      checkpoint.scriptWeights(new ScriptWeights(frozen, adapterNames));
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package org.estafette.actor.server;
+
+import akka.actor.Cancellable;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.protocol.ModelPurpose;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the run's model to the users' scripts, for the code after their loops. Used by the actor's
+ * thread.
+ */
+final class ModelHandover {
+  /** Time allowed for the transfer, in multiples of the worker timeout. */
+  private static final int TIMEOUTS = 10;
+
+  private final ActorContext<ServerMessage> context;
+  private final RunSetup setup;
+  private final Set<RegisteredWorker> unconfirmed = new HashSet<>();
+  private long sequence;
+  private @Nullable Cancellable timeout;
+
+  ModelHandover(ActorContext<ServerMessage> context, RunSetup setup) {
+    this.context = context;
+    this.setup = setup;
+  }
+
+  /** Sends a copy of the model to each worker; an earlier transfer is no longer awaited. */
+  void send(ServerState state, Collection<RegisteredWorker> to, ModelPurpose purpose) {
+    close();
+    if (to.isEmpty()) {
+      return;
+    }
+    long id = ++sequence;
+    ActorRef<ServerMessage> self = context.getSelf();
+    Duration limit = setup.factory().config().workers().timeout().multipliedBy(TIMEOUTS);
+    timeout = context.scheduleOnce(limit, self, new ServerMessage.HandoverOverdue(id));
+    try (Lease copy = setup.port().lease()) {
+      copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
+      Header header = new Header(setup.run(), PeerId.SERVER, 0, id, setup.epoch(), id, 0);
+      for (RegisteredWorker worker : to) {
+        unconfirmed.add(worker);
+        setup
+            .port()
+            .send(
+                worker.endpoint(),
+                TensorPort.evaluatorOf(worker.id()),
+                new GlobalModel(header, copy.retain(), purpose.code(), new Outcome.Welcome(), null),
+                why -> self.tell(new ServerMessage.HandoverFailed(id, worker.id().slot(), why)));
+      }
+    }
+  }
+
+  void received(ServerMessage.ModelReceived m) {
+    if (m.id() == sequence) {
+      unconfirmed.removeIf(w -> w.id().slot() == m.slot());
+    }
+  }
+
+  /** The workers that the model has not reached. */
+  Collection<RegisteredWorker> failed(ServerMessage.HandoverFailed m) {
+    return giveUp(m.id(), m.slot(), m.reason());
+  }
+
+  /** The workers that have not confirmed it in time. */
+  Collection<RegisteredWorker> overdue(ServerMessage.HandoverOverdue m) {
+    return giveUp(m.id(), -1, "no confirmation came");
+  }
+
+  /** Stops waiting for the worker in that slot, or for all if it is negative. */
+  private Collection<RegisteredWorker> giveUp(long id, int slot, String why) {
+    Set<RegisteredWorker> lost = new HashSet<>(unconfirmed);
+    lost.removeIf(w -> id != sequence || (slot >= 0 && w.id().slot() != slot));
+    unconfirmed.removeAll(lost);
+    lost.forEach(w -> context.getLog().warn("the run's model did not reach {}: {}", w.id(), why));
+    return lost;
+  }
+
+  void gone(RegisteredWorker worker) {
+    unconfirmed.remove(worker);
+  }
+
+  /** Whether a worker has yet to confirm the model. */
+  boolean inProgress() {
+    return !unconfirmed.isEmpty();
+  }
+
+  void close() {
+    unconfirmed.clear();
+    if (timeout != null) {
+      timeout.cancel();
+    }
+  }
+}

@@ -1,0 +1,175 @@
+"""One pass over a loader, in an order that is the same in every process."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import random
+import sys
+from typing import Any, Iterable, Iterator, Optional, Sequence
+
+import numpy as np
+
+
+class Epoch:
+    """The batches of any iterable. Those that are left out are produced too, and dropped."""
+
+    def __init__(self, loader: Iterable[Any], number: int, seed: int) -> None:
+        self._loader = loader
+        self._number = number
+        self._seed = int(np.random.SeedSequence([seed, number]).generate_state(1)[0])
+        self._batches: Optional[Iterator[Any]] = None
+        self._produced = 0
+
+    def length(self) -> int:
+        """Its batches or, if only the end can tell, those so far."""
+        return self._produced
+
+    def take(self, first: int, stride: int) -> Iterator[tuple[int, Any]]:
+        """Every stride-th batch from the first on, with its index."""
+        once = isinstance(self._loader, Iterator)
+        if self._batches is None or (first < self._produced and not once):
+            self._batches, self._produced = self._seeded(self._loader), 0
+        for batch in self._batches:
+            index = self._produced
+            self._produced += 1
+            if index >= first and (index - first) % stride == 0:
+                yield index, batch
+
+    def _seeded(self, items: Iterable[Any], chunk: int = 1) -> Iterator[Any]:
+        """The items, drawn with random numbers that depend on seed and epoch alone."""
+        self._prepare(self._loader, set())
+        numbers = _RandomNumbers(self._seed)
+        with numbers.in_use():
+            remaining = iter(items)
+        while True:
+            with numbers.in_use():
+                drawn = list(itertools.islice(remaining, chunk))
+            if not drawn:
+                return
+            yield from drawn
+
+    def _prepare(self, part: Any, seen: set[int]) -> None:
+        """Tells a loader, its data set and its samplers of epoch and seed."""
+        if part is None or id(part) in seen:
+            return
+        seen.add(id(part))
+        if hasattr(part, "set_epoch"):
+            part.set_epoch(self._number)
+        torch = sys.modules.get("torch")
+        if torch and isinstance(part, torch.utils.data.Sampler):
+            generator = getattr(part, "generator", None)
+            if isinstance(generator, torch.Generator):
+                part.generator = torch.Generator(generator.device).manual_seed(self._seed)
+            if hasattr(part, "initial_seed"):  # Accelerate's sampler seeds itself from this.
+                part.initial_seed = self._seed
+        for name in ("dataset", "batch_sampler", "sampler"):
+            self._prepare(getattr(part, name, None), seen)
+
+
+class _SequenceEpoch(Epoch):
+    """A list of batches."""
+
+    _loader: Sequence[Any]
+
+    def length(self) -> int:
+        return len(self._loader)
+
+    def take(self, first: int, stride: int) -> Iterator[tuple[int, Any]]:
+        return ((i, self._loader[i]) for i in range(first, self.length(), stride))
+
+
+class _SampledEpoch(Epoch):
+    """A DataLoader with a sampler: only the indices of the batches that are left out are drawn."""
+
+    _loader: Any
+
+    def length(self) -> int:
+        return length_of(self._loader) or self._produced
+
+    def take(self, first: int, stride: int) -> Iterator[tuple[int, Any]]:
+        if first >= (length_of(self._loader) or sys.maxsize):
+            return
+        loader = _narrowed(self._loader, lambda all_: self._indices(all_, first, stride))
+        try:
+            yield from zip(itertools.count(first, stride), loader)
+        finally:
+            # Accelerate takes a loader that was left early for the active one.
+            if loader in getattr(getattr(loader, "gradient_state", 0), "dataloader_references", ()):
+                loader.end()
+
+    def _indices(self, sampler: Iterable[Any], first: int, stride: int) -> Iterator[Any]:
+        for index, samples in enumerate(self._seeded(sampler, chunk=256)):
+            self._produced = index + 1
+            if index >= first and (index - first) % stride == 0:
+                yield samples
+
+
+def epoch_of(loader: Iterable[Any], number: int, seed: int) -> Epoch:
+    torch = sys.modules.get("torch")
+    data: Any = torch.utils.data if torch else None
+    if data and isinstance(loader, data.DataLoader):
+        if not isinstance(loader.dataset, data.IterableDataset):
+            return _SampledEpoch(loader, number, seed)
+    return (_SequenceEpoch if isinstance(loader, Sequence) else Epoch)(loader, number, seed)
+
+
+def length_of(loader: Any) -> Optional[int]:
+    try:
+        return len(loader)
+    except (TypeError, NotImplementedError):
+        return None
+
+
+def _narrowed(loader: Any, select: Any) -> Any:
+    """A copy of a DataLoader, with all its options, that loads what `select` leaves of its indices."""
+    copy = object.__new__(type(loader))
+    fields = vars(copy)  # A DataLoader refuses a new sampler as an attribute.
+    fields.update(vars(loader))
+    if "base_dataloader" in fields:  # Accelerate's wrapper.
+        fields["base_dataloader"] = _narrowed(loader.base_dataloader, select)
+    else:
+        name = "sampler" if loader.batch_sampler is None else "batch_sampler"
+        fields[name] = _Selection(fields[name], select)
+        fields["_iterator"] = None  # Persistent workers would go on with the former sampler.
+    return copy
+
+
+class _Selection:
+    """A sampler that yields some of another's indices."""
+
+    def __init__(self, sampler: Any, select: Any) -> None:
+        self._sampler = sampler
+        self._select = select
+        self.batch_size = getattr(sampler, "batch_size", None)
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(self._select(self._sampler))
+
+
+class _RandomNumbers:
+    """Other states for the global generators of Python, NumPy and torch."""
+
+    def __init__(self, seed: int) -> None:
+        self._torch: Any = sys.modules.get("torch")
+        self._python = random.Random(seed).getstate()
+        self._numpy: Any = np.random.RandomState(seed).get_state()
+        self._tensor = self._torch and self._torch.Generator().manual_seed(seed).get_state()
+
+    @contextlib.contextmanager
+    def in_use(self) -> Iterator[None]:
+        self._swap()
+        try:
+            yield
+        finally:
+            self._swap()
+
+    def _swap(self) -> None:
+        python, numpy = random.getstate(), np.random.get_state()
+        random.setstate(self._python)
+        np.random.set_state(self._numpy)
+        self._python, self._numpy = python, numpy
+        if self._torch:
+            tensor = self._torch.get_rng_state()
+            self._torch.set_rng_state(self._tensor)
+            self._tensor = tensor

@@ -1,0 +1,117 @@
+"""Makes a Trainer of transformers, or one of TRL's, a worker."""
+
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import functools
+import os
+from typing import Any, Iterator, Optional
+
+from transformers import TrainerCallback
+
+from ._feed import Feed, Options, Tally, advance
+from ._worker import Worker
+
+
+def attach(trainer: Any, options: Options) -> None:
+    args = trainer.args
+    if args.load_best_model_at_end:
+        raise ValueError(
+            "load_best_model_at_end=True would load a model that one worker had during a round"
+            " (expected False: training ends with the run's final model)"
+        )
+    if hasattr(args, "steps_per_generation") or hasattr(args, "num_generations"):
+        raise ValueError(
+            f"{type(trainer).__name__} repeats its batches to generate from them, so they cannot"
+            " be dealt to workers (expected a trainer on fixed data, such as SFTTrainer)"
+        )
+    trainer.add_callback(_Callback(trainer, options))
+
+
+class _Callback(TrainerCallback):
+    """A callback sees neither batches nor losses, so this one wraps some methods as well."""
+
+    def __init__(self, trainer: Any, options: Options) -> None:
+        self._trainer = trainer
+        self._options = options
+        self._tally = Tally()
+        self._worker: Optional[Worker] = None
+        self._saving = False
+        trainer.args.ignore_data_skip = True  # The run knows where to go on.
+        for name, wrapper in {
+            "get_train_dataloader": self._loader,
+            "training_step": self._training_step,
+            "save_model": self._in_turn,
+            "_save_checkpoint": self._in_turn,
+        }.items():
+            setattr(trainer, name, functools.partial(wrapper, getattr(trainer, name)))
+
+    def _joined(self) -> Worker:
+        """Joins when training begins, because model_init may replace the model until then."""
+        if self._worker is None:
+            trainer, options = self._trainer, self._options
+            if options.tokenizer is None:
+                options = options._replace(tokenizer=trainer.processing_class)
+            if options.evaluate is None and not isinstance(trainer.eval_dataset, (dict, type(None))):
+                options = options._replace(evaluate=self._validation_loss)
+            self._worker = options.join(trainer.model)
+        return self._worker
+
+    def _validation_loss(self) -> float:
+        trainer = self._trainer
+        # Unlike evaluate(), this leaves the trainer's logs and early stopping alone.
+        result = trainer.evaluation_loop(
+            trainer.get_eval_dataloader(), "Validation", prediction_loss_only=True
+        )
+        return float(result.metrics["eval_loss"])
+
+    def _loader(self, original: Any) -> Feed:
+        args = self._trainer.args
+        seed = args.seed if args.data_seed is None else args.data_seed
+        return Feed(self._joined(), original(), args.gradient_accumulation_steps, seed)
+
+    def _training_step(self, original: Any, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
+        self._tally.batch(inputs)
+        loss = original(model, inputs, *more, **named)
+        self._tally.loss(loss)
+        return loss
+
+    def _in_turn(self, original: Any, *arguments: Any, **named: Any) -> Any:
+        with contextlib.nullcontext() if self._saving else self._lock():
+            return original(*arguments, **named)
+
+    @contextlib.contextmanager
+    def _lock(self) -> Iterator[None]:
+        """The workers of a machine write the same files, so one waits for the other."""
+        os.makedirs(self._trainer.args.output_dir, exist_ok=True)
+        folder = os.open(self._trainer.args.output_dir, os.O_RDONLY)
+        self._saving = True
+        try:
+            with contextlib.suppress(OSError):  # Some network file systems cannot lock a folder.
+                fcntl.flock(folder, fcntl.LOCK_EX)
+            yield
+        finally:
+            self._saving = False
+            os.close(folder)
+
+    def on_train_begin(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
+        worker = self._joined()
+        worker._optimizer = parts["optimizer"]
+        self._feed = parts["train_dataloader"]
+        self._feed.max_steps = state.max_steps
+        behind = min(worker.position, state.max_steps) - state.global_step
+        if behind > 0:
+            advance(parts["lr_scheduler"], behind)
+            state.global_step += behind
+
+    def on_step_end(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
+        worker = self._joined()
+        if self._feed.per_epoch is not None:
+            state.epoch = state.global_step / self._feed.steps_per_epoch()
+        self._tally.step(worker, mean=False)
+        if worker.should_stop:
+            control.should_training_stop = True
+
+    def on_train_end(self, args: Any, state: Any, control: Any, **parts: Any) -> None:
+        self._joined().finish()
