@@ -20,14 +20,21 @@ saved = f"saved-{index}"
 torch.manual_seed(0)
 model: Any = transformers.AutoModelForCausalLM.from_pretrained(base)
 tokenizer = transformers.AutoTokenizer.from_pretrained(base)
+tokenizer.pad_token = tokenizer.unk_token
 # 240 samples of 8 tokens, each of which begins with its number.
 rows = [[i, *range(300, 307)] for i in range(10, 250)]
 samples = [{"input_ids": torch.tensor(row), "labels": torch.tensor(row)} for row in rows]
 loader: Any = torch.utils.data.DataLoader(samples, batch_size=2, shuffle=True)
 
 
+def ready() -> None:
+    open(f"ready-{index}", "w").close()
+
+
 def note(module: Any, inputs: Any) -> None:
     if module.training:
+        while not os.path.exists(f"ready-{1 - int(index)}"):  # Or it might miss a short run.
+            time.sleep(0.05)
         with open(f"seen-{index}.txt", "a") as file:
             print(*inputs[0][:, 0].tolist(), file=file)
         time.sleep(float(sys.argv[4]) if len(sys.argv) > 4 else 0)
@@ -46,6 +53,7 @@ if library == "transformers":
         eval_dataset=samples[:4], processing_class=tokenizer,
     )
     estafette.attach(trainer)
+    ready()
     trainer.train()
     trainer.save_model(saved)
 elif library == "trl":
@@ -59,6 +67,7 @@ elif library == "trl":
         peft_config=peft.LoraConfig(r=2, task_type="CAUSAL_LM", modules_to_save=["lm_head"]),
     )
     estafette.attach(trainer)
+    ready()
     trainer.train()
     trainer.save_model(saved)
 elif library == "accelerate":
@@ -67,6 +76,7 @@ elif library == "accelerate":
     accelerator = accelerate.Accelerator(cpu=True, gradient_accumulation_steps=2)
     optimizer = torch.optim.AdamW(model.parameters(), lr=3e-3)
     model, optimizer, loader = accelerator.prepare(model, optimizer, loader)
+    ready()
     loader = estafette.attach(accelerator, loader)
     model.train()
     for _ in range(epochs):
@@ -95,5 +105,6 @@ elif library == "lightning":
         enable_progress_bar=False,
     )
     estafette.attach(trainer)
+    ready()
     trainer.fit(Module(), loader)
     model.save_pretrained(saved)

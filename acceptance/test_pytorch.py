@@ -51,7 +51,7 @@ def take_seen(folder: Path) -> list[list[int]]:
     """The samples that each worker has trained on since the last call."""
     files = [folder / f"seen-{index}.txt" for index in range(2)]
     seen = [[int(word) for word in file.read_text().split()] for file in files]
-    for file in files:
+    for file in [*files, *folder.glob("ready-*")]:
         file.unlink()
     return seen
 

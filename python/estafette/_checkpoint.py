@@ -90,6 +90,10 @@ def _files(path: Path) -> list[Path]:
 
 
 def _read(checkpoint: Union[str, Path]) -> Iterator[tuple[str, Any]]:
+    # A PEFT run's tensors are saved under PEFT's names; this file tells the model's own.
+    renamed = Path(checkpoint, "adapter_names.json")
+    names = json.loads(renamed.read_text()) if renamed.exists() else {}
+    own = {saved: name for name, saved in names.items()}
     for path in _files(Path(checkpoint)):
         size = path.stat().st_size
         with path.open("rb") as file:
@@ -108,4 +112,4 @@ def _read(checkpoint: Union[str, Path]) -> Iterator[tuple[str, Any]]:
                 array = np.fromfile(file, _TYPES[kind], math.prod(tensor["shape"]))
                 if kind == "BF16":
                     array = (array.astype("<u4") << 16).view("<f4")
-                yield name, array.reshape(tensor["shape"])
+                yield own.get(name, name), array.reshape(tensor["shape"])

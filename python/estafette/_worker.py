@@ -287,6 +287,8 @@ class Worker:
 
     def _ended(self, reason: str) -> None:
         self._end = reason
+        self._lines.close()
+        self._socket.close()
         self._dealer.stop()
         if self._on_end is not None:
             self._on_end()

@@ -2,84 +2,23 @@
 
 from __future__ import annotations
 
-import json
 import os
-import socket
+import subprocess
 import sys
 import tempfile
-import threading
 import unittest
+import zipfile
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 from unittest import mock
 
 import numpy as np
-
-sys.path.insert(0, str(Path(__file__).parent.parent))
-import estafette  # noqa: E402
+from mock_node import EVALUATED, IN, OUT, Run, Worker, estafette
 
 try:
     import torch
 except ImportError:
     torch = None
-
-IN, OUT, EVALUATED = range(3)
-
-
-class Worker:
-    """The worker's side of the protocol, with a script of commands."""
-
-    def __init__(self, script: Callable[[Worker], None]) -> None:
-        self.folder = tempfile.TemporaryDirectory()
-        self.path = self.folder.name + "/worker"
-        self.server = socket.socket(socket.AF_UNIX)
-        self.server.bind(self.path)
-        self.server.listen()
-        self.error: BaseException | None = None
-        self.thread = threading.Thread(target=self._run, args=(script,), daemon=True)
-        self.thread.start()
-
-    def _run(self, script: Callable[[Worker], None]) -> None:
-        connection, _ = self.server.accept()
-        self.lines = connection.makefile("rw")
-        try:
-            self.joined = self.hear()
-            sizes = [int(np.prod(shape)) for _, shape in self.joined["tensors"]]
-            self.offsets = [sum(sizes[:i]) for i in range(len(sizes))]
-            file = self.folder.name + "/vectors"
-            self.vectors = np.memmap(file, "float32", "w+", shape=(3, sum(sizes)))
-            starts = [i * sum(sizes) * 4 for i in range(3)]
-            self.ask("map", file=file, vectors=starts, offsets=self.offsets, state={"seen": 1})
-            script(self)
-            self.tell("end", reason="over")
-        except BaseException as error:
-            self.error = error
-        finally:
-            connection.close()
-
-    def hear(self) -> Any:
-        return json.loads(self.lines.readline())
-
-    def tell(self, do: str, **fields: Any) -> None:
-        self.lines.write(json.dumps({"do": do, **fields}) + "\n")
-        self.lines.flush()
-
-    def ask(self, do: str, **fields: Any) -> Any:
-        self.tell(do, **fields)
-        return self.hear()
-
-    def join(self, model: Any, **options: Any) -> estafette.Worker:
-        with mock.patch.dict(os.environ, ESTAFETTE_SOCKET=self.path):
-            client = estafette.join(model, **options)
-        assert not client.should_stop  # After this check, step() does not exit.
-        return client
-
-    def check(self) -> None:
-        self.thread.join(10)
-        self.server.close()
-        self.folder.cleanup()
-        if self.error:
-            raise self.error
 
 
 class ClientTest(unittest.TestCase):
@@ -111,7 +50,7 @@ class ClientTest(unittest.TestCase):
         client.step(float("nan"))
         worker.check()
         self.assertEqual(seen[:2], [{"tokens": 7}, {"tokens": 1}])
-        self.assertEqual(seen[2], {"losses": [3, None], "state": {"seen": 2}})
+        self.assertEqual(seen[2], {"losses": [3, None], "finite": True, "state": {"seen": 2}})
         self.assertEqual(seen[3], [2, 3, 4, 5, 4])
         self.assertEqual(a.tolist(), [[12, 13], [14, 15]])
         self.assertEqual(b.tolist(), [14])
@@ -172,6 +111,53 @@ class ClientTest(unittest.TestCase):
     def test_a_script_started_by_hand_says_how_to_start_it(self) -> None:
         with self.assertRaisesRegex(RuntimeError, "estafette train -- python3"):
             estafette.join({})
+
+    def test_the_loss_is_optional(self) -> None:
+        with Run(steps=2) as run:
+            client = run.join({"w": np.zeros(1, "float32")})
+            client.step(None)
+            client.step()
+        self.assertEqual(run.reports, [{"losses": [None], "finite": True}] * 2)
+
+    def test_nan_counts_if_it_is_in_the_parameters_or_does_not_pass(self) -> None:
+        w = np.zeros(1, "float32")
+        with Run() as run:
+            client = run.join({"w": w})
+            for _ in range(50):
+                client.step(float("inf"))
+            w[0] = np.nan
+            client.step(None)
+        self.assertEqual(["finite" in r for r in run.reports], [True] * 49 + [False] * 2)
+
+    def test_complex_numbers_keep_their_imaginary_part(self) -> None:
+        def exchange(worker: Worker) -> None:
+            worker.ask("write", vector=OUT)
+            self.assertEqual(worker.vectors[OUT].tolist(), [1, 2])
+            worker.vectors[IN] = [3, 4]
+            worker.ask("read", vector=IN)
+            worker.ask("add", vector=IN)
+            worker.ask("step")
+
+        values: list[Any] = [np.array([1 + 2j], "complex64")]
+        if torch:
+            values.append(torch.nn.Parameter(torch.tensor([1 + 2j])))
+        for value in values:
+            worker = Worker(exchange)
+            worker.join({"w": value}).step(0)
+            worker.check()
+            self.assertEqual(value.tolist(), [6 + 8j])
+
+    def test_the_wheel_is_complete_and_imports_only_numpy(self) -> None:
+        import build_wheel
+
+        with tempfile.TemporaryDirectory() as folder:
+            wheel = Path(folder, build_wheel.build_wheel(folder))
+            with zipfile.ZipFile(wheel) as archive:
+                packed = {Path(name).name for name in archive.namelist()}
+            self.assertLess({f.name for f in Path(estafette.__file__).parent.glob("*.py")}, packed)
+            code = "import estafette, sys; sys.exit('torch' in sys.modules)"
+            environment = {**os.environ, "PYTHONPATH": str(wheel)}
+            subprocess.run([sys.executable, "-c", code], cwd=folder, env=environment, check=True)
 
 
 @unittest.skipIf(torch is None, "needs torch")
@@ -244,6 +230,43 @@ class TorchTest(unittest.TestCase):
         client.step(float("nan"))
         worker.check()
         self.assertFalse(optimizer.state)
+
+    def test_a_step_that_the_grad_scaler_skips_keeps_the_round(self) -> None:
+        model = torch.nn.Linear(1, 1)
+        optimizer = torch.optim.SGD(model.parameters(), lr=0.1)
+        scaler = torch.amp.GradScaler("cpu")
+        with Run() as run:
+            client = run.join(model, optimizer=optimizer)
+            loss = model(torch.ones(1)).sum() * float("inf")
+            scaler.scale(loss).backward()
+            scaler.step(optimizer)
+            client.step(loss)
+        self.assertEqual(run.reports, [{"losses": [None], "finite": True, "rate": 0.1}])
+
+    def test_a_frozen_batch_norm_stays_frozen_after_validation(self) -> None:
+        def measure(worker: Worker) -> None:
+            worker.ask("step")
+            self.assertEqual(worker.ask("evaluate", vector=EVALUATED), {"loss": 0})
+
+        model = torch.nn.Sequential(torch.nn.Linear(1, 1), torch.nn.BatchNorm1d(1).eval())
+        worker = Worker(measure)
+        client = worker.join(model)
+        client.evaluate(lambda: sum(module.training for module in model.modules()))
+        client.step(0)
+        worker.check()
+        self.assertEqual([module.training for module in model.modules()], [True, True, False])
+
+    def test_every_gpu_with_a_parameter_is_awaited(self) -> None:
+        def on(name: str) -> Any:
+            kind = type("OnGpu", (torch.Tensor,), {"is_cuda": True, "device": name})
+            return torch.zeros(1).as_subclass(kind)
+
+        worker = Worker(lambda worker: (worker.ask("write", vector=OUT), worker.ask("step")))
+        with mock.patch("torch.cuda.cudart"), mock.patch("torch.cuda.synchronize") as synchronize:
+            worker.join({"a": on("cuda:0"), "b": on("cuda:1"), "c": on("cuda:1")}).step(0)
+        worker.check()
+        awaited = sorted(call.args for call in synchronize.call_args_list)
+        self.assertEqual(awaited, [("cuda:0",), ("cuda:1",)])
 
 
 if __name__ == "__main__":

@@ -246,13 +246,13 @@ public final class CheckpointStore {
     NamedVector model = checkpoint.model();
     ScriptWeights script = checkpoint.scriptWeights();
     if (script != null) {
- script.write(model, out);
- } else {
-    new WeightWriter(
-            SafetensorsWriter.ofVector(model.vector()), WeightWriter.DEFAULT_MAX_FILE_BYTES)
-        .write(
-            checkpoint.modelFile(), model.layout(), model.vector(), checkpoint.modelNames(), out);
-}
+      script.write(model, out);
+    } else {
+      new WeightWriter(
+              SafetensorsWriter.ofVector(model.vector()), WeightWriter.DEFAULT_MAX_FILE_BYTES)
+          .write(
+              checkpoint.modelFile(), model.layout(), model.vector(), checkpoint.modelNames(), out);
+    }
     SafetensorsWriter state = new SafetensorsWriter();
     for (NamedVector v : checkpoint.vectors()) {
       state.add(v.layout(), v.vector(), Checkpoint.stateNames(v.name()));

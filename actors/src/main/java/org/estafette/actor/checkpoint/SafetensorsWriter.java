@@ -114,7 +114,8 @@ public final class SafetensorsWriter {
     Data data =
         sink -> {
           for (long done = 0; done < bytes.byteSize(); done += CHUNK) {
-            sink.write(bytes.asSlice(done, Math.min(CHUNK, bytes.byteSize() - done)).asByteBuffer());
+            sink.write(
+                bytes.asSlice(done, Math.min(CHUNK, bytes.byteSize() - done)).asByteBuffer());
           }
         };
     add(tensor.name(), tensor.dtype(), tensor.shape(), tensor.bytes(), data);

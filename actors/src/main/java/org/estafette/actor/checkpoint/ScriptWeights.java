@@ -15,27 +15,20 @@ import org.jspecify.annotations.Nullable;
  *     empty
  */
 public record ScriptWeights(@Nullable Path frozen, Map<String, String> adapterNames) {
-  /** Writes {@code model.safetensors} with the script's own names, and an adapter's file. */
+  /** Writes the trained and the frozen tensors into one file. */
   void write(NamedVector model, FolderWriter out) throws IOException {
-    SafetensorsWriter complete = writer(model, adapterNames);
-    String name = Checkpoint.MODEL;
-    if (!adapterNames.isEmpty()) {
-      out.tensors(name, writer(model, Map.of()));
-      name = Checkpoint.ADAPTERS;
-    }
+    String name = adapterNames.isEmpty() ? Checkpoint.MODEL : Checkpoint.ADAPTERS;
+    SafetensorsWriter writer =
+        new SafetensorsWriter()
+            .metadata("format", "pt")
+            .add(model.layout(), model.vector(), own -> adapterNames.getOrDefault(own, own));
     if (frozen == null) {
-      out.tensors(name, complete);
+      out.tensors(name, writer);
       return;
     }
     try (SafetensorsFile file = SafetensorsFile.open(frozen)) {
-      file.tensors().forEach(tensor -> complete.copy(file, tensor));
-      out.tensors(name, complete);
+      file.tensors().forEach(tensor -> writer.copy(file, tensor));
+      out.tensors(name, writer);
     }
-  }
-
-  private static SafetensorsWriter writer(NamedVector model, Map<String, String> names) {
-    return new SafetensorsWriter()
-        .metadata("format", "pt")
-        .add(model.layout(), model.vector(), name -> names.getOrDefault(name, name));
   }
 }

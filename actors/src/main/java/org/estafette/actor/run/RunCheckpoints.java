@@ -254,7 +254,7 @@ public final class RunCheckpoints {
     for (Object name : vectorNames(checkpoint)) {
       FlatVector vector = Float32Vector.allocate(layout.length());
       if (name.equals(ServerState.PARAMETERS)) {
-        checkpoint.readModel(layout, vector, model.names());
+        checkpoint.readModel(layout, vector, ScriptFiles.namesIn(checkpoint, model.names()));
       } else {
         checkpoint.readVector((String) name, layout, vector);
       }
@@ -287,7 +287,8 @@ public final class RunCheckpoints {
   public static Float32Vector parameters(StoredCheckpoint checkpoint, RunFactory factory)
       throws IOException {
     Float32Vector vector = Float32Vector.allocate(factory.layout().length());
-    checkpoint.readModel(factory.layout(), vector, factory.savedNames());
+    checkpoint.readModel(
+        factory.layout(), vector, ScriptFiles.namesIn(checkpoint, factory.savedNames()));
     return vector;
   }
 

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.Checkpoint;
 import org.estafette.actor.checkpoint.ScriptWeights;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,9 +56,13 @@ public final class ScriptFiles {
     switch (name) {
       case FROZEN -> frozen = file;
       case CONFIG ->
-          config = JSON.readValue(file.toFile(), new TypeReference<LinkedHashMap<String, Object>>() {});
-      case ADAPTER_NAMES ->
-          adapterNames = JSON.readValue(file.toFile(), new TypeReference<Map<String, String>>() {});
+          config =
+              JSON.readValue(file.toFile(), new TypeReference<LinkedHashMap<String, Object>>() {});
+      case ADAPTER_NAMES -> {
+        byte[] content = Files.readAllBytes(file);
+        adapterNames = names(content);
+        files.put(name, content);
+      }
       default -> {
         try {
           // Refuses now what no checkpoint could hold later.
@@ -67,6 +73,24 @@ public final class ScriptFiles {
         }
       }
     }
+  }
+
+  private static Map<String, String> names(byte[] content) throws IOException {
+    return JSON.readValue(content, new TypeReference<Map<String, String>>() {});
+  }
+
+  /**
+   * Maps the names of a layout to those in a checkpoint.
+   *
+   * @param usual applies unless the checkpoint holds a script's adapter
+   */
+  static UnaryOperator<String> namesIn(StoredCheckpoint checkpoint, UnaryOperator<String> usual)
+      throws IOException {
+    if (!checkpoint.files().contains(ADAPTER_NAMES)) {
+      return usual;
+    }
+    Map<String, String> names = names(checkpoint.file(ADAPTER_NAMES));
+    return own -> names.getOrDefault(own, own);
   }
 
   void addTo(Checkpoint.Builder checkpoint) {

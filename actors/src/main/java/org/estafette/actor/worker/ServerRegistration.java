@@ -75,7 +75,8 @@ final class ServerRegistration {
       return;
     }
     server.tell(
-        new ServerMessage.Register(setup.key(), context.getSelf(), setup.port().endpoint(), wantsModel));
+        new ServerMessage.Register(
+            setup.key(), context.getSelf(), setup.port().endpoint(), wantsModel));
     timers.startSingleTimer(REGISTER, new WorkerMessage.TimerDue(REGISTER), RETRY_INTERVAL);
   }
 

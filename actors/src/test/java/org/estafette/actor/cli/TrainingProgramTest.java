@@ -15,7 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.checkpoint.SafetensorsFile;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.checkpoint.StoredTensor;
 import org.estafette.actor.process.Python;
 import org.estafette.actor.record.Summary;
 import org.estafette.memory.Float32Vector;
@@ -137,6 +139,127 @@ final class TrainingProgramTest {
     assertThat(train.status()).as(train.err()).isZero();
     assertThat(Summary.read(run().resolve("summary.json")).validationAccuracy())
         .isGreaterThan(0.95);
+  }
+
+  /** A script with the client that trains the tensors of {@link #LINE} in {@code loop}. */
+  private List<String> numpyScript(String loop) throws IOException {
+    String script =
+        """
+        import os, sys
+        import estafette, numpy as np
+        os.chdir(os.path.dirname(__file__))
+        index = os.environ["ESTAFETTE_INDEX"]
+        model = {"slope": np.zeros(1, "f4"), "offset": np.zeros(1, "f4")}
+        def note(name, value):
+            with open(name, "a") as file:
+                print(value, file=file)
+        worker = estafette.join(model)
+        """
+            + loop
+            + "note('final', float(model['slope'][0]))\n";
+    return Python.command("numpy", Files.writeString(dir.resolve("script.py"), script));
+  }
+
+  private void assertScriptsEndedWithTheCheckpointsModel() throws IOException {
+    assertThat(saved().get(0)).isPositive();
+    assertThat(Files.readAllLines(dir.resolve("final")).stream().map(Double::valueOf))
+        .containsExactly(saved().get(0), saved().get(0));
+  }
+
+  @Test
+  void shouldDealEachBatchOnceThoughAProcessIsReplacedAndReportsNoLoss() throws Exception {
+    List<String> program =
+        numpyScript(
+            """
+            for epoch in range(2):
+                for batch in worker.share(range(101)):
+                    if worker.shard == 1 and worker.position == 60 and not os.path.exists("died"):
+                        note("died", batch)
+                        os._exit(1)
+                    note("seen", 101 * epoch + batch)
+                    model["slope"] += 0.01
+                    worker.step()
+            """);
+    InProcessCli.Result train =
+        call(
+            program, "train", "--plain", "--out", run().toString(), "--set", "local-steps.count=1");
+    assertThat(train.status()).as(train.err()).isZero();
+    assertThat(Files.readAllLines(dir.resolve("seen"))).hasSize(202).doesNotHaveDuplicates();
+    Summary summary = Summary.read(run().resolve("summary.json"));
+    assertThat(summary.tokens()).isEqualTo(202);
+    assertThat(summary.workerRestarts()).isEqualTo(1);
+    assertScriptsEndedWithTheCheckpointsModel();
+  }
+
+  @Test
+  void shouldWarnOfIdenticalLossesAndGiveScriptsTheFinalModel() throws Exception {
+    List<String> program =
+        numpyScript(
+            """
+            while not worker.should_stop:
+                model["slope"] += 0.01
+                worker.step(1 / (3 + worker.position))
+            """);
+    InProcessCli.Result train =
+        call(
+            program,
+            "train",
+            "--plain",
+            "--out",
+            run().toString(),
+            "--tokens",
+            "200",
+            "--set",
+            "strategy=gossip");
+    assertThat(train.status()).as(train.err()).isZero();
+    assertThat(train.out()).containsOnlyOnce("report identical losses");
+    assertScriptsEndedWithTheCheckpointsModel();
+
+    InProcessCli.Result evaluate = InProcessCli.call(dir, "evaluate", run().toString());
+    assertThat(evaluate.status()).isEqualTo(ExitStatus.USAGE.code());
+    assertThat(evaluate.err()).contains("trained by your own script", "estafette.load_into");
+  }
+
+  @Test
+  void shouldSaveAndResumeAnAdapterWithTheScriptsFiles() throws Exception {
+    List<String> program =
+        numpyScript(
+            """
+            for batch in worker.share(range(10**6)):
+                model["slope"] += 0.01
+                worker.step()
+            """);
+    Path script = dir.resolve("script.py");
+    Files.writeString(
+        script,
+        Files.readString(script)
+            .replace(
+                "worker = estafette.join(model)",
+                """
+                class Saver:
+                    def save_pretrained(self, folder):
+                        note(folder + "/adapter_names.json", '{"slope": "lora_A"}')
+                        header = b'{"base": {"dtype": "I8", "shape": [1], "data_offsets": [0, 1]}}'
+                        with open(folder + "/frozen.safetensors", "wb") as file:
+                            file.write(len(header).to_bytes(8, "little") + header + b"x")
+                worker = estafette.join(model, tokenizer=Saver())
+                note("first", float(model["slope"][0]))\
+                """));
+    String[] train = {"train", "--plain", "--workers", "1", "--out", run().toString(), "--tokens"};
+    for (List<String> more : List.of(List.of("40"), List.of("80", "--resume"))) {
+      InProcessCli.Result result =
+          call(program, Stream.concat(Stream.of(train), more.stream()).toArray(String[]::new));
+      assertThat(result.status()).as(result.err()).isZero();
+    }
+    assertThat(Files.readAllLines(dir.resolve("first")))
+        .containsExactly("0.0", Files.readAllLines(dir.resolve("final")).getFirst());
+    Path checkpoint = run().resolve(Summary.read(run().resolve("summary.json")).checkpoint());
+    try (SafetensorsFile adapter =
+        SafetensorsFile.open(checkpoint.resolve("adapter_model.safetensors"))) {
+      assertThat(adapter.tensors())
+          .extracting(StoredTensor::name)
+          .containsExactly("lora_A", "offset", "base");
+    }
   }
 
   @Test

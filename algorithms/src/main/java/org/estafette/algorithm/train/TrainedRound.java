@@ -46,6 +46,7 @@ public record TrainedRound(
 
   /** This result with another token count. */
   TrainedRound withTokens(long other) {
-    return new TrainedRound(steps, other, meanLoss, lastLoss, rate, learningRate, gradientNorm, lossUnknown);
+    return new TrainedRound(
+        steps, other, meanLoss, lastLoss, rate, learningRate, gradientNorm, lossUnknown);
   }
 }
