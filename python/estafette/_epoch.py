@@ -122,7 +122,7 @@ def length_of(loader: Any) -> Optional[int]:
 
 
 def _narrowed(loader: Any, select: Any) -> Any:
-    """A copy of a DataLoader, with all its options, that loads what `select` leaves of its indices."""
+    """A copy of a DataLoader, with all its options, that loads the selected indices only."""
     copy = object.__new__(type(loader))
     fields = vars(copy)  # A DataLoader refuses a new sampler as an attribute.
     fields.update(vars(loader))
@@ -144,7 +144,7 @@ class _Selection:
         self.batch_size = getattr(sampler, "batch_size", None)
 
     def __iter__(self) -> Iterator[Any]:
-        return iter(self._select(self._sampler))
+        yield from self._select(self._sampler)
 
 
 class _RandomNumbers:

@@ -41,7 +41,7 @@ class _Callback(TrainerCallback):
         trainer.args.ignore_data_skip = True  # The run knows where to go on.
         for name, wrapper in {
             "get_train_dataloader": self._loader,
-            "training_step": self._training_step,
+            "training_step": self._train,
             "save_model": self._in_turn,
             "_save_checkpoint": self._in_turn,
         }.items():
@@ -53,7 +53,8 @@ class _Callback(TrainerCallback):
             trainer, options = self._trainer, self._options
             if options.tokenizer is None:
                 options = options._replace(tokenizer=trainer.processing_class)
-            if options.evaluate is None and not isinstance(trainer.eval_dataset, (dict, type(None))):
+            validates = not (trainer.eval_dataset is None or isinstance(trainer.eval_dataset, dict))
+            if options.evaluate is None and validates:
                 options = options._replace(evaluate=self._validation_loss)
             self._worker = options.join(trainer.model)
         return self._worker
@@ -71,7 +72,7 @@ class _Callback(TrainerCallback):
         seed = args.seed if args.data_seed is None else args.data_seed
         return Feed(self._joined(), original(), args.gradient_accumulation_steps, seed)
 
-    def _training_step(self, original: Any, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
+    def _train(self, original: Any, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
         self._tally.batch(inputs)
         loss = original(model, inputs, *more, **named)
         self._tally.loss(loss)

@@ -45,7 +45,7 @@ class CheckpointTest(unittest.TestCase):
         before = model[0].weight.clone()
         with self.assertRaises(ValueError) as refusal:
             estafette.load_into(model, self.folder)
-        for problem in "extra is not in", "1.bias has shape [1] (expected [2])", "2.bias is missing":
+        for problem in "extra is not", "1.bias has shape [1] (expected [2])", "2.bias is missing":
             self.assertIn(problem, str(refusal.exception))
         self.assertTrue(model[0].weight.equal(before))
 

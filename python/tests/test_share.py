@@ -127,11 +127,11 @@ class ShareTest(unittest.TestCase):
     @unittest.skipIf(torch is None, "needs torch")
     def test_a_data_loader_is_shuffled_alike_whatever_the_scripts_seed(self) -> None:
         loader = torch.utils.data.DataLoader
-        seeds = itertools.count()
+        generators = (torch.Generator().manual_seed(seed) for seed in itertools.count())
         for make in (
             lambda: loader(range(13), 2, shuffle=True),
             lambda: loader(range(7), None, shuffle=True),
-            lambda: loader(range(14), 2, True, generator=torch.Generator().manual_seed(next(seeds))),
+            lambda: loader(range(14), 2, True, generator=next(generators)),
         ):
             self.check(make)
             self.assertNotEqual(*self.epochs)

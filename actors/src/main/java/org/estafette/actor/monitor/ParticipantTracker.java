@@ -16,6 +16,7 @@ final class ParticipantTracker {
   private final TreeSet<PeerId> live = new TreeSet<>();
   private final TreeSet<PeerId> seen = new TreeSet<>();
   private final Map<PeerId, Departure> departures = new HashMap<>();
+  private final TreeSet<PeerId> excused = new TreeSet<>();
   private int restarts;
 
   private record Departure(String cause, boolean orderly) {}
@@ -36,9 +37,9 @@ final class ParticipantTracker {
     departures.put(worker, new Departure(cause, orderly));
   }
 
-  /** Its next incarnation counts as its first. */
-  void forget(PeerId worker) {
-    seen.remove(worker);
+  /** Its departure loses nothing, and its next incarnation counts as its first. */
+  void expectBack(PeerId worker) {
+    excused.add(worker);
   }
 
   Metric.WorkerEvent joined(double at, Decision.Joined j) {
@@ -47,6 +48,7 @@ final class ParticipantTracker {
     live.add(j.worker());
     restarts += again ? 1 : 0;
     departures.remove(j.worker());
+    excused.remove(j.worker());
     return new Metric.WorkerEvent(
         at,
         j.worker().toString(),
@@ -62,6 +64,11 @@ final class ParticipantTracker {
       return null;
     }
     Departure why = departures.remove(l.worker());
+    if (excused.remove(l.worker()) && why != null) {
+      seen.remove(l.worker());
+      return new Metric.WorkerEvent(
+          at, l.worker().toString(), Metric.Kind.LEFT, why.cause(), l.incarnation(), 0);
+    }
     return new Metric.WorkerEvent(
         at,
         l.worker().toString(),

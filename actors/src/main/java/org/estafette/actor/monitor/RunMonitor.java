@@ -254,9 +254,9 @@ public final class RunMonitor {
     participants.departs(worker, cause, orderly);
   }
 
-  /** A worker that has left may join again without that counting as a restart. */
+  /** A worker that is about to leave may join again without that counting as a restart. */
   public void expectBack(PeerId worker) {
-    participants.forget(worker);
+    participants.expectBack(worker);
   }
 
   /** Continues the progress of a resumed run. */

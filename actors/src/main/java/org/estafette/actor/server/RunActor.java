@@ -318,8 +318,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** Takes a worker whose script is out of data out of the rounds. */
   private void excuse(RegisteredWorker worker) {
     workers.remove(worker.id(), worker.incarnation());
-    leftRounds(worker, new MemberMonitor.Cause("its script is out of data", true));
     monitor.expectBack(worker.id());
+    leftRounds(worker, new MemberMonitor.Cause("its script is out of data", true));
   }
 
   private void leftRounds(RegisteredWorker worker, MemberMonitor.Cause cause) {

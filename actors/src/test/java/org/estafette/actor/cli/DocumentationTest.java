@@ -36,7 +36,7 @@ final class DocumentationTest {
           "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|/dev/shm|keys|ca|corrupt-version-…|\\.writing-)(/.*)?"
               + "|(config\\.conf|metrics\\.jsonl|summary\\.json|report\\.html|tables\\.md|figures\\.html"
               + "|verdict\\.(md|json)|src\\.zip|lib/src\\.zip|data_batch_1\\.bin|test_batch\\.bin"
-              + "|org/example|([a-z-]+\\.)+options|hs_err_pid|config\\.json|management\\.json|estafette\\.classpath)");
+              + "|org/example|([a-z-]+\\.)+options|hs_err_pid|adapter_names\\.json|config\\.json|management\\.json|estafette\\.classpath)");
 
   /** Files of a folder of keys whose names look like keys of the configuration. */
   private static final Set<String> KEY_FILES = Set.of("channel.key", "management.password");
