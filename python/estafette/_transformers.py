@@ -39,12 +39,13 @@ class _Callback(TrainerCallback):
         self._worker: Optional[Worker] = None
         self._saving = False
         trainer.args.ignore_data_skip = True  # The run knows where to go on.
-        for name, wrapper in {
+        wrappers: dict[str, Any] = {
             "get_train_dataloader": self._loader,
             "training_step": self._train,
             "save_model": self._in_turn,
             "_save_checkpoint": self._in_turn,
-        }.items():
+        }
+        for name, wrapper in wrappers.items():
             setattr(trainer, name, functools.partial(wrapper, getattr(trainer, name)))
 
     def _joined(self) -> Worker:

@@ -334,7 +334,7 @@ class Worker:
             report["finite"] = True
         groups = getattr(self._optimizer, "param_groups", None)
         seen = {"rate": groups[0]["lr"] if groups else None, "norm": self._replica.gradient_norm()}
-        report.update({name: float(x) for name, x in seen.items() if _finite(x) is not None})
+        report.update({name: _finite(x) for name, x in seen.items() if _finite(x) is not None})
         state = json.dumps(self.state)
         if state != self._saved_state:
             self._saved_state = state

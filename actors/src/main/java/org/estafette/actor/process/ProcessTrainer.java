@@ -153,7 +153,8 @@ final class ProcessTrainer implements ExternalTrainer {
       state.accept(report.path("state"));
     }
     if (report.path("warning").isTextual()) {
-      LOG.warn("{}: {}", process, report.path("warning").asText());
+      // Only errors reach the screen.
+      LOG.error("{} warns: {}", process, report.path("warning").asText());
     }
     // If the parameters are finite, a step without a loss has done no harm.
     boolean finite = report.path("finite").asBoolean();

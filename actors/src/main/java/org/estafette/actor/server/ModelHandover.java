@@ -86,7 +86,7 @@ final class ModelHandover {
     Set<RegisteredWorker> lost = new HashSet<>(unconfirmed);
     lost.removeIf(w -> id != sequence || (slot >= 0 && w.id().slot() != slot));
     unconfirmed.removeAll(lost);
-    lost.forEach(w -> context.getLog().warn("the run's model did not reach {}: {}", w.id(), why));
+    lost.forEach(w -> context.getLog().error("the run's model did not reach {}: {}", w.id(), why));
     return lost;
   }
 
