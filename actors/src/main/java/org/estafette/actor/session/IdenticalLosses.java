@@ -1,21 +1,21 @@
 package org.estafette.actor.session;
 
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.actor.record.Metric;
 
 /**
- * Warns once if two workers report exactly the same loss for a round: from the same parameters,
- * only the same batches give it.
+ * Warns once if two workers report exactly the same loss for their first round: from the same
+ * parameters, only the same batches give it. Among many rounds, some would agree by chance.
  */
 final class IdenticalLosses implements Consumer<Metric> {
-  /** Rounds that are remembered. Workers that start together give themselves away at once. */
-  private static final int ROUNDS = 1000;
-
   private final Consumer<String> warn;
-  private final Map<Double, String> reporters = new LinkedHashMap<>();
-  private int rounds;
+  private final Set<String> workers = new HashSet<>();
+  private final Map<Double, String> reporters = new HashMap<>();
+  private boolean warned;
 
   IdenticalLosses(Consumer<String> warn) {
     this.warn = warn;
@@ -28,15 +28,14 @@ final class IdenticalLosses implements Consumer<Metric> {
     }
   }
 
-  private void round(String worker, double loss) {
-    // A loss that is missing, or a round number that a script passes in its place, proves nothing.
-    if (rounds >= ROUNDS || !Double.isFinite(loss) || loss == Math.rint(loss)) {
+  /** Takes the mean loss of a worker's round. */
+  void round(String worker, double loss) {
+    if (warned || !workers.add(worker) || !tellsBatchesApart(loss)) {
       return;
     }
-    rounds++;
     String other = reporters.putIfAbsent(loss, worker);
-    if (other != null && !other.equals(worker)) {
-      rounds = ROUNDS;
+    if (other != null) {
+      warned = true;
       warn.accept(
           "  warning   "
               + other
@@ -45,5 +44,13 @@ final class IdenticalLosses implements Consumer<Metric> {
               + " report identical losses, so they seem to train on the same batches (expected"
               + " each its own: for batch in worker.share(loader))");
     }
+  }
+
+  private static boolean tellsBatchesApart(double loss) {
+    // As few digits as a bfloat16 has, or a round number that a script passes for want of a loss.
+    boolean coarse = (float) loss == loss && (Float.floatToIntBits((float) loss) & 0xFFFF) == 0;
+    // A classifier that starts from zeros scores the logarithm of its classes on any batch.
+    boolean uniform = Math.abs(loss - Math.log(Math.max(2, Math.rint(Math.exp(loss))))) < 5e-7;
+    return Double.isFinite(loss) && !coarse && !(uniform && loss < Math.log(1e5));
   }
 }
