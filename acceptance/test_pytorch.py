@@ -100,7 +100,7 @@ def test_a_trainer_with_frozen_layers_trains_each_sample_once_across_a_resume(
     assert "expected --data" in refused and "unexpected" not in refused
     text = samples.write_text(tmp_path / "text.txt", 100)
     ours, saved = (
-        estafette.run("evaluate", path, "--data", text, "--json").json()["loss"]
+        estafette.run("evaluate", path, "--data", text, "--json").json()["validation_loss"]
         for path in ("run", "saved-0")
     )
     assert ours == pytest.approx(saved)
@@ -112,11 +112,12 @@ def test_trl_trains_an_adapter_in_two_jvms_that_peft_opens(
     train(estafette, *ROUNDS, "--processes", *fine_tune("trl", 1))
     assert sorted(sum(take_seen(tmp_path), [])) == list(SAMPLES)
     assert_saved_the_final_model(tmp_path, "adapter_model.safetensors")
-    ours, saved = (
-        loss_of(peft.AutoPeftModelForCausalLM.from_pretrained(path))
-        for path in (checkpoint(tmp_path), tmp_path / "saved-0")
-    )
-    assert ours == saved < loss_of(transformers.AutoModelForCausalLM.from_pretrained(base)) - 1
+    original = transformers.AutoModelForCausalLM.from_pretrained(base)
+    before = loss_of(original)
+    saved = loss_of(peft.PeftModel.from_pretrained(original, tmp_path / "saved-0"))
+    ours = loss_of(peft.AutoPeftModelForCausalLM.from_pretrained(checkpoint(tmp_path)))
+    assert ours == saved < before - 1
+    assert "Lily" in estafette.run("generate", "run", "--prompt", "Lily", "--tokens", 4).screen
 
 
 def test_accelerate_trains_two_epochs_without_a_server(
