@@ -49,6 +49,7 @@ public final class RunCheckpoints {
   private final SavedModel model;
   private final String run;
   private final PrivacyBudget privacy;
+  private final ScriptFiles scriptFiles;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
 
   /** The part of a {@link ServerState} that is not a vector. */
@@ -77,6 +78,7 @@ public final class RunCheckpoints {
     this.model = factory.savedModel();
     this.run = run;
     this.privacy = factory.privacyBudget();
+    this.scriptFiles = ScriptFiles.beside(folder);
   }
 
   /** The folder that holds them. */
@@ -214,6 +216,7 @@ public final class RunCheckpoints {
       b.adapters();
     }
     model.files().forEach(b::file);
+    scriptFiles.addTo(b);
     GuardState guard = state.guard();
     if (privacy.limited()) {
       b.file(SavedPrivacy.FILE, privacy.saved().json());
@@ -259,7 +262,7 @@ public final class RunCheckpoints {
     for (Object name : vectorNames(checkpoint)) {
       FlatVector vector = Float32Vector.allocate(layout.length());
       if (name.equals(ServerState.PARAMETERS)) {
-        checkpoint.readModel(layout, vector, model.names());
+        checkpoint.readModel(layout, vector, ScriptFiles.namesIn(checkpoint, model.names()));
       } else {
         checkpoint.readVector((String) name, layout, vector);
       }
@@ -292,7 +295,8 @@ public final class RunCheckpoints {
   public static Float32Vector parameters(StoredCheckpoint checkpoint, RunFactory factory)
       throws IOException {
     Float32Vector vector = Float32Vector.allocate(factory.layout().length());
-    checkpoint.readModel(factory.layout(), vector, factory.savedNames());
+    checkpoint.readModel(
+        factory.layout(), vector, ScriptFiles.namesIn(checkpoint, factory.savedNames()));
     return vector;
   }
 

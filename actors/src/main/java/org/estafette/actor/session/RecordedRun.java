@@ -59,6 +59,9 @@ public final class RecordedRun implements AutoCloseable {
           new RunMonitor(
               factory.config().tokens(),
               fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
+      if (factory.measuresTokens()) { // The scripts choose their batches themselves.
+        monitor.follow(new IdenticalLosses(messages));
+      }
       PrivateRun.start(folder, factory, !fenced, line -> messages.accept("  " + line));
       monitor.reportPrivacy(factory.privacyBudget().epsilon());
       if (resumed != null && resumed.counters() != null) {
