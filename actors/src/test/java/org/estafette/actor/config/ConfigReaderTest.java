@@ -325,7 +325,8 @@ final class ConfigReaderTest {
     Path recorded = Files.writeString(dir.resolve("c"), "estafette.data.rules = 2");
     RunConfig resumed = ConfigReader.recorded(recorded, Map.of());
     assertThat(rules(resumed)).isEqualTo(2);
-    assertThat(ConfigReader.kept(recorded)).containsEntry("estafette.data.rules", "2");
+    Path file = Files.writeString(dir.resolve("file"), "estafette.seed = 2");
+    assertThat(rules(ConfigReader.resumed(recorded, file, Map.of()))).isEqualTo(2);
     assertThat(rules(ConfigReader.parse(ConfigReader.renderForNodes(resumed), Map.of(), key -> {})))
         .isEqualTo(2);
   }

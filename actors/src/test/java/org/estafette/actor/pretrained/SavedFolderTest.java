@@ -19,6 +19,7 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.Devices;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.TensorSpec;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
