@@ -18,6 +18,7 @@
     <module>topology</module>
     <module>native</module>
     <module>algorithms</module>
+    <module>formats</module>
     <module>actors</module>
     <module>bench</module>
   </modules>
@@ -127,6 +128,17 @@
         <groupId>org.estafette</groupId>
         <artifactId>estafette-algorithms</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-formats</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>

@@ -12,7 +12,7 @@ import transformers
 from launcher import ROOT
 
 #: A trained Llama of 260,032 parameters, with a tokenizer of 512 tokens.
-STORIES = ROOT / "actors/src/test/resources/models/stories260K"
+STORIES = ROOT / "formats/src/test/resources/models/stories260K"
 
 
 def stories(count: int, seed: int = 0) -> list[str]:

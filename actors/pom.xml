@@ -21,6 +21,16 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-algorithms</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-formats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-formats</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Akka's distributed data would keep durable keys in LMDB; there are none. -->
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -42,7 +52,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- In place of org.lz4, for Akka's serializer and for Parquet files. -->
+    <!-- In place of org.lz4, for Akka's serializer. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>
       <artifactId>lz4-java</artifactId>
@@ -101,37 +111,6 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <!-- For datasets of users (docs/examples/csv). -->
-    <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-csv</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ai.djl.huggingface</groupId>
-      <artifactId>tokenizers</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.hardwood</groupId>
-      <artifactId>hardwood-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.xerial.snappy</groupId>
-      <artifactId>snappy-java</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
-      <classifier>linux_amd64</classifier>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.arrow</groupId>
-      <artifactId>arrow-format</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.github.albfernandez</groupId>
-      <artifactId>juniversalchardet</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

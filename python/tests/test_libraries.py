@@ -29,7 +29,7 @@ except ImportError as missing:
 
 ROWS = [[i, 1, 2] for i in range(4, 28)]
 SAMPLES = [{"input_ids": torch.tensor(row), "labels": torch.tensor(row)} for row in ROWS]
-TOKENIZER = Path(__file__).parents[2] / "actors/src/test/resources/models/stories260K"
+TOKENIZER = Path(__file__).parents[2] / "formats/src/test/resources/models/stories260K"
 # Two epochs of 12 batches, of which two make a step: 6 steps for each of two workers.
 ARGUMENTS: dict[str, Any] = dict(
     output_dir="out", per_device_train_batch_size=2, gradient_accumulation_steps=2,

@@ -1,6 +1,10 @@
 package org.estafette;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.actor.data.UnreadableDataException;
+import org.estafette.format.ModelFileException;
 
 /**
  * Trains a model on workers in this process.
@@ -29,6 +33,16 @@ public final class Estafette {
    * @throws IOException if the data cannot be read or the run's folder cannot be written
    */
   public static Training train(TrainingConfig config) throws IOException {
-    return Training.start(config);
+    try {
+      return Training.start(config);
+    } catch (org.estafette.format.data.UnreadableDataException e) {
+      throw new UnreadableDataException(e);
+    } catch (ModelFileException e) {
+      throw CheckpointException.of(e);
+    } catch (UncheckedIOException e) {
+      throw e.getCause() instanceof ModelFileException cause
+          ? new UncheckedIOException(CheckpointException.of(cause))
+          : e;
+    }
   }
 }

@@ -16,8 +16,8 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.JvmFlags;
 import org.estafette.actor.session.OpenedRun;
@@ -46,7 +46,7 @@ public final class Training implements AutoCloseable {
     this.config = config;
     this.factory = factory;
     this.folder = folder;
-    RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
     this.record =
         RecordedRun.open(folder, factory, checkpoints, resumed, this::onMetric, config::report);
     try {
@@ -216,9 +216,9 @@ public final class Training implements AutoCloseable {
     return Path.of(awaitCommand(coordinator.control().checkpoint(CALLER)));
   }
 
-  private static String awaitCommand(CompletionStage<RunControl.Outcome> command) {
-    RunControl.Outcome outcome = command.toCompletableFuture().join();
-    if (outcome instanceof RunControl.Outcome.Done) {
+  private static String awaitCommand(CompletionStage<RunControl.Reply> command) {
+    RunControl.Reply outcome = command.toCompletableFuture().join();
+    if (outcome instanceof RunControl.Reply.Done) {
       return outcome.detail();
     }
     throw new IllegalStateException(outcome.detail());

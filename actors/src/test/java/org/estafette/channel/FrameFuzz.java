@@ -193,7 +193,7 @@ public final class FrameFuzz {
     }
 
     @Override
-    public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {
+    public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
       last = reason + ": " + detail;
     }
 

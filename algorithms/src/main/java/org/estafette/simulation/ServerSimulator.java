@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Simulates a server and its workers. */
 public final class ServerSimulator extends Simulator<ServerWorker> {
-  private final ServerSetup setup;
+  private final SimulatedServerParts setup;
   private Server server;
 
   /** A copy of the newest saved state: what a restarted server finds on disk. */
@@ -38,7 +38,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
    */
   public ServerSimulator(
       SimulationPlan plan,
-      ServerSetup setup,
+      SimulatedServerParts setup,
       WorkerFactory<ServerWorker> factory,
       Supplier<Lease> leases,
       SimulationListener listener) {
@@ -55,7 +55,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
    */
   public ServerSimulator(
       SimulationPlan plan,
-      ServerSetup setup,
+      SimulatedServerParts setup,
       WorkerFactory<ServerWorker> factory,
       Supplier<Lease> leases,
       SimulationListener listener,

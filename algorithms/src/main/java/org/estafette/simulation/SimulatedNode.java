@@ -40,7 +40,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
   /** When it will have processed the last update from its mailbox. */
   double busyUntil;
 
-  @Nullable WorkerSetup<P> setup;
+  @Nullable SimulatedWorkerParts<P> setup;
   @Nullable UpdateQueue mailbox;
   @Nullable Lease loaded;
 
@@ -60,7 +60,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
     this.network = network;
   }
 
-  WorkerSetup<P> setup() {
+  SimulatedWorkerParts<P> setup() {
     return Objects.requireNonNull(setup);
   }
 

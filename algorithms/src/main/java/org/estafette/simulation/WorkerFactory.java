@@ -6,5 +6,5 @@ import org.estafette.algorithm.Participant;
 @FunctionalInterface
 public interface WorkerFactory<P extends Participant> {
   /** Creates the worker of a slot; incarnations count from 1. */
-  WorkerSetup<P> create(int slot, int incarnation);
+  SimulatedWorkerParts<P> create(int slot, int incarnation);
 }

@@ -22,11 +22,11 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
 import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 
 /** Simulated runs on diagonal quadratics f_i = ½ Σ A_i (x − B_i)²: one per worker. */
 final class QuadraticRun {
@@ -116,9 +116,9 @@ final class QuadraticRun {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(secondsPerStep.length, Link.INSTANT),
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(1000, 1))),
+            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(1000, 1))),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, secondsPerStep[slot]),
                     new ReferenceTrainer(
                         x0.length, (shard, step, x, g) -> gradient(shard, x, g), t -> eta),

@@ -257,9 +257,10 @@ class CodecSuccessorsSimTest {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(WORKERS, new Link(0.02, 0.001)).faulty(faults(seed)),
-            new ServerSetup(() -> server(codec), new FifoQueue(QueueOptions.of(8, 1)), 0, 0.7),
+            new SimulatedServerParts(
+                () -> server(codec), new FifoQueue(QueueOptions.of(8, 1)), 0, 0.7),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     new EncodingWorker(
                         new Counting(new LocalSgdWorker(1, 3, Double.NaN)),
                         encoders.computeIfAbsent(

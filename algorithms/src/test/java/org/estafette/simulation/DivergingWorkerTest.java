@@ -77,9 +77,9 @@ class DivergingWorkerTest {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(3, Link.INSTANT),
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(64, 1))),
+            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
                     new ReferenceTrainer(
                         DIMENSION,

@@ -138,10 +138,10 @@ class EncodedPushesSimTest {
         new LinearOuter(new Rules.Sgd(1), LENGTH, Precision.FLOAT32));
   }
 
-  private WorkerSetup<ServerWorker> worker(int slot, int incarnation) {
+  private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
     PushEncoder encoder = codec.encoder(LENGTH);
     encoders.add(encoder);
-    return new WorkerSetup<>(
+    return new SimulatedWorkerParts<>(
         new EncodingWorker(new LocalSgdWorker(1, 3, Double.NaN), encoder),
         new Rounds(),
         StepTime.constant(0.1 + 0.15 * slot));
@@ -174,7 +174,7 @@ class EncodedPushesSimTest {
     try (ServerSimulator simulator =
         new ServerSimulator(
             plan,
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(8, 1))),
+            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(8, 1))),
             this::worker,
             pool::lease,
             (at, who, d) -> {

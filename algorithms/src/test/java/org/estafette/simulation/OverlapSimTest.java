@@ -88,9 +88,9 @@ class OverlapSimTest {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(run.workers(), new Link(run.latency(), 0)),
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(64, 1))),
+            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, Double.NaN),
                     trainer(),
                     StepTime.constant(STEP * (1 + slot))),

@@ -62,7 +62,7 @@ class PeerFaultsTest {
             (slot, incarnation) -> {
               PeerMethod method = new RelaySgd(Fill.HOLD, 2, Precision.FLOAT64);
               Float64Vector x = Float64Vector.zeros(2);
-              return new WorkerSetup<>(
+              return new SimulatedWorkerParts<>(
                   incarnation > 1
                       ? PeerWorker.joining(rules, chain, method, x)
                       : PeerWorker.starting(rules, chain, method, x),

@@ -59,7 +59,7 @@ class PeerSimulatorTest {
                 PeerMethod method = new RelaySgd(Fill.HOLD, 10, Precision.FLOAT64);
                 Float64Vector x = Float64Vector.zeros(10);
                 boolean late = simulation.joins().stream().anyMatch(j -> j.slot() == slot);
-                return new WorkerSetup<>(
+                return new SimulatedWorkerParts<>(
                     incarnation > 1 || late
                         ? PeerWorker.joining(plan, tree, method, x)
                         : PeerWorker.starting(plan, tree, method, x),
@@ -225,7 +225,7 @@ class PeerSimulatorTest {
           PeerMethod own = method.get();
           boolean late = simulation.joins().stream().anyMatch(j -> j.slot() == slot);
           Float64Vector x = Float64Vector.zeros(length);
-          return new WorkerSetup<>(
+          return new SimulatedWorkerParts<>(
               incarnation > 1 || late
                   ? PeerWorker.joining(plan, graph, own, x)
                   : PeerWorker.starting(plan, graph, own, x),

@@ -157,9 +157,9 @@ final class PoisonedRegression {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(workers, Link.INSTANT).faulty(new FaultPlan(seed, faults)),
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(64, 1))),
+            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(64, 1))),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
                     trainer(rows, seed, attack.rate, poisoned && attack == Attack.LABELS),
                     StepTime.constant(1 + 0.01 * slot)),

@@ -84,17 +84,17 @@ class RegionsSimTest {
         });
   }
 
-  private WorkerSetup<ServerWorker> participant(int slot, int incarnation) {
+  private SimulatedWorkerParts<ServerWorker> participant(int slot, int incarnation) {
     if (slot < REGIONS) {
       RegionServer region =
           new RegionServer(
               new LocalSgdWorker(1, 20, Double.NaN),
               server(new LocalSteps.Fixed(STEPS), Long.MAX_VALUE, 3, 0.5),
               new RegionServer.Plan(PUSHES, 0.25, new int[] {slot, slot + 2, slot + 4}));
-      return new WorkerSetup<>(region, trainer(), StepTime.constant(1));
+      return new SimulatedWorkerParts<>(region, trainer(), StepTime.constant(1));
     }
     ServerWorker worker = new LocalSgdWorker(1, 5, Double.NaN);
-    return new WorkerSetup<>(
+    return new SimulatedWorkerParts<>(
         new RegionWorker(worker, PeerId.worker(slot % REGIONS)),
         trainer(),
         StepTime.constant(0.1 + 0.01 * slot));
@@ -111,7 +111,7 @@ class RegionsSimTest {
             List.of(),
             List.of(),
             new FaultPlan(1, faults)),
-        new ServerSetup(above, new FifoQueue(QueueOptions.of(8, 1))),
+        new SimulatedServerParts(above, new FifoQueue(QueueOptions.of(8, 1))),
         this::participant,
         pool::lease,
         (at, who, decision) -> {

@@ -82,7 +82,7 @@ class SimulatorTest {
       simulator =
           new ServerSimulator(
               network.apply(SimulationPlan.of(WORKERS, setup.link()).dying(0.7, setup.deaths())),
-              new ServerSetup(
+              new SimulatedServerParts(
                   () -> server,
                   new MergingQueue(QueueOptions.of(setup.capacity(), 4)),
                   setup.secondsPerUpdate(),
@@ -90,7 +90,7 @@ class SimulatorTest {
               (slot, incarnation) -> {
                 LocalTrainer trainer = task.trainer();
                 trainers.add(trainer);
-                return new WorkerSetup<>(
+                return new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, setup.timeout(), 0.1 + 0.07 * slot),
                     trainer,
                     StepTime.constant(0.1 + 0.07 * slot));
@@ -452,9 +452,9 @@ class SimulatorTest {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(workers, Link.INSTANT),
-            new ServerSetup(server, new MergingQueue(QueueOptions.of(workers, 4))),
+            new SimulatedServerParts(server, new MergingQueue(QueueOptions.of(workers, 4))),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, Double.NaN),
                     shared,
                     StepTime.constant(1 + slot * 1e-3)),

@@ -49,6 +49,7 @@ final class ArchitectureTest {
             "channel",
             "algorithm",
             "simulation",
+            "format",
             "actor",
             "bench");
   }

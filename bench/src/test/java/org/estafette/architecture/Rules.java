@@ -77,12 +77,10 @@ final class Rules {
       List.of(
           // Parts of a run, independent of nodes.
           "config",
-          "tokenizer",
           "data",
           "security",
           "fault",
           "checkpoint",
-          "pretrained",
           "record",
           "record.tensorboard",
           "history",
@@ -166,6 +164,24 @@ final class Rules {
             .resideInAnyPackage(PURE)
             .should()
             .dependOnClassesThat(resideInAPackage("org.estafette.channel..")));
+    rules.put(
+        "formats know no run and no HOCON",
+        noClasses()
+            .that()
+            .resideInAPackage("org.estafette.format..")
+            .should()
+            .dependOnClassesThat(
+                resideInAnyPackage(
+                    "org.estafette.actor..",
+                    "org.estafette.channel..",
+                    "org.estafette.simulation..",
+                    "com.typesafe.config..")));
+    rules.put(
+        "algorithms and native packages know nothing of formats",
+        noClasses()
+            .that(resideInAnyPackage(PURE).or(resideInAnyPackage(NATIVE)))
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.estafette.format..")));
     rules.put(
         "only actors know Akka",
         onlyIn(resideInAnyPackage("akka.."), "org.estafette.actor..", "org.estafette.bench.."));

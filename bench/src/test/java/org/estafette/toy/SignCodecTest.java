@@ -12,11 +12,11 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.control.RunContext;
-import org.estafette.actor.history.RunHistory;
+import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
@@ -79,7 +79,7 @@ final class SignCodecTest {
                   System.nanoTime(),
                   factory,
                   monitor,
-                  new RunCheckpoints(folder.resolve("checkpoints"), 3, "toy", factory),
+                  new StateCheckpoints(folder.resolve("checkpoints"), 3, "toy", factory),
                   null,
                   2,
                   0,
@@ -87,7 +87,7 @@ final class SignCodecTest {
         assertThat(coordinator.result().get(60, TimeUnit.SECONDS).finished()).isTrue();
       }
       assertThat(monitor.now().trainLoss()).isLessThan(2);
-      RunHistory.Verdict history = RunHistory.read(List.of(folder)).check();
+      CombinedHistory.Verdict history = CombinedHistory.read(List.of(folder)).check();
       assertThat(history.violations()).as("what was applied is what was sent").isEmpty();
       assertThat(history.applied()).isEqualTo(monitor.now().version()).isPositive();
     }
@@ -104,7 +104,7 @@ final class SignCodecTest {
         run.run(() -> false, at -> {});
         whole.copyFrom(run.server().parameters());
       }
-      RunCheckpoints checkpoints = new RunCheckpoints(dir.resolve("ck"), 2, "toy", factory);
+      StateCheckpoints checkpoints = new StateCheckpoints(dir.resolve("ck"), 2, "toy", factory);
       try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
         run.start();
         run.run(() -> run.server().version() >= 7, at -> {});

@@ -18,13 +18,13 @@ final class ChannelCounters {
   final LongAdder linksLost = new LongAdder();
   final LongAdder sessionsOpened = new LongAdder();
   private final AtomicLongArray unsent = new AtomicLongArray(SendOutcome.values().length);
-  private final AtomicLongArray refused = new AtomicLongArray(Refusal.values().length);
+  private final AtomicLongArray refused = new AtomicLongArray(DropReason.values().length);
 
   void unsent(SendOutcome outcome) {
     unsent.incrementAndGet(outcome.ordinal());
   }
 
-  void refused(Refusal reason) {
+  void refused(DropReason reason) {
     refused.incrementAndGet(reason.ordinal());
   }
 
@@ -36,8 +36,8 @@ final class ChannelCounters {
         unsentNow.put(outcome, n);
       }
     }
-    Map<Refusal, Long> refusedNow = new EnumMap<>(Refusal.class);
-    for (Refusal reason : Refusal.values()) {
+    Map<DropReason, Long> refusedNow = new EnumMap<>(DropReason.class);
+    for (DropReason reason : DropReason.values()) {
       long n = refused.get(reason.ordinal());
       if (n > 0) {
         refusedNow.put(reason, n);

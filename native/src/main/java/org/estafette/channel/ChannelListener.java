@@ -47,7 +47,7 @@ public interface ChannelListener {
    *
    * @param header null if it could not be read or verified
    */
-  default void refused(@Nullable FrameHeader header, Refusal reason, String detail) {}
+  default void refused(@Nullable FrameHeader header, DropReason reason, String detail) {}
 
   /**
    * Called when the stream to a peer ended or never connected. The next send to that peer opens a

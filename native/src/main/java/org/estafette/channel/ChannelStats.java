@@ -30,7 +30,7 @@ public record ChannelStats(
     long linksLost,
     long sessionsOpened,
     Map<SendOutcome, Long> unsent,
-    Map<Refusal, Long> refused) {
+    Map<DropReason, Long> refused) {
   /** Copies the maps; they contain only reasons that occurred. */
   public ChannelStats {
     unsent = Map.copyOf(unsent);
@@ -38,7 +38,7 @@ public record ChannelStats(
   }
 
   /** Frames refused for {@code reason}. */
-  public long refused(Refusal reason) {
+  public long refused(DropReason reason) {
     return refused.getOrDefault(reason, 0L);
   }
 

@@ -88,7 +88,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
   /** Called when the stream has ended; drops an unfinished frame. */
   void close(String why) {
     if (state == State.ASSEMBLING) {
-      refuse(header, Refusal.ABANDONED, progress() + ", " + why);
+      refuse(header, DropReason.ABANDONED, progress() + ", " + why);
     }
     state = State.IDLE;
     ring.close();
@@ -105,7 +105,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   private Action consume(DirectBuffer buffer, int offset, int length) {
-    Refusal refusal = checkFragment(buffer, offset, length);
+    DropReason refusal = checkFragment(buffer, offset, length);
     if (refusal != null) {
       refuse(header, refusal, describe(buffer, offset, length));
       return Action.CONTINUE;
@@ -117,7 +117,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
     if (state == State.ASSEMBLING) {
       continueFrame(buffer, offset, length, last);
     } else if (state == State.IDLE) {
-      refuse(null, Refusal.NO_BEGINNING, describe(buffer, offset, length));
+      refuse(null, DropReason.NO_BEGINNING, describe(buffer, offset, length));
     }
     if (last && state == State.SKIPPING) {
       state = State.IDLE;
@@ -126,15 +126,15 @@ final class FrameAssembler implements ControlledFragmentHandler {
     return Action.COMMIT;
   }
 
-  private @Nullable Refusal checkFragment(DirectBuffer buffer, int at, int length) {
+  private @Nullable DropReason checkFragment(DirectBuffer buffer, int at, int length) {
     if (length < FrameFormat.CONTINUE_BYTES) {
-      return Refusal.MALFORMED;
+      return DropReason.MALFORMED;
     }
     if (buffer.getInt(at + FrameFormat.MAGIC_AT, FrameFormat.ORDER) != FrameFormat.MAGIC) {
-      return Refusal.WRONG_MAGIC;
+      return DropReason.WRONG_MAGIC;
     }
     if (buffer.getByte(at + FrameFormat.VERSION_AT) != FrameFormat.VERSION) {
-      return Refusal.WRONG_VERSION;
+      return DropReason.WRONG_VERSION;
     }
     byte type = buffer.getByte(at + FrameFormat.TYPE_AT);
     int flags = buffer.getShort(at + FrameFormat.FLAGS_AT, FrameFormat.ORDER);
@@ -142,22 +142,22 @@ final class FrameAssembler implements ControlledFragmentHandler {
         (type == FrameFormat.CONTINUE
                 || type == FrameFormat.BEGIN && length >= FrameFormat.BEGIN_BYTES)
             && (flags & ~(FrameFormat.LAST | FrameFormat.KEYED | FrameFormat.IN_RING)) == 0;
-    return wellFormed ? null : Refusal.MALFORMED;
+    return wellFormed ? null : DropReason.MALFORMED;
   }
 
   private Action begin(DirectBuffer buffer, int at, int length, boolean last) {
     int headCrc = digest.begin(buffer, at);
     if (headCrc != buffer.getInt(at + FrameFormat.HEADER_CRC_AT, FrameFormat.ORDER)) {
-      refuse(header, Refusal.CORRUPT_HEADER, describe(buffer, at, length));
+      refuse(header, DropReason.CORRUPT_HEADER, describe(buffer, at, length));
       return Action.CONTINUE;
     }
     if (state == State.ASSEMBLING) {
-      refuse(header, Refusal.ABANDONED, progress() + ", then the sender started another frame");
+      refuse(header, DropReason.ABANDONED, progress() + ", then the sender started another frame");
     }
     FrameHeader identity = FrameFormat.identity(buffer, at);
     long announced = buffer.getLong(at + FrameFormat.PAYLOAD_BYTES_AT, FrameFormat.ORDER);
     int announcedMeta = buffer.getInt(at + FrameFormat.META_BYTES_AT, FrameFormat.ORDER);
-    Refusal refusal = checkHeader(buffer, at, identity, announced, announcedMeta);
+    DropReason refusal = checkHeader(buffer, at, identity, announced, announcedMeta);
     if (refusal != null) {
       refuse(
           identity,
@@ -176,7 +176,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
       try {
         lease = listener.lease(identity, announced);
       } catch (RuntimeException e) {
-        refuse(identity, Refusal.LISTENER_FAILED, e.toString());
+        refuse(identity, DropReason.LISTENER_FAILED, e.toString());
         return Action.CONTINUE;
       }
       if (lease == null) {
@@ -206,31 +206,31 @@ final class FrameAssembler implements ControlledFragmentHandler {
     return Action.CONTINUE;
   }
 
-  private @Nullable Refusal checkHeader(
+  private @Nullable DropReason checkHeader(
       DirectBuffer buffer, int at, FrameHeader identity, long announced, int announcedMeta) {
     if (identity.run() != config.run()) {
-      return Refusal.WRONG_RUN;
+      return DropReason.WRONG_RUN;
     }
     if (has(buffer, at, FrameFormat.KEYED) != digest.keyed()
         || !digest.checkHeaderMac(buffer, at + FrameFormat.HEADER_MAC_AT)) {
-      return Refusal.NOT_AUTHENTIC;
+      return DropReason.NOT_AUTHENTIC;
     }
     if (digest.keyed()
         && !authentication.isNew(
             session, buffer.getLong(at + FrameFormat.FRAME_AT, FrameFormat.ORDER))) {
-      return Refusal.REPLAYED;
+      return DropReason.REPLAYED;
     }
     if (announced < 0
         || announced > config.maxPayloadBytes()
         || announcedMeta < 0
         || announcedMeta > config.maxMetaBytes()) {
-      return Refusal.TOO_LONG;
+      return DropReason.TOO_LONG;
     }
     return null;
   }
 
   /** What to do about a refusal caused by keys; empty for other reasons. */
-  private String keyAdvice(Refusal refusal, boolean frameKeyed) {
+  private String keyAdvice(DropReason refusal, boolean frameKeyed) {
     StreamAuthentication.Fault fault =
         switch (refusal) {
           case REPLAYED -> StreamAuthentication.Fault.SEEN;
@@ -254,7 +254,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
       waiting = false;
       refuse(
           identity,
-          Refusal.POOL_EXHAUSTED,
+          DropReason.POOL_EXHAUSTED,
           "no lease of " + announced + " bytes within " + config.leaseTimeout());
       return Action.CONTINUE;
     }
@@ -270,7 +270,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
     lease.close();
     refuse(
         identity,
-        Refusal.LEASE_TOO_SMALL,
+        DropReason.LEASE_TOO_SMALL,
         "lease=" + capacity + " bytes (expected >= " + announced + ")");
     return null;
   }
@@ -280,7 +280,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
         || buffer.getLong(at + FrameFormat.BODY_OFFSET_AT, FrameFormat.ORDER) != position
         || buffer.getLong(at + FrameFormat.RUN_AT, FrameFormat.ORDER) != config.run()
         || has(buffer, at, FrameFormat.KEYED) != digest.keyed()) {
-      refuse(header, Refusal.MALFORMED, describe(buffer, at, length));
+      refuse(header, DropReason.MALFORMED, describe(buffer, at, length));
       return;
     }
     if (now - beganAt > TimeUnit.SECONDS.toNanos(1) && header != null) {
@@ -298,7 +298,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
     long end = position + inline + chunk;
     long total = metaBytes + payloadBytes;
     if (inline < 0 || chunk < 0 || end > total || last && end != total) {
-      refuse(header, Refusal.MALFORMED, describe(buffer, at, length));
+      refuse(header, DropReason.MALFORMED, describe(buffer, at, length));
       return;
     }
     int from = at + headBytes;
@@ -313,7 +313,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
             ? metaPart == inline ? ring.address(buffer, pointer) : 0
             : buffer.addressOffset() + from + metaPart;
     if (address == 0) {
-      refuse(header, Refusal.MALFORMED, describe(buffer, at, length) + ", invalid ring pointer");
+      refuse(header, DropReason.MALFORMED, describe(buffer, at, length) + ", invalid ring pointer");
       return;
     }
     if (payloadPart > 0 && payload != null) {
@@ -326,7 +326,7 @@ final class FrameAssembler implements ControlledFragmentHandler {
   }
 
   private void complete(DirectBuffer buffer, int trailer) {
-    Refusal refusal = digest.checkTrailer(buffer, trailer);
+    DropReason refusal = digest.checkTrailer(buffer, trailer);
     if (refusal != null) {
       refuse(header, refusal, progress() + keyAdvice(refusal, digest.keyed()));
       state = State.IDLE;
@@ -350,13 +350,13 @@ final class FrameAssembler implements ControlledFragmentHandler {
       counters.framesReceived.increment();
       counters.bytesReceived.add(metaBytes + payloadBytes);
     } catch (RuntimeException e) {
-      refuse(complete, Refusal.LISTENER_FAILED, e.toString());
+      refuse(complete, DropReason.LISTENER_FAILED, e.toString());
       state = State.IDLE;
     }
   }
 
   /** Counts and reports the refusal, returns the memory and skips the rest of the frame. */
-  private void refuse(@Nullable FrameHeader identity, Refusal reason, String detail) {
+  private void refuse(@Nullable FrameHeader identity, DropReason reason, String detail) {
     PayloadMemory held = payload;
     payload = null;
     header = null;

@@ -92,14 +92,14 @@ final class FrameDigest {
   }
 
   /** Verifies the trailer and ends the frame; returns null if it is valid. */
-  @Nullable Refusal checkTrailer(DirectBuffer buffer, int at) {
+  @Nullable DropReason checkTrailer(DirectBuffer buffer, int at) {
     if (buffer.getInt(at, FrameFormat.ORDER) != (int) crc.getValue()
         || buffer.getInt(at + FrameFormat.TRAILER_ZERO_AT) != 0) {
-      return Refusal.WRONG_CHECKSUM;
+      return DropReason.WRONG_CHECKSUM;
     }
     int macAt = at + FrameFormat.TRAILER_MAC_AT;
     boolean valid = mac == null ? isZero(buffer, macAt) : mac.matches(buffer, macAt);
-    return valid ? null : Refusal.NOT_AUTHENTIC;
+    return valid ? null : DropReason.NOT_AUTHENTIC;
   }
 
   private boolean isZero(DirectBuffer buffer, int at) {

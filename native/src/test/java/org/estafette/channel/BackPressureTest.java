@@ -62,12 +62,12 @@ class BackPressureTest {
       host.pool.limit(0);
       guest.send(host, TestNode.header(1, 0), NO_META, new byte[500_000]);
       host.awaitRefusals(1);
-      assertThat(host.refusals.getLast().reason()).isEqualTo(Refusal.POOL_EXHAUSTED);
+      assertThat(host.refusals.getLast().reason()).isEqualTo(DropReason.POOL_EXHAUSTED);
       host.pool.limit(1);
       guest.send(host, TestNode.header(1, 1), NO_META, new byte[500_000]);
       host.awaitArrivals(1);
       assertThat(host.arrivals.getLast().header().sequence()).isEqualTo(1);
-      assertThat(host.channel.stats().refused()).containsOnlyKeys(Refusal.POOL_EXHAUSTED);
+      assertThat(host.channel.stats().refused()).containsOnlyKeys(DropReason.POOL_EXHAUSTED);
     }
   }
 
@@ -266,7 +266,7 @@ class BackPressureTest {
             }
 
             @Override
-            public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {
+            public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
               host.refused(header, reason, detail);
               throw new IllegalStateException("on purpose, too");
             }
@@ -293,7 +293,7 @@ class BackPressureTest {
         assertThat(host.refusals)
             .extracting(TestNode.Refused::reason)
             .containsExactly(
-                Refusal.LISTENER_FAILED, Refusal.LEASE_TOO_SMALL, Refusal.LISTENER_FAILED);
+                DropReason.LISTENER_FAILED, DropReason.LEASE_TOO_SMALL, DropReason.LISTENER_FAILED);
         assertThat(channel.stats().framesReceived()).isEqualTo(1);
       }
       assertThat(host.pool.open()).isZero();

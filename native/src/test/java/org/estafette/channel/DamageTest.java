@@ -80,7 +80,7 @@ class DamageTest {
   }
 
   /** Sends a damaged and an intact frame; returns why the first was refused. */
-  private Refusal refusalOfDamaged(int fragment, int byteAt, int bit) {
+  private DropReason refusalOfDamaged(int fragment, int byteAt, int bit) {
     int refused = host.refusals.size();
     int arrived = host.arrivals.size();
     bitFlipper.arm(fragment, byteAt, bit);
@@ -103,15 +103,16 @@ class DamageTest {
   @Test
   void shouldRefuseAFrameWithAnyCorruptHeaderByte() {
     for (int i = 0; i < FrameFormat.HEADER_CRC_AT + 4; i++) {
-      Refusal expected =
+      DropReason expected =
           i < FrameFormat.VERSION_AT
-              ? Refusal.WRONG_MAGIC
-              : i == FrameFormat.VERSION_AT ? Refusal.WRONG_VERSION : null;
-      Refusal refusal = refusalOfDamaged(0, i, i % 8);
+              ? DropReason.WRONG_MAGIC
+              : i == FrameFormat.VERSION_AT ? DropReason.WRONG_VERSION : null;
+      DropReason refusal = refusalOfDamaged(0, i, i % 8);
       if (expected != null) {
         assertThat(refusal).isEqualTo(expected);
       } else {
-        assertThat(refusal).isIn(Refusal.CORRUPT_HEADER, Refusal.MALFORMED, Refusal.NO_BEGINNING);
+        assertThat(refusal)
+            .isIn(DropReason.CORRUPT_HEADER, DropReason.MALFORMED, DropReason.NO_BEGINNING);
       }
     }
   }
@@ -122,10 +123,10 @@ class DamageTest {
       for (int fragment = 1; fragment < FRAGMENTS; fragment++) {
         assertThat(refusalOfDamaged(fragment, i, (i + 3) % 8))
             .isIn(
-                Refusal.WRONG_MAGIC,
-                Refusal.WRONG_VERSION,
-                Refusal.CORRUPT_HEADER,
-                Refusal.MALFORMED);
+                DropReason.WRONG_MAGIC,
+                DropReason.WRONG_VERSION,
+                DropReason.CORRUPT_HEADER,
+                DropReason.MALFORMED);
       }
     }
   }
@@ -134,12 +135,12 @@ class DamageTest {
   void shouldRefuseAFrameWithACorruptBody() {
     for (int metaByte = 0; metaByte < 10; metaByte++) {
       assertThat(refusalOfDamaged(0, FrameFormat.BEGIN_BYTES + metaByte, metaByte % 8))
-          .isEqualTo(Refusal.WRONG_CHECKSUM);
+          .isEqualTo(DropReason.WRONG_CHECKSUM);
     }
     for (int i = 0; i < 60; i++) {
       int at = FrameFormat.BEGIN_BYTES + 10 + random.nextInt(18_000);
       assertThat(refusalOfDamaged(i % (FRAGMENTS - 1), at, random.nextInt(8)))
-          .isEqualTo(Refusal.WRONG_CHECKSUM);
+          .isEqualTo(DropReason.WRONG_CHECKSUM);
     }
   }
 
@@ -147,7 +148,8 @@ class DamageTest {
   void shouldRefuseAFrameWithACorruptTrailer() {
     for (int i = 1; i <= FrameFormat.TRAILER_BYTES; i++) {
       assertThat(refusalOfDamaged(FRAGMENTS - 1, -i, i % 8))
-          .isEqualTo(i <= FrameKey.MAC_BYTES ? Refusal.NOT_AUTHENTIC : Refusal.WRONG_CHECKSUM);
+          .isEqualTo(
+              i <= FrameKey.MAC_BYTES ? DropReason.NOT_AUTHENTIC : DropReason.WRONG_CHECKSUM);
     }
   }
 
@@ -171,7 +173,7 @@ class DamageTest {
       host.awaitArrivals(1);
       assertThat(host.arrivals.getFirst().header().sequence()).isEqualTo(1);
       assertThat(host.refusals).hasSize(1);
-      assertThat(host.refusals.getFirst().reason()).isEqualTo(Refusal.NO_BEGINNING);
+      assertThat(host.refusals.getFirst().reason()).isEqualTo(DropReason.NO_BEGINNING);
     }
   }
 
@@ -198,7 +200,7 @@ class DamageTest {
         sender.send(host, TestNode.header(2, i), new byte[0], new byte[8]);
       }
       host.awaitRefusals(3);
-      assertThat(host.refusals).allMatch(r -> r.reason() == Refusal.TOO_LONG);
+      assertThat(host.refusals).allMatch(r -> r.reason() == DropReason.TOO_LONG);
       assertThat(host.pool.requested()).isZero();
     }
   }
@@ -221,7 +223,7 @@ class DamageTest {
     try (TestNode sender = sharingDriver(TestNode.config(), excessiveLength)) {
       sender.send(host, TestNode.header(2, 0), new byte[0], new byte[8]);
       host.awaitRefusals(1);
-      assertThat(host.refusals.getLast().reason()).isEqualTo(Refusal.TOO_LONG);
+      assertThat(host.refusals.getLast().reason()).isEqualTo(DropReason.TOO_LONG);
       assertThat(host.pool.requested()).isZero();
     }
   }
@@ -246,7 +248,7 @@ class DamageTest {
       host.awaitArrivals(1);
     }
     assertThat(host.refusals).hasSize(1);
-    assertThat(host.refusals.getLast().reason()).isEqualTo(Refusal.WRONG_RUN);
+    assertThat(host.refusals.getLast().reason()).isEqualTo(DropReason.WRONG_RUN);
     assertThat(host.pool.requested()).isEqualTo(1);
   }
 
@@ -261,13 +263,13 @@ class DamageTest {
       guest.send(withKey, TestNode.header(1, 0), new byte[0], payload);
       withOtherKey.send(withKey, TestNode.header(2, 0), new byte[0], payload);
       withKey.awaitRefusals(2);
-      assertThat(withKey.refusals).allMatch(r -> r.reason() == Refusal.NOT_AUTHENTIC);
+      assertThat(withKey.refusals).allMatch(r -> r.reason() == DropReason.NOT_AUTHENTIC);
       assertThat(withKey.pool.requested()).isZero();
       withSameKey.send(withKey, TestNode.header(3, 0), new byte[0], payload);
       withKey.awaitArrivals(1);
       withSameKey.send(host, TestNode.header(3, 1), new byte[0], payload);
       host.awaitRefusals(1);
-      assertThat(host.refusals.getLast().reason()).isEqualTo(Refusal.NOT_AUTHENTIC);
+      assertThat(host.refusals.getLast().reason()).isEqualTo(DropReason.NOT_AUTHENTIC);
     }
   }
 
@@ -293,7 +295,7 @@ class DamageTest {
         TestNode forged = sharingDriver(TestNode.config().key(key), forger)) {
       forged.send(withKey, TestNode.header(1, 0), new byte[0], new byte[payload]);
       withKey.awaitRefusals(1);
-      assertThat(withKey.refusals.getLast().reason()).isEqualTo(Refusal.NOT_AUTHENTIC);
+      assertThat(withKey.refusals.getLast().reason()).isEqualTo(DropReason.NOT_AUTHENTIC);
       assertThat(withKey.pool.open()).isZero();
     }
   }

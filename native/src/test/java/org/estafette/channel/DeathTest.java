@@ -47,7 +47,7 @@ class DeathTest {
       } finally {
         child.destroyForcibly();
       }
-      assertThat(host.refusals.getFirst().reason()).isEqualTo(Refusal.ABANDONED);
+      assertThat(host.refusals.getFirst().reason()).isEqualTo(DropReason.ABANDONED);
       assertThat(host.refusals.getFirst().header().sender()).isEqualTo(99);
       assertThat(host.pool.open()).isZero();
       assertThat(host.arrivals).isEmpty();

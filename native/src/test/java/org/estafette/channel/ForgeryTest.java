@@ -37,14 +37,14 @@ class ForgeryTest {
   private static final int BODY = META + PAYLOAD;
   private static final int TRAILER = FrameFormat.BEGIN_BYTES + BODY;
   private static final int LENGTH = TRAILER + FrameFormat.TRAILER_BYTES;
-  private static final Set<Refusal> HEADER_REFUSALS =
+  private static final Set<DropReason> HEADER_REFUSALS =
       EnumSet.of(
-          Refusal.WRONG_MAGIC,
-          Refusal.WRONG_VERSION,
-          Refusal.WRONG_RUN,
-          Refusal.MALFORMED,
-          Refusal.NO_BEGINNING,
-          Refusal.NOT_AUTHENTIC);
+          DropReason.WRONG_MAGIC,
+          DropReason.WRONG_VERSION,
+          DropReason.WRONG_RUN,
+          DropReason.MALFORMED,
+          DropReason.NO_BEGINNING,
+          DropReason.NOT_AUTHENTIC);
 
   private enum Transport {
     IPC,
@@ -159,7 +159,7 @@ class ForgeryTest {
         int bits = 1 + random.nextInt(255);
         String what = "seed " + seed + ", change " + i + ": byte " + at + " ^ " + bits;
         long leased = to.pool.requested();
-        Refusal reason =
+        DropReason reason =
             refused(
                     from,
                     to,
@@ -174,7 +174,7 @@ class ForgeryTest {
         if (inHeader) {
           assertThat(reason).as(what).isIn(HEADER_REFUSALS);
         } else {
-          assertThat(reason).as(what).isEqualTo(Refusal.NOT_AUTHENTIC);
+          assertThat(reason).as(what).isEqualTo(DropReason.NOT_AUTHENTIC);
         }
         boolean headerChecked = at < FrameFormat.BEGIN_BYTES;
         assertThat(to.pool.requested() - leased).as(what).isEqualTo(headerChecked ? 1 : 2);
@@ -207,11 +207,11 @@ class ForgeryTest {
 
       long asked = to.pool.requested();
       assertThat(refused(from, to, wire, 10, replace(own), "replayed").reason())
-          .isEqualTo(Refusal.REPLAYED);
+          .isEqualTo(DropReason.REPLAYED);
       assertThat(refused(from, to, wire, 20, replace(ofOther), "of another stream").reason())
-          .isEqualTo(Refusal.NOT_AUTHENTIC);
+          .isEqualTo(DropReason.NOT_AUTHENTIC);
       assertThat(refused(from, to, wire, 30, replace(toElsewhere), "to another node").reason())
-          .isEqualTo(Refusal.NOT_AUTHENTIC);
+          .isEqualTo(DropReason.NOT_AUTHENTIC);
       assertThat(to.pool.requested() - asked).as("leases, for the intact frames only").isEqualTo(3);
     }
   }
@@ -244,7 +244,7 @@ class ForgeryTest {
                 fixChecksums(fragment);
               },
               "downgraded");
-      assertThat(refused.reason()).isEqualTo(Refusal.NOT_AUTHENTIC);
+      assertThat(refused.reason()).isEqualTo(DropReason.NOT_AUTHENTIC);
       assertThat(refused.detail()).contains("has no authentication code");
       assertThat(to.pool.requested()).as("leases, for the intact frame only").isEqualTo(1);
     }
@@ -283,7 +283,7 @@ class ForgeryTest {
           to.awaitArrivals(1);
         } else {
           to.awaitRefusals(1);
-          assertThat(to.refusals.getLast().reason()).isEqualTo(Refusal.NOT_AUTHENTIC);
+          assertThat(to.refusals.getLast().reason()).isEqualTo(DropReason.NOT_AUTHENTIC);
           assertThat(to.pool.requested()).isZero();
         }
         return to;

@@ -118,7 +118,7 @@ class RingTest {
         host.awaitArrivals(i + 1);
         assertThat(host.arrivals.getLast().payload()).isEqualTo(intact);
       }
-      assertThat(host.refusals).hasSize(40).allMatch(r -> r.reason() == Refusal.WRONG_CHECKSUM);
+      assertThat(host.refusals).hasSize(40).allMatch(r -> r.reason() == DropReason.WRONG_CHECKSUM);
       assertThat(host.pool.open()).isZero();
     }
   }
@@ -153,7 +153,8 @@ class RingTest {
       }
       assertThat(host.refusals)
           .hasSize(bits)
-          .allMatch(r -> r.reason() == Refusal.MALFORMED || r.reason() == Refusal.WRONG_CHECKSUM);
+          .allMatch(
+              r -> r.reason() == DropReason.MALFORMED || r.reason() == DropReason.WRONG_CHECKSUM);
       assertThat(host.pool.open()).isZero();
     }
   }
@@ -180,7 +181,7 @@ class RingTest {
         TestNode from = TestNode.open(TestNode.udpConfig(), pointing)) {
       from.send(to, TestNode.header(1, 0), new byte[0], new byte[64]);
       to.awaitRefusals(1);
-      assertThat(to.refusals.getLast().reason()).isEqualTo(Refusal.MALFORMED);
+      assertThat(to.refusals.getLast().reason()).isEqualTo(DropReason.MALFORMED);
       assertThat(to.arrivals).isEmpty();
     }
   }

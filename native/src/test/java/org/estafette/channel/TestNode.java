@@ -24,7 +24,7 @@ final class TestNode implements ChannelListener, AutoCloseable {
   record Arrival(FrameHeader header, byte[] meta, byte[] payload) {}
 
   /** A refused frame. */
-  record Refused(@Nullable FrameHeader header, Refusal reason, String detail) {}
+  record Refused(@Nullable FrameHeader header, DropReason reason, String detail) {}
 
   /** The outcome of a sent frame. */
   record Sent(SendOutcome outcome, String detail) {}
@@ -145,7 +145,7 @@ final class TestNode implements ChannelListener, AutoCloseable {
   }
 
   @Override
-  public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {
+  public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
     refusals.add(new Refused(header, reason, detail));
   }
 

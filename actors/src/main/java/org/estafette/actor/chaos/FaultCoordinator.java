@@ -15,7 +15,7 @@ import org.estafette.actor.config.FaultFormat;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.PeerId;
@@ -37,8 +37,8 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private static final double TIMER_TOLERANCE = 0.01;
 
   private final TimerScheduler<Message> timers;
-  private final RunFaults run;
-  private final RunClock clock;
+  private final FaultInjection run;
+  private final PausableClock clock;
   private final TensorPort port;
   private final Consumer<ServerMessage> server;
   private final VersionTriggers triggers;
@@ -85,8 +85,8 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
    * @param first number of the next fault; higher than those before the run was resumed
    */
   static Behavior<Message> create(
-      RunFaults run,
-      RunClock clock,
+      FaultInjection run,
+      PausableClock clock,
       ResumePosition position,
       TensorPort port,
       long first,
@@ -99,8 +99,8 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
   private FaultCoordinator(
       ActorContext<Message> context,
       TimerScheduler<Message> timers,
-      RunFaults run,
-      RunClock clock,
+      FaultInjection run,
+      PausableClock clock,
       ResumePosition position,
       TensorPort port,
       long first,

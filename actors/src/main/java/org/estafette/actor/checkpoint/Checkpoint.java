@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
+import org.estafette.format.model.Transformers;
+import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +17,9 @@ import org.jspecify.annotations.Nullable;
  * the store has written them.
  */
 public final class Checkpoint {
-  static final String MODEL = "model.safetensors";
-  static final String ADAPTERS = "adapter_model.safetensors";
   static final String STATE = "state.safetensors";
   static final String CONFIG = "config.json";
   private static final Set<String> RESERVED = Set.of(CONFIG, Manifest.NAME, WeightFiles.INDEX);
-  private static final Pattern FILE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
 
   /** A vector with its layout, under a name. */
   record NamedVector(String name, Layout layout, FlatVector vector) {}
@@ -65,10 +63,6 @@ public final class Checkpoint {
     return tensor -> vector + "/" + tensor;
   }
 
-  static boolean isFileName(String name) {
-    return FILE_NAME.matcher(name).matches();
-  }
-
   String run() {
     return run;
   }
@@ -87,7 +81,7 @@ public final class Checkpoint {
 
   /** The name of the file with the parameters, if there is only one. */
   String modelFile() {
-    return adapters ? ADAPTERS : MODEL;
+    return adapters ? WeightFiles.ADAPTERS : WeightFiles.MODEL;
   }
 
   @Nullable ScriptWeights scriptWeights() {
@@ -177,7 +171,7 @@ public final class Checkpoint {
      */
     public Builder file(String name, byte[] content) {
       boolean reserved = name.endsWith(".safetensors") || RESERVED.contains(name);
-      if (reserved || !isFileName(name) || files.put(name, content.clone()) != null) {
+      if (reserved || !WeightFiles.isFileName(name) || files.put(name, content.clone()) != null) {
         throw new IllegalArgumentException(
             "file "
                 + name

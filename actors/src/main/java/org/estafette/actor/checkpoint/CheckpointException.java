@@ -1,9 +1,9 @@
 package org.estafette.actor.checkpoint;
 
-import java.io.IOException;
+import org.estafette.format.ModelFileException;
 
 /** Thrown if a checkpoint cannot be written or is corrupt. */
-public final class CheckpointException extends IOException {
+public final class CheckpointException extends ModelFileException {
   private static final long serialVersionUID = 1;
 
   public CheckpointException(String message) {
@@ -12,5 +12,12 @@ public final class CheckpointException extends IOException {
 
   public CheckpointException(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /** The same failure, as the type that programs catch. */
+  public static CheckpointException of(ModelFileException e) {
+    return e instanceof CheckpointException own
+        ? own
+        : new CheckpointException(String.valueOf(e.getMessage()), e);
   }
 }

@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import org.estafette.actor.checkpoint.Checkpoint.NamedVector;
 import org.estafette.actor.checkpoint.Manifest.FileEntry;
 import org.estafette.actor.fault.CrashInjection;
+import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
+import org.estafette.format.safetensors.SafetensorsWriter;
 
 /** File operations that can force their result to disk, with a crash point before each. */
 final class DurableFiles {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.checkpoint.Manifest.FileEntry;
 import org.estafette.actor.checkpoint.Manifest.TensorEntry;
+import org.estafette.format.safetensors.SafetensorsWriter;
+import org.estafette.format.safetensors.StoredTensor;
 
 /** Writes the files of a checkpoint or an exported model, and records their checksums. */
 final class FolderWriter {

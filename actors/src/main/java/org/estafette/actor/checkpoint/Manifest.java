@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
+import org.estafette.format.safetensors.Dtype;
 
 /**
  * {@code manifest.json}, the last file to be written: a folder without it is not a checkpoint. It

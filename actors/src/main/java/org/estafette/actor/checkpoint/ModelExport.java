@@ -6,6 +6,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.estafette.format.safetensors.Dtype;
+import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 
@@ -51,7 +53,7 @@ public record ModelExport(
     disk.makeFolder(temporary);
     try {
       FolderWriter out = new FolderWriter(disk, temporary);
-      weights.write(Checkpoint.MODEL, layout, parameters, names, out);
+      weights.write(WeightFiles.MODEL, layout, parameters, names, out);
       out.json(Checkpoint.CONFIG, config);
       out.files(files);
       disk.forceFolder(temporary);

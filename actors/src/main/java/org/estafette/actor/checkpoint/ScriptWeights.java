@@ -4,6 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.estafette.actor.checkpoint.Checkpoint.NamedVector;
+import org.estafette.format.safetensors.SafetensorsFile;
+import org.estafette.format.safetensors.SafetensorsWriter;
+import org.estafette.format.safetensors.WeightFiles;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public record ScriptWeights(@Nullable Path frozen, Map<String, String> adapterNames) {
   /** Writes the trained and the frozen tensors into one file. */
   void write(NamedVector model, FolderWriter out) throws IOException {
-    String name = adapterNames.isEmpty() ? Checkpoint.MODEL : Checkpoint.ADAPTERS;
+    String name = adapterNames.isEmpty() ? WeightFiles.MODEL : WeightFiles.ADAPTERS;
     SafetensorsWriter writer =
         new SafetensorsWriter()
             .metadata("format", "pt")

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
+import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 

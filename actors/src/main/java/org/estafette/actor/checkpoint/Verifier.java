@@ -15,6 +15,11 @@ import java.util.zip.CRC32C;
 import org.estafette.actor.checkpoint.Manifest.FileEntry;
 import org.estafette.actor.checkpoint.Manifest.TensorEntry;
 import org.estafette.actor.checkpoint.Verification.Problem;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.safetensors.SafetensorsFile;
+import org.estafette.format.safetensors.SafetensorsHeader;
+import org.estafette.format.safetensors.StoredTensor;
+import org.estafette.format.safetensors.WeightFiles;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a checkpoint's folder against its manifest. */
@@ -23,7 +28,7 @@ final class Verifier {
   private static final long LARGEST_MANIFEST = 256L << 20;
 
   private static final Set<String> WEIGHTS =
-      Set.of(Checkpoint.MODEL, Checkpoint.ADAPTERS, WeightFiles.INDEX);
+      Set.of(WeightFiles.MODEL, WeightFiles.ADAPTERS, WeightFiles.INDEX);
 
   private final Path folder;
   private final List<Problem> problems = new ArrayList<>();
@@ -47,7 +52,7 @@ final class Verifier {
         }
       }
       if (manifest.files().stream().noneMatch(f -> WEIGHTS.contains(f.name()))) {
-        problem(Manifest.NAME, "it does not list " + Checkpoint.MODEL);
+        problem(Manifest.NAME, "it does not list " + WeightFiles.MODEL);
       }
     }
     return new Verification(
@@ -95,7 +100,7 @@ final class Verifier {
   }
 
   private void file(FileEntry entry) throws IOException {
-    if (!Checkpoint.isFileName(entry.name())) {
+    if (!WeightFiles.isFileName(entry.name())) {
       problem(entry.name(), "not a valid name for a checkpoint's file");
       return;
     }
@@ -146,7 +151,7 @@ final class Verifier {
       for (TensorEntry expected : entry.tensors()) {
         tensor(file, entry.name(), expected);
       }
-    } catch (CheckpointException e) {
+    } catch (ModelFileException e) {
       problem(entry.name(), null, SafetensorsHeader.LENGTH_BYTES, String.valueOf(e.getMessage()));
     }
   }

@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.pretrained.ModelFolder;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

@@ -8,11 +8,11 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.checkpoint.SafetensorsFile;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
-import org.estafette.actor.checkpoint.StoredTensor;
 import org.estafette.actor.checkpoint.Verification;
-import org.estafette.actor.checkpoint.WeightFiles;
+import org.estafette.format.safetensors.SafetensorsFile;
+import org.estafette.format.safetensors.StoredTensor;
+import org.estafette.format.safetensors.WeightFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
-import org.estafette.actor.run.RunCheckpoints;
+import org.estafette.actor.run.StateCheckpoints;
 
 /**
  * Finds the checkpoint that a path refers to: the path itself, or the newest checkpoint of a run
@@ -28,7 +28,7 @@ final class CheckpointLocator {
               + " has no intact checkpoint"
               + (search.corrupt().isEmpty()
                   ? ""
-                  : ":\n" + String.join("\n", RunCheckpoints.reports(search))));
+                  : ":\n" + String.join("\n", StateCheckpoints.reports(search))));
     }
     return checkpoint;
   }

@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.data.CorpusReader;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyInspection;
 import org.estafette.channel.ShmCheck;
 import org.estafette.channel.StaleDirectories;
 import org.estafette.device.DeviceProvider;
 import org.estafette.device.Devices;
+import org.estafette.format.data.CorpusReader;
+import org.estafette.format.data.UnreadableDataException;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProvider;
 import org.estafette.kernel.GemmProviders;
@@ -84,9 +84,9 @@ final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Map<String, String> settings = RunOptions.parse(set);
+    Map<String, String> settings = TrainingOptions.parse(set);
     if (keys != null) {
-      settings.put("security.keys", RunOptions.absolute(keys));
+      settings.put("security.keys", TrainingOptions.absolute(keys));
     }
     RunConfig config = ConfigReader.read(conf, settings);
     jdk();

@@ -10,15 +10,15 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.data.UnreadableDataException;
-import org.estafette.actor.pretrained.ModelFolder;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -85,7 +85,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    RunOptions.atLeast(1, "--batches", limit(false));
+    TrainingOptions.atLeast(1, "--batches", limit(false));
     if (StoredModel.isExternal(path)) {
       return evaluateFolder();
     }
@@ -107,12 +107,12 @@ final class EvaluateCommand implements Callable<Integer> {
       System.err.println(data + " is the run's own data: measuring only its validation part");
     }
     try (RunFactory factory = open(config, other)) {
-      Float32Vector parameters = RunCheckpoints.parameters(checkpoint, factory);
+      Float32Vector parameters = StateCheckpoints.parameters(checkpoint, factory);
       measure(
           factory,
           limit(other),
           parameters,
-          RunCheckpoints.average(checkpoint, factory).orElse(null),
+          StateCheckpoints.average(checkpoint, factory).orElse(null),
           checkpoint.path());
       if (gradients) {
         if (factory.dataset() instanceof CountedValidation c && c.validationSamples() == 0) {
@@ -182,9 +182,9 @@ final class EvaluateCommand implements Callable<Integer> {
     Map<String, String> settings = new LinkedHashMap<>(defaults);
     // A model's loss should not depend on the processor that measures it.
     settings.put("compute.precision", "float32");
-    settings.putAll(RunOptions.parse(set));
+    settings.putAll(TrainingOptions.parse(set));
     if (data != null) {
-      settings.put("data.path", RunOptions.absolute(data));
+      settings.put("data.path", TrainingOptions.absolute(data));
     }
     return settings;
   }

@@ -25,7 +25,7 @@ record EvaluationReport(
         String.format(
             Locale.ROOT,
             "{\"checkpoint\": %s, \"validation_loss\": %.6f,",
-            RunOptions.quoted(model),
+            TrainingOptions.quoted(model),
             score.loss()));
     if (score.classifies()) {
       json.append(String.format(Locale.ROOT, " \"validation_accuracy\": %.6f,", score.accuracy()));

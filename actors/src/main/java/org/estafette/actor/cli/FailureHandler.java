@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.cli.client.RefusedException;
 import org.estafette.actor.cli.client.UnreachableException;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.data.UnreadableDataException;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
@@ -60,7 +60,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       case ConfigException e -> ExitStatus.USAGE;
       case CommandLine.ParameterException e -> ExitStatus.USAGE;
       case UnreadableDataException e -> ExitStatus.DATA;
-      case CheckpointException e -> ExitStatus.CHECKPOINT;
+      case ModelFileException e -> ExitStatus.CHECKPOINT;
       case JsonProcessingException e -> ExitStatus.CHECKPOINT;
       case PortInUseException e -> ExitStatus.PORT;
       case ChannelException e -> ExitStatus.CHANNEL;

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import org.estafette.actor.pretrained.ModelFolder;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
@@ -21,6 +20,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
+import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -95,9 +95,9 @@ final class GenerateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    RunOptions.atLeast(0, "--tokens", tokens);
-    RunOptions.atLeast(0, "--temperature", temperature);
-    RunOptions.atLeast(0, "--top-k", topK);
+    TrainingOptions.atLeast(0, "--tokens", tokens);
+    TrainingOptions.atLeast(0, "--temperature", temperature);
+    TrainingOptions.atLeast(0, "--top-k", topK);
     ModelFolder folder = StoredModel.open(path, base.folder);
     Tokenizer tokenizer = folder.tokenizer();
     Conversation conversation = chat ? new Conversation(tokenizer) : null;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.history.DamagedHistoryException;
-import org.estafette.actor.history.RunHistory;
 import org.estafette.history.Violation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,9 +57,9 @@ final class HistoryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-      RunHistory.Verdict v;
+      CombinedHistory.Verdict v;
       try {
-        v = RunHistory.read(folders).check();
+        v = CombinedHistory.read(folders).check();
       } catch (DamagedHistoryException e) {
         throw new RunFailedException("the history was modified: " + e.getMessage());
       }
@@ -74,7 +74,7 @@ final class HistoryCommand implements Callable<Integer> {
       return ExitStatus.OK.code();
     }
 
-    private static void print(RunHistory.Verdict v, PrintStream out) {
+    private static void print(CombinedHistory.Verdict v, PrintStream out) {
       out.printf(
           Locale.ROOT,
           "  files      %,d%s%s%n",
@@ -103,7 +103,7 @@ final class HistoryCommand implements Callable<Integer> {
           v.violations().isEmpty() ? "none" : v.violations().size());
     }
 
-    private static Map<String, Object> verdict(RunHistory.Verdict v) {
+    private static Map<String, Object> verdict(CombinedHistory.Verdict v) {
       Map<String, Object> o = new LinkedHashMap<>();
       o.put("files", v.files());
       o.put("files_without_end", v.killed());

@@ -68,7 +68,7 @@ final class JoinDiagnostics {
       return;
     }
     Map<String, String> own = new LinkedHashMap<>(settings);
-    own.put("cluster.host", RunOptions.quoted(self));
+    own.put("cluster.host", TrainingOptions.quoted(self));
     own.putIfAbsent("akka.loglevel", "OFF");
     own.putIfAbsent("akka.stdout-loglevel", "OFF");
     RunConfig config = ConfigReader.read(conf, own);

@@ -28,7 +28,7 @@ final class LastPositionReader implements Consumer<Metric> {
   public void accept(Metric metric) {
     if (metric instanceof Metric.ProgressPoint p) {
       version = p.version();
-    } else if (metric instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED) {
+    } else if (metric instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED) {
       version++;
     }
     furthest = furthest.max(metric.seconds(), version);

@@ -150,22 +150,22 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (parent != null) {
       exitWithParent(parent);
     }
-    RunOptions.atLeast(1, "--workers", workers);
-    Map<String, String> overrides = new LinkedHashMap<>(RunOptions.parse(set));
+    TrainingOptions.atLeast(1, "--workers", workers);
+    Map<String, String> overrides = new LinkedHashMap<>(TrainingOptions.parse(set));
     if (data != null) {
-      overrides.put("data.path", RunOptions.absolute(data));
+      overrides.put("data.path", TrainingOptions.absolute(data));
     }
     if (validation != null) {
-      overrides.put("data.validation", RunOptions.absolute(validation));
+      overrides.put("data.validation", TrainingOptions.absolute(validation));
     }
     if (base != null) {
-      overrides.put("model.init", RunOptions.absolute(base));
+      overrides.put("model.init", TrainingOptions.absolute(base));
     }
     if (device != null) {
-      overrides.put("device", RunOptions.quoted(device));
+      overrides.put("device", TrainingOptions.quoted(device));
     }
     if (keys != null) {
-      overrides.put("security.keys", RunOptions.absolute(keys));
+      overrides.put("security.keys", TrainingOptions.absolute(keys));
     }
     String where = join != null ? join : ConfigReader.read(null, overrides).cluster().join();
     if (where.isEmpty()) {

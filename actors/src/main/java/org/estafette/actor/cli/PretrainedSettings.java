@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.pretrained.ModelArchitecture;
-import org.estafette.actor.pretrained.ModelFolder;
-import org.estafette.actor.pretrained.PretrainedProvider;
-import org.estafette.actor.pretrained.StoredAdapter;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.format.model.ModelArchitecture;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.PretrainedProvider;
+import org.estafette.format.model.StoredAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ record PretrainedSettings(
   /** Above this rate, small models pretrained on similar text get worse before they get better. */
   private static final double MAX_RATE = 1e-4;
 
-  private static final String NONE = RunOptions.quoted("");
+  private static final String NONE = TrainingOptions.quoted("");
 
   private static final Pattern TOKENIZER_FILE =
       Pattern.compile("(tokenizer|vocab|merges|special_tokens|added_tokens|chat_template).*");
@@ -45,18 +45,18 @@ record PretrainedSettings(
   static PretrainedSettings of(Path path, @Nullable Path base) throws IOException {
     ModelFolder folder = StoredModel.open(path, base);
     ModelArchitecture form = folder.form();
-    String location = RunOptions.absolute(folder.path());
+    String location = TrainingOptions.absolute(folder.path());
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("model.kind", PretrainedProvider.KIND);
-    settings.put("model.pretrained.config", RunOptions.quoted(form.text()));
+    settings.put("model.pretrained.config", TrainingOptions.quoted(form.text()));
     StoredAdapter adapter = folder.adapters();
     settings.put(
-        "model.init", adapter == null ? location : RunOptions.absolute(adapter.base().path()));
+        "model.init", adapter == null ? location : TrainingOptions.absolute(adapter.base().path()));
     settings.put("model.adapter", adapter == null ? NONE : location);
     // The configuration may be a copy of that of another model's run.
     settings.put("model.digest", NONE);
     settings.put("model.lora.config", NONE);
-    settings.put("data.tokenizer", RunOptions.absolute(tokenizer(folder)));
+    settings.put("data.tokenizer", TrainingOptions.absolute(tokenizer(folder)));
     Map<String, String> defaults = new LinkedHashMap<>();
     defaults.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
     defaults.put("compute.precision", "auto");
@@ -94,7 +94,8 @@ record PretrainedSettings(
 
   /** Refuses a run that would feed bytes to a model whose tokenizer is missing. */
   void checkTokenizer(RunConfig config) throws IOException {
-    if (RunOptions.quoted(BaseSettings.tokenizer(config)).equals(settings.get("data.tokenizer"))) {
+    if (TrainingOptions.quoted(BaseSettings.tokenizer(config))
+        .equals(settings.get("data.tokenizer"))) {
       folder.checkTokenizer();
     }
   }

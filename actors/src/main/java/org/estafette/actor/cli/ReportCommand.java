@@ -4,9 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.estafette.actor.record.FolderContents;
 import org.estafette.actor.record.Report;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.record.RunRecord;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -32,9 +32,9 @@ final class ReportCommand implements Callable<Integer> {
     if (runs.size() == 1) {
       Report.write(out, RunFolder.open(runs.getFirst()));
     } else {
-      List<RunRecord> records = new ArrayList<>();
+      List<FolderContents> records = new ArrayList<>();
       for (Path run : runs) {
-        records.add(RunRecord.load(RunFolder.open(run)));
+        records.add(FolderContents.load(RunFolder.open(run)));
       }
       Report.write(out, records);
     }

@@ -11,8 +11,8 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.record.FolderOverview;
 import org.estafette.actor.record.Json;
-import org.estafette.actor.record.RunOverview;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,20 +31,20 @@ import picocli.CommandLine.Parameters;
       "  estafette runs experiments --json",
     })
 final class RunsCommand implements Callable<Integer> {
-  private static final Comparator<RunOverview> NEWEST =
-      Comparator.comparing(RunOverview::updated).reversed();
+  private static final Comparator<FolderOverview> NEWEST =
+      Comparator.comparing(FolderOverview::updated).reversed();
 
   /** The sort order; ties are listed newest first. */
   enum Order {
     TIME(NEWEST),
     LOSS(Comparator.comparingDouble(run -> orLast(run.validationLoss(), run.trainLoss()))),
-    TOKENS(Comparator.comparingLong(RunOverview::tokens).reversed()),
+    TOKENS(Comparator.comparingLong(FolderOverview::tokens).reversed()),
     SPEED(Comparator.comparingDouble(run -> -orLast(run.tokensPerSecond(), 0.0))),
-    NAME(Comparator.comparing(RunOverview::name));
+    NAME(Comparator.comparing(FolderOverview::name));
 
-    private final Comparator<RunOverview> comparator;
+    private final Comparator<FolderOverview> comparator;
 
-    Order(Comparator<RunOverview> comparator) {
+    Order(Comparator<FolderOverview> comparator) {
       this.comparator = comparator;
     }
 
@@ -81,7 +81,8 @@ final class RunsCommand implements Callable<Integer> {
     if (runs != null && !Files.isDirectory(runs)) {
       throw new ConfigException("there is no folder " + runs + " (expected one with run folders)");
     }
-    List<RunOverview> found = new ArrayList<>(RunOverview.in(folder, ManagementFile::isRunning));
+    List<FolderOverview> found =
+        new ArrayList<>(FolderOverview.in(folder, ManagementFile::isRunning));
     found.sort(order.comparator.thenComparing(NEWEST));
     if (json) {
       System.out.println(Json.LINES.writerWithDefaultPrettyPrinter().writeValueAsString(found));

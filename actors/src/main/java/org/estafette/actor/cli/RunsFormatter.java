@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.estafette.actor.cli.client.TextTable;
+import org.estafette.actor.record.FolderOverview;
 import org.estafette.actor.record.NumberFormats;
-import org.estafette.actor.record.RunOverview;
 
 /** Formats a list of runs as text: a table, followed by what could not be read. */
 final class RunsFormatter {
@@ -33,7 +33,7 @@ final class RunsFormatter {
   private RunsFormatter() {}
 
   /** The lines of text; {@code runs} is not empty. */
-  static List<String> of(List<RunOverview> runs) {
+  static List<String> of(List<FolderOverview> runs) {
     boolean classifiers = runs.stream().anyMatch(run -> run.validationAccuracy() != null);
     List<List<String>> rows = new ArrayList<>();
     rows.add(
@@ -47,7 +47,7 @@ final class RunsFormatter {
             "tokens",
             "time",
             "tokens/s"));
-    for (RunOverview run : runs) {
+    for (FolderOverview run : runs) {
       rows.add(
           row(
               classifiers,
@@ -69,7 +69,7 @@ final class RunsFormatter {
           (table.get(i) + " ".repeat(width - table.get(i).length()) + "  " + settings)
               .stripTrailing());
     }
-    for (RunOverview run : runs) {
+    for (FolderOverview run : runs) {
       if (run.problem() != null) {
         lines.add(
             "  " + sanitize(run.name() + ": " + run.problem().lines().findFirst().orElse("")));
@@ -86,16 +86,16 @@ final class RunsFormatter {
     return row;
   }
 
-  private static String state(RunOverview run) {
+  private static String state(FolderOverview run) {
     Long budget = run.budgetTokens();
-    return run.state() == RunOverview.State.FINISHED || budget == null || budget == 0
+    return run.state() == FolderOverview.State.FINISHED || budget == null || budget == 0
         ? run.state().json()
         : String.format(
             Locale.ROOT, "%s at %.0f %%", run.state().json(), 100.0 * run.tokens() / budget);
   }
 
   /** The settings in which this run differs from the others; all if it is the only one. */
-  private static String settings(RunOverview run, List<RunOverview> runs) {
+  private static String settings(FolderOverview run, List<FolderOverview> runs) {
     String text =
         run.settings().entrySet().stream()
             .filter(e -> !OPERATION.contains(e.getKey().replaceFirst("\\..*", "")))
@@ -113,7 +113,7 @@ final class RunsFormatter {
     return text.replaceAll("\\p{Cntrl}+", " ");
   }
 
-  private static boolean differs(Map.Entry<String, String> setting, RunOverview other) {
+  private static boolean differs(Map.Entry<String, String> setting, FolderOverview other) {
     return other.problem() == null
         && !Objects.equals(other.settings().get(setting.getKey()), setting.getValue());
   }

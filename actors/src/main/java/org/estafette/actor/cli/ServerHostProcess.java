@@ -16,8 +16,8 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.algorithm.data.ReadProgress;
@@ -66,8 +66,8 @@ record ServerHostProcess(
     RunConfig config = ConfigReader.recorded(folder.config(), overrides);
     List<String> notices = new CopyOnWriteArrayList<>();
     try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, notices::add)) {
-      RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
-      RunTakeover takeover = new RunTakeover(folder, factory, hocon, checkpoints, plain, out);
+      StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
+      Takeover takeover = new Takeover(folder, factory, hocon, checkpoints, plain, out);
       RunResult ended;
       Summary summary;
       try (takeover;
@@ -94,7 +94,7 @@ record ServerHostProcess(
   }
 
   /** Waits until this process has the server or the run has ended elsewhere. */
-  private static void standBy(ServerHost host, RunTakeover takeover, Consumer<ServerHost> watch)
+  private static void standBy(ServerHost host, Takeover takeover, Consumer<ServerHost> watch)
       throws Exception {
     CompletableFuture<Object> either = CompletableFuture.anyOf(host.takenOver(), host.result());
     while (true) {
@@ -117,7 +117,7 @@ record ServerHostProcess(
       ServerHost host,
       RunFolder folder,
       RunFactory factory,
-      RunTakeover takeover,
+      Takeover takeover,
       List<String> notices)
       throws Exception {
     ServerHost.TakenOver here = host.takenOver().get();
@@ -127,12 +127,13 @@ record ServerHostProcess(
       managed = TrainCommand.writeManagement(folder, factory.config(), url, here.view());
       if (here.epoch() == 1) {
         notices.forEach(line -> takeover.display().message("  " + line));
-        RunPrinter.header(takeover.display(), folder, factory);
-        RunPrinter.addresses(takeover.display(), join, url);
+        ProgressPrinter.header(takeover.display(), folder, factory);
+        ProgressPrinter.addresses(takeover.display(), join, url);
       } else if (join.isEmpty()) {
         takeover.display().message("  join      estafette node --join " + host.address());
       }
-      return RunPrinter.await(host.result(), takeover.display(), here.monitor(), takeover.began());
+      return ProgressPrinter.await(
+          host.result(), takeover.display(), here.monitor(), takeover.began());
     } finally {
       if (managed) {
         Files.deleteIfExists(ManagementFile.in(folder.path()));

@@ -14,8 +14,8 @@ import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
@@ -39,12 +39,12 @@ import picocli.CommandLine.Mixin;
       "  estafette simulate --resume                 continue the newest run",
     })
 final class SimulateCommand implements Callable<Integer> {
-  @Mixin RunOptions options = new RunOptions();
+  @Mixin TrainingOptions options = new TrainingOptions();
 
   @Override
   public Integer call() throws Exception {
     PrintStream out = options.json ? System.err : System.out;
-    OpenedRun run = RunFolders.open(options);
+    OpenedRun run = FolderChoice.open(options);
     try (RunFactory factory =
         RunFactory.open(
             run.config(),
@@ -63,7 +63,7 @@ final class SimulateCommand implements Callable<Integer> {
 
   private int simulate(RunFolder folder, RunConfig config, RunFactory factory, PrintStream out)
       throws Exception {
-    RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));
     try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
@@ -72,7 +72,7 @@ final class SimulateCommand implements Callable<Integer> {
                 folder,
                 factory,
                 checkpoints,
-                metric -> RunPrinter.showFault(display, metric),
+                metric -> ProgressPrinter.showFault(display, metric),
                 display::message);
         SimulatedRun run = new SimulatedRun(factory, record.monitor())) {
       RunMonitor monitor = record.monitor();
@@ -92,9 +92,9 @@ final class SimulateCommand implements Callable<Integer> {
       } else {
         run.start();
       }
-      RunPrinter.header(display, factory);
+      ProgressPrinter.header(display, factory);
       display.message("  run       " + folder.path() + " (seconds are virtual)");
-      var shown = new RunPrinter.LastShownValidation();
+      var shown = new ProgressPrinter.LastShownValidation();
       long[] savedAt = {System.nanoTime()};
       run.run(
           () -> interrupted.get() || !monitor.divergenceReason().isEmpty(),
@@ -140,7 +140,7 @@ final class SimulateCommand implements Callable<Integer> {
             + (why.isEmpty() ? "no events are left (have all workers died?)" : why));
   }
 
-  private static Path save(RunCheckpoints checkpoints, SimulatedRun run) {
+  private static Path save(StateCheckpoints checkpoints, SimulatedRun run) {
     try {
       return checkpoints.write(run.state());
     } catch (IOException e) {
@@ -149,7 +149,7 @@ final class SimulateCommand implements Callable<Integer> {
   }
 
   private static void resume(
-      RunFolder folder, RunCheckpoints checkpoints, SimulatedRun run, PrintStream out)
+      RunFolder folder, StateCheckpoints checkpoints, SimulatedRun run, PrintStream out)
       throws IOException {
     StoredCheckpoint from =
         Resumption.newest(folder, checkpoints, line -> out.println("  " + line));

@@ -98,7 +98,7 @@ final class SoakCommand implements Callable<Integer> {
     if (minutes != null) {
       return ProcessSoakRunner.run(minutes, meanBetween, seed, out, json);
     }
-    RunOptions.atLeast(1, "--runs", runs);
+    TrainingOptions.atLeast(1, "--runs", runs);
     PrintStream to = json ? System.err : System.out;
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));

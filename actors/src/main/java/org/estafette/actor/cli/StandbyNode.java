@@ -76,12 +76,12 @@ final class StandbyNode {
     runId(run, folder); // Fails early if no server has started.
     Map<String, String> overrides = new HashMap<>(settings);
     String address = host.equals("auto") ? LocalAddress.towards(at) : host;
-    overrides.put("cluster.host", RunOptions.quoted(address));
+    overrides.put("cluster.host", TrainingOptions.quoted(address));
     overrides.put("cluster.port", Integer.toString(port));
     overrides.put("cluster.bind-host", "\"\"");
     overrides.put("cluster.bind-port", "auto");
     overrides.put("cluster.join", "\"\"");
-    overrides.putIfAbsent("channel.host", RunOptions.quoted(address));
+    overrides.putIfAbsent("channel.host", TrainingOptions.quoted(address));
     overrides.putIfAbsent("channel.port", "0");
     overrides.putIfAbsent("channel.advertise", "\"\"");
     System.out.println("  standing by for the run in " + run + " at " + join);
@@ -160,7 +160,7 @@ final class StandbyNode {
   private @Nullable String locateServer() throws IOException, InterruptedException {
     InterruptHandler.onFirst(() -> stopRequested.set(true));
     while (!stopRequested.get()) {
-      if (RunTakeover.over(folder)) {
+      if (Takeover.over(folder)) {
         System.out.println("  the run is over");
         return null;
       }

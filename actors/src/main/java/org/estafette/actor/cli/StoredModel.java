@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.pretrained.ModelFolder;
+import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the language model that a path refers to. */

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.pretrained.ModelFolder;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.NumberFormats;
@@ -13,6 +12,7 @@ import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.WorkerLosses;
+import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the end of a run: its results, where they are, and what can be done with them. */

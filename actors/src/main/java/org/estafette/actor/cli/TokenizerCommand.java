@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.data.TextReader;
-import org.estafette.actor.tokenizer.BpeTrainer;
-import org.estafette.actor.tokenizer.WordCounts;
 import org.estafette.algorithm.tokenizer.Tokenizers;
+import org.estafette.format.data.TextReader;
+import org.estafette.format.tokenizer.BpeTrainer;
+import org.estafette.format.tokenizer.WordCounts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

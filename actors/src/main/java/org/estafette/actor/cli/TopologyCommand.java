@@ -19,8 +19,8 @@ import org.estafette.topology.EdgeList;
 import org.estafette.topology.Graph;
 import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
-import org.estafette.topology.draw.Layout;
-import org.estafette.topology.draw.Layouts;
+import org.estafette.topology.draw.Placement;
+import org.estafette.topology.draw.Positions;
 import org.estafette.topology.draw.SvgDrawing;
 import org.estafette.topology.draw.TerminalDrawing;
 import org.jspecify.annotations.Nullable;
@@ -129,7 +129,7 @@ final class TopologyCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw new ConfigException(String.valueOf(e.getMessage()));
     }
-    Layout layout = Layouts.of(request.kind(), graph);
+    Positions layout = Placement.of(request.kind(), graph);
     PrintStream notes = json ? System.err : System.out;
     if (json) {
       System.out.println(report.toJson());

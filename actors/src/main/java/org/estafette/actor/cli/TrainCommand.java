@@ -14,19 +14,19 @@ import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
+import org.estafette.format.data.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,7 +53,7 @@ import picocli.CommandLine.Option;
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })
 final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
-  @Mixin RunOptions options = new RunOptions();
+  @Mixin TrainingOptions options = new TrainingOptions();
   private final TrainingProgram program = new TrainingProgram();
 
   @Option(names = "--processes", description = "One JVM per worker.")
@@ -118,19 +118,19 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       set.add("cluster.port=" + port);
     }
     if (host != null) {
-      set.add("cluster.host=" + RunOptions.quoted(host));
+      set.add("cluster.host=" + TrainingOptions.quoted(host));
     }
     if (join != null) {
-      set.add("cluster.join=" + RunOptions.quoted(join));
+      set.add("cluster.join=" + TrainingOptions.quoted(join));
     }
     if (keys != null) {
-      set.add("security.keys=" + RunOptions.absolute(keys));
+      set.add("security.keys=" + TrainingOptions.absolute(keys));
     }
     if (standby != null) {
       set.add("cluster.survivors=oldest");
     }
     if (init != null) {
-      set.add("model.init=" + RunOptions.absolute(init));
+      set.add("model.init=" + TrainingOptions.absolute(init));
     }
     options.set = set;
     if (program.given()) {
@@ -141,7 +141,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       options.defaults = TrainingProgram.settings();
     }
     PrintStream out = options.json ? System.err : System.out;
-    OpenedRun run = RunFolders.open(options);
+    OpenedRun run = FolderChoice.open(options);
     if (!program.given()) {
       run = TrainingProgram.withoutProgram(run, nodesOnly);
     }
@@ -232,7 +232,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   private int train(RunFolder folder, RunConfig config, RunFactory factory, PrintStream out)
       throws Exception {
-    RunCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
     Resumption resumed = options.resume ? resume(folder, checkpoints, factory, out) : null;
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
@@ -244,9 +244,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
                 factory,
                 checkpoints,
                 resumed,
-                metric -> RunPrinter.show(display, metric),
+                metric -> ProgressPrinter.show(display, metric),
                 display::message)) {
-      RunPrinter.header(display, folder, factory); // Before the start, which takes seconds.
+      ProgressPrinter.header(display, folder, factory); // Before the start, which takes seconds.
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       boolean managed = false;
@@ -267,7 +267,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
         managed = writeManagement(folder, config, coordinator.management(), coordinator.view());
-        RunPrinter.addresses(display, coordinator.address(), coordinator.management());
+        ProgressPrinter.addresses(display, coordinator.address(), coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));
         children.onNoneAble(() -> {
           if (coordinator.view().workers().stream().noneMatch(WorkerStatus::live)) {
@@ -277,7 +277,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         if (processes && !nodesOnly) {
           children.start(config.workers().count());
         }
-        ended = RunPrinter.await(coordinator.result(), display, run.monitor(), began);
+        ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
       } finally {
         if (managed) {
           Files.deleteIfExists(ManagementFile.in(folder.path()));
@@ -329,7 +329,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   private static Resumption resume(
-      RunFolder folder, RunCheckpoints checkpoints, RunFactory factory, PrintStream out)
+      RunFolder folder, StateCheckpoints checkpoints, RunFactory factory, PrintStream out)
       throws IOException {
     Resumption resumed =
         Resumption.read(folder, checkpoints, factory, line -> out.println("  " + line));

@@ -105,7 +105,7 @@ final class TrainingProgram {
 
   private static RunConfig with(RunConfig config, Layout layout, Map<String, String> more) {
     Map<String, String> model = new LinkedHashMap<>(more);
-    model.put("model.process.tensors", RunOptions.quoted(LayoutText.of(layout)));
+    model.put("model.process.tensors", TrainingOptions.quoted(LayoutText.of(layout)));
     return ConfigReader.with(config, model);
   }
 
@@ -124,7 +124,7 @@ final class TrainingProgram {
       Path file =
           InitialModel.write(
               folder.path().resolve("init"), first.layout(), first.parameters(), first.config());
-      model.put("model.init", RunOptions.absolute(file));
+      model.put("model.init", TrainingOptions.absolute(file));
     }
     RunConfig known = with(config, first.layout(), model);
     folder.writeConfig(ConfigReader.render(known));

@@ -149,7 +149,7 @@ final class ClusterBootstrap {
     HostPort other =
         new HostPort(older.address().host().get(), (Integer) older.address().port().get());
     context.pipeToSelf(
-        RunInfoActor.ask(context.getSystem(), other, ASK_TIMEOUT),
+        DescriptionActor.ask(context.getSystem(), other, ASK_TIMEOUT),
         (run, failure) ->
             new OtherCoordinator(
                 (run == null

@@ -22,8 +22,8 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
@@ -67,7 +67,7 @@ public final class Coordinator implements AutoCloseable {
       long run,
       RunFactory factory,
       RunMonitor monitor,
-      RunCheckpoints checkpoints,
+      StateCheckpoints checkpoints,
       @Nullable ServerState resume,
       int localWorkers,
       int moreWorkers,
@@ -77,7 +77,7 @@ public final class Coordinator implements AutoCloseable {
         long run,
         RunFactory factory,
         RunMonitor monitor,
-        RunCheckpoints checkpoints,
+        StateCheckpoints checkpoints,
         @Nullable ServerState resume,
         int localWorkers,
         int moreWorkers) {

@@ -22,9 +22,9 @@ import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
+import org.estafette.channel.DropReason;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
-import org.estafette.channel.Refusal;
 import org.estafette.channel.SendOutcome;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Lease;
@@ -60,7 +60,7 @@ public final class JoinCheck {
       ActorSystem<Void> system, HostPort target, String host, RunConfig own) {
     List<CompletableFuture<RunDescription>> answers = new ArrayList<>();
     for (HostPort name : AddressAliases.of(List.of(target), true)) {
-      answers.add(RunInfoActor.ask(system, name, ASK_TIMEOUT).toCompletableFuture());
+      answers.add(DescriptionActor.ask(system, name, ASK_TIMEOUT).toCompletableFuture());
     }
     RunDescription run = firstOf(answers);
     if (run == null) {
@@ -144,7 +144,7 @@ public final class JoinCheck {
     }
 
     @Override
-    public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {}
+    public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {}
 
     @Override
     public void peerLost(Endpoint peer, String why) {}

@@ -9,7 +9,7 @@ import org.estafette.actor.monitor.RunIdentity;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.server.RunResult;
 
@@ -29,7 +29,7 @@ public final class LiveRunFactory {
       RunMonitor monitor,
       RunContext runContext,
       int workers,
-      RunClock clock,
+      PausableClock clock,
       CompletableFuture<RunResult> result) {
     LiveRun live =
         new LiveRun(

@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
@@ -15,6 +14,7 @@ import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
 
 /** Opens what a node needs for its workers, using the coordinator's configuration. */
 final class NodeResources {

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.chaos.RunFaults;
+import org.estafette.actor.chaos.FaultInjection;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RunContext;
@@ -24,9 +24,9 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.run.RunCheckpoints;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
@@ -46,19 +46,19 @@ final class RunHost {
   private static final Duration EPOCH_CHECK_INTERVAL = Duration.ofMillis(500);
 
   final TensorPort port;
-  final @Nullable RunFaults faults;
+  final @Nullable FaultInjection faults;
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
   private final long run;
   private final RunFactory factory;
-  private final RunCheckpoints checkpoints;
+  private final StateCheckpoints checkpoints;
   private final CompletableFuture<ActorRef<ServerMessage>> actor = new CompletableFuture<>();
 
   /** The live state of a run that is hosted on this node. */
   record Hosted(
       RunMonitor monitor,
       RunContext runContext,
-      RunClock clock,
+      PausableClock clock,
       LiveRun live,
       RunControl control) {}
 
@@ -72,7 +72,7 @@ final class RunHost {
   RunHost(
       long run,
       RunFactory factory,
-      RunCheckpoints checkpoints,
+      StateCheckpoints checkpoints,
       String name,
       @Nullable Path driver,
       int capacity) {
@@ -82,7 +82,7 @@ final class RunHost {
     RunConfig config = factory.config();
     factory.checkMailbox(); // Akka would only log an error in a user's class.
     Management.check(config.management(), config.security());
-    this.faults = RunFaults.of(config);
+    this.faults = FaultInjection.of(config);
     this.port =
         new TensorPort(
             driver == null
@@ -102,7 +102,7 @@ final class RunHost {
     if (faults != null) {
       checkpoints.diskFull(faults.activeFaults()::diskFull);
     }
-    RunClock clock = new RunClock(monitor.now().seconds());
+    PausableClock clock = new PausableClock(monitor.now().seconds());
     LiveRun live = LiveRunFactory.begin(run, factory, monitor, runContext, workers, clock, result);
     return new Hosted(
         monitor, runContext, clock, live, new ActorRunControl(this::tell, result, faults, clock));
@@ -180,7 +180,7 @@ final class RunHost {
     RunDescription description =
         RunDescription.of(
             run, factory.config(), port.endpoint(), port.keys(), guardian.getSystem());
-    guardian.spawn(RunInfoActor.create(description), RunInfoActor.NAME);
+    guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
     FailoverNotice.announce(guardian, result);
   }
 

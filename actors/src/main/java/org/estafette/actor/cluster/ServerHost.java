@@ -27,8 +27,8 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
@@ -65,7 +65,7 @@ public final class ServerHost implements AutoCloseable {
   public record Plan(
       long run,
       RunFactory factory,
-      RunCheckpoints checkpoints,
+      StateCheckpoints checkpoints,
       String join,
       int port,
       @Nullable Path driver,

@@ -18,7 +18,7 @@ final class WireNames {
   private static final Map<String, Class<? extends ControlMessage>> MESSAGES =
       Map.ofEntries(
           entry("org.estafette.actor.node.RunDescription", RunDescription.class),
-          // To the server, or to the registrar.
+          // To the server, or to the run actor.
           entry(
               "org.estafette.actor.node.ServerMessage$DescribeRun",
               ServerMessage.DescribeRun.class),

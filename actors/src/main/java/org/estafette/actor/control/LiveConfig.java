@@ -9,7 +9,7 @@ import org.estafette.actor.config.ChangeableKeys;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 
@@ -20,10 +20,10 @@ import org.estafette.actor.record.Metric;
  */
 public final class LiveConfig {
   private final RunContext runContext;
-  private final RunEventLog log;
+  private final EventLog log;
   private RunConfig config;
 
-  public LiveConfig(RunConfig config, RunContext runContext, RunEventLog log) {
+  public LiveConfig(RunConfig config, RunContext runContext, EventLog log) {
     this.config = config;
     this.runContext = runContext;
     this.log = log;
@@ -56,7 +56,7 @@ public final class LiveConfig {
    * @param done tokens trained so far
    * @param apply called after the new configuration was written to the run's folder
    */
-  public Outcome change(ServerMessage.Change m, long done, Consumer<Intervals> apply) {
+  public Reply change(ServerMessage.Change m, long done, Consumer<Intervals> apply) {
     RunConfig previous = config;
     RunConfig changed;
     Map<String, String> keys = new TreeMap<>();
@@ -67,10 +67,10 @@ public final class LiveConfig {
       }
       changed = ConfigReader.with(previous, keys);
     } catch (ConfigException e) {
-      return new Outcome.Invalid(String.valueOf(e.getMessage()));
+      return new Reply.Invalid(String.valueOf(e.getMessage()));
     }
     if (keys.containsKey("tokens") && changed.tokens() <= done) {
-      return new Outcome.Conflict(
+      return new Reply.Conflict(
           "estafette.tokens = "
               + changed.tokens()
               + " (expected more than the "
@@ -81,8 +81,7 @@ public final class LiveConfig {
     try {
       runContext.configWriter().write(text);
     } catch (IOException e) {
-      return new Outcome.Failed(
-          "the configuration could not be saved, so nothing was changed: " + e);
+      return new Reply.Failed("the configuration could not be saved, so nothing was changed: " + e);
     }
     config = changed;
     apply.accept(
@@ -95,7 +94,7 @@ public final class LiveConfig {
             .map(key -> key + " " + value(previous, key) + " -> " + value(changed, key))
             .collect(Collectors.joining(", "));
     log.event(Metric.RunKind.CHANGED, what + ", by " + m.by());
-    return new Outcome.Done(what);
+    return new Reply.Done(what);
   }
 
   private static String value(RunConfig config, String key) {

@@ -4,7 +4,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 
 /**
  * Timers of an actor that stop while the run is paused, together with its clock: a timeout or a
@@ -15,13 +15,13 @@ import org.estafette.actor.run.RunClock;
  */
 public final class PausableTimers<M> {
   private final TimerScheduler<M> timers;
-  private final RunClock clock;
+  private final PausableClock clock;
   private final Map<Object, Pending<M>> pending = new HashMap<>();
   private boolean paused;
 
   private record Pending<M>(M message, double due) {}
 
-  public PausableTimers(TimerScheduler<M> timers, RunClock clock) {
+  public PausableTimers(TimerScheduler<M> timers, PausableClock clock) {
     this.timers = timers;
     this.clock = clock;
   }

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
@@ -26,16 +26,14 @@ public final class PauseController {
 
   private final TimerScheduler<ServerMessage> timers;
   private final PausableTimers<ServerMessage> pausable;
-  private final RunEventLog log;
+  private final EventLog log;
   private final TreeSet<PeerId> stillRunning = new TreeSet<>();
   private long pause;
   private String by = "";
-  private @Nullable CompletableFuture<Outcome> reply;
+  private @Nullable CompletableFuture<Reply> reply;
 
   public PauseController(
-      TimerScheduler<ServerMessage> timers,
-      PausableTimers<ServerMessage> pausable,
-      RunEventLog log) {
+      TimerScheduler<ServerMessage> timers, PausableTimers<ServerMessage> pausable, EventLog log) {
     this.timers = timers;
     this.pausable = pausable;
     this.log = log;
@@ -47,7 +45,7 @@ public final class PauseController {
 
   public void pause(ServerMessage.Pause m, Collection<RegisteredWorker> workers) {
     if (paused()) {
-      m.reply().complete(new Outcome.Done("already paused by " + by));
+      m.reply().complete(new Reply.Done("already paused by " + by));
       return;
     }
     pausable.pause();
@@ -66,20 +64,20 @@ public final class PauseController {
 
   public void resume(ServerMessage.Resume m, Collection<RegisteredWorker> workers) {
     if (!paused()) {
-      m.reply().complete(new Outcome.Done("was not paused"));
+      m.reply().complete(new Reply.Done("was not paused"));
       return;
     }
-    answer(new Outcome.Done("paused by " + by + ", and resumed meanwhile by " + m.by()));
+    answer(new Reply.Done("paused by " + by + ", and resumed meanwhile by " + m.by()));
     double pausedSeconds = pausable.resume();
     String text = String.format(Locale.ROOT, "resumed by %s after %.1f s", m.by(), pausedSeconds);
     log.event(Metric.RunKind.RESUMED, text);
     workers.forEach(e -> e.actor().tell(new WorkerMessage.Resume(pause)));
-    m.reply().complete(new Outcome.Done(text));
+    m.reply().complete(new Reply.Done(text));
   }
 
   /** The run ends: restarts the clock and the timers, but does not resume the workers. */
   public void over() {
-    answer(new Outcome.Done("paused by " + by + "; the run is ending"));
+    answer(new Reply.Done("paused by " + by + "; the run is ending"));
     pausable.resume();
   }
 
@@ -111,17 +109,17 @@ public final class PauseController {
   public void overdue(ServerMessage.PauseOverdue m) {
     if (m.pause() == pause) {
       String late = stillRunning.stream().map(PeerId::toString).collect(Collectors.joining(", "));
-      answer(new Outcome.Done("paused by " + by + "; still in a step: " + late));
+      answer(new Reply.Done("paused by " + by + "; still in a step: " + late));
     }
   }
 
   private void answerIfAllPaused() {
     if (paused() && stillRunning.isEmpty()) {
-      answer(new Outcome.Done("paused by " + by + ": all workers have paused"));
+      answer(new Reply.Done("paused by " + by + ": all workers have paused"));
     }
   }
 
-  private void answer(Outcome outcome) {
+  private void answer(Reply outcome) {
     if (reply != null) {
       reply.complete(outcome);
       reply = null;

@@ -1,64 +1,13 @@
 package org.estafette.actor.data;
 
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
-import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-
-/** Thrown if data cannot be read; the message names the file, the position and the reason. */
-public final class UnreadableDataException extends IOException {
+/**
+ * What {@code Estafette.train} throws if data cannot be read, under the name that programs catch.
+ */
+public final class UnreadableDataException
+    extends org.estafette.format.data.UnreadableDataException {
   private static final long serialVersionUID = 1;
 
-  private final String file;
-  private final long offset;
-
-  UnreadableDataException(String file, long offset, String reason, @Nullable Throwable cause) {
-    super(
-        "cannot read data " + file + (offset > 0 ? " at byte " + offset : "") + ": " + reason,
-        cause);
-    this.file = file;
-    this.offset = offset;
-  }
-
-  UnreadableDataException(String file, String reason) {
-    this(file, 0, reason, null);
-  }
-
-  /** Adds the file and position to a failure, unless it already has them. */
-  static UnreadableDataException wrap(String file, long offset, IOException cause) {
-    return cause instanceof UnreadableDataException unreadable
-        ? unreadable
-        : new UnreadableDataException(file, offset, reason(cause), cause);
-  }
-
-  /** For a table that has none of the wanted columns. */
-  static UnreadableDataException noColumn(String file, Set<String> wanted, List<String> columns) {
-    return new UnreadableDataException(
-        file,
-        "there is no text column \""
-            + String.join("\" or \"", wanted)
-            + "\" (expected one of "
-            + columns
-            + " in data.field)");
-  }
-
-  static String reason(IOException e) {
-    return switch (e) {
-      case AccessDeniedException denied -> "permission denied";
-      case NoSuchFileException missing -> "there is no such file or folder";
-      default -> e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-    };
-  }
-
-  /** The file, or {@code zip!entry} for an entry of a zip. */
-  public String file() {
-    return file;
-  }
-
-  /** Number of bytes read before the failure. */
-  public long offset() {
-    return offset;
+  public UnreadableDataException(org.estafette.format.data.UnreadableDataException same) {
+    super(same);
   }
 }

@@ -1,8 +1,5 @@
 /**
- * Reads data: files, folders and zips become a corpus in memory or in cached token files.
- *
- * <p>Allowed here: files, and the datasets of {@code algorithms}. Not allowed: Akka, splitting or
- * distributing data, configuration.
+ * A name that programs for earlier releases use. Data is read in {@code org.estafette.format.data}.
  */
 @NullMarked
 package org.estafette.actor.data;

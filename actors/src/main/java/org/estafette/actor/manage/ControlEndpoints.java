@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.estafette.actor.monitor.RunControl;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.record.Json;
 
@@ -44,7 +44,7 @@ final class ControlEndpoints {
     this.materializer = materializer;
   }
 
-  static List<Endpoint> of(ManagedNode.Run run, boolean writes, Materializer materializer) {
+  static List<Operation> of(ManagedNode.Run run, boolean writes, Materializer materializer) {
     ControlEndpoints c = new ControlEndpoints(run, writes, materializer);
     RunControl control = run.control();
     return List.of(
@@ -59,13 +59,13 @@ final class ControlEndpoints {
         c.post("/estafette/faults", c::fault));
   }
 
-  private Endpoint run(String name, Function<AuthorizedRequest, CompletionStage<Outcome>> handler) {
+  private Operation run(String name, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
     return command("/estafette/run/" + name, handler);
   }
 
   /** A command without a body. */
-  private Endpoint command(
-      String path, Function<AuthorizedRequest, CompletionStage<Outcome>> handler) {
+  private Operation command(
+      String path, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
     return post(
         path,
         call -> {
@@ -77,9 +77,8 @@ final class ControlEndpoints {
   /**
    * @param handler handles the request; it must read or discard the body
    */
-  private Endpoint post(
-      String path, Function<AuthorizedRequest, CompletionStage<Outcome>> handler) {
-    return Endpoint.post(
+  private Operation post(String path, Function<AuthorizedRequest, CompletionStage<Reply>> handler) {
+    return Operation.post(
         path,
         call -> {
           if (!writes) {
@@ -105,28 +104,27 @@ final class ControlEndpoints {
         call.path());
   }
 
-  private HttpResponse answer(AuthorizedRequest call, Outcome outcome) {
+  private HttpResponse answer(AuthorizedRequest call, Reply outcome) {
     String path = call.path();
     return switch (outcome) {
-      case Outcome.Done d -> Responses.json(new Done(d.detail(), run.view().status().state()));
-      case Outcome.Conflict c ->
+      case Reply.Done d -> Responses.json(new Done(d.detail(), run.view().status().state()));
+      case Reply.Conflict c ->
           Problem.of(
               Problem.CONFLICT, "Not allowed in the run's current state", 409, c.detail(), path);
-      case Outcome.Unknown u ->
+      case Reply.Unknown u ->
           Problem.of(Problem.UNKNOWN, "Not found in this run", 404, u.detail(), path);
-      case Outcome.Invalid i ->
-          Problem.of(Problem.INVALID, "Invalid command", 422, i.detail(), path);
-      case Outcome.Failed f -> Problem.of(500, f.detail(), path);
+      case Reply.Invalid i -> Problem.of(Problem.INVALID, "Invalid command", 422, i.detail(), path);
+      case Reply.Failed f -> Problem.of(500, f.detail(), path);
     };
   }
 
-  private CompletionStage<Outcome> change(AuthorizedRequest call) {
+  private CompletionStage<Reply> change(AuthorizedRequest call) {
     return body(call, "an object of keys")
         .thenApply(ControlEndpoints::keys)
         .thenCompose(keys -> run.control().change(keys, call.by()));
   }
 
-  private CompletionStage<Outcome> fault(AuthorizedRequest call) {
+  private CompletionStage<Reply> fault(AuthorizedRequest call) {
     return body(call, "a fault, or the name of a plan")
         .thenCompose(body -> {
           object(body, FAULT);

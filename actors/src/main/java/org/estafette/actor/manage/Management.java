@@ -120,18 +120,18 @@ public final class Management implements AutoCloseable {
     }
   }
 
-  private static List<Endpoint> endpoints(
+  private static List<Operation> endpoints(
       ManagedNode managed,
       boolean writes,
       PrometheusExport metrics,
       EventReaders readers,
       Materializer materializer) {
-    List<Endpoint> all = new ArrayList<>(NodeEndpoints.of(managed, metrics));
+    List<Operation> all = new ArrayList<>(NodeEndpoints.of(managed, metrics));
     ManagedNode.@Nullable Run run = managed.run();
     if (run == null) {
       all.addAll(NodeEndpoints.elsewhere(managed));
     } else {
-      all.addAll(RunEndpoints.of(run.view(), readers));
+      all.addAll(StatusEndpoints.of(run.view(), readers));
       all.addAll(ControlEndpoints.of(run, writes, materializer));
     }
     return List.copyOf(all);
@@ -244,7 +244,7 @@ public final class Management implements AutoCloseable {
   }
 
   /** For the test that compares them with {@code openapi.json}. */
-  List<Endpoint> endpoints() {
+  List<Operation> endpoints() {
     return router.endpoints();
   }
 

@@ -42,13 +42,13 @@ final class NodeEndpoints {
 
   private record Health(boolean ready, List<NodeHealth.Check> checks) {}
 
-  static List<Endpoint> of(ManagedNode managed, PrometheusExport scrape) {
+  static List<Operation> of(ManagedNode managed, PrometheusExport scrape) {
     return List.of(
-        Endpoint.get("/", call -> Responses.redirect("/estafette/")),
-        Endpoint.get("/estafette", call -> Responses.redirect("/estafette/")),
-        Endpoint.get("/metrics", scrape::answer),
-        Endpoint.get("/estafette/health", call -> health(managed.health())),
-        Endpoint.get("/estafette/openapi.json", call -> openApi()));
+        Operation.get("/", call -> Responses.redirect("/estafette/")),
+        Operation.get("/estafette", call -> Responses.redirect("/estafette/")),
+        Operation.get("/metrics", scrape::answer),
+        Operation.get("/estafette/health", call -> health(managed.health())),
+        Operation.get("/estafette/openapi.json", call -> openApi()));
   }
 
   private static HttpResponse health(NodeHealth health) {
@@ -68,13 +68,13 @@ final class NodeEndpoints {
   }
 
   /** The run's endpoints on a node without the run's actor; they name the node that has it. */
-  static List<Endpoint> elsewhere(ManagedNode managed) {
-    List<Endpoint> all = new ArrayList<>();
+  static List<Operation> elsewhere(ManagedNode managed) {
+    List<Operation> all = new ArrayList<>();
     RUN_PATHS.forEach(
-        p -> all.add(Endpoint.get("/estafette/" + p, call -> notHere(managed, call))));
+        p -> all.add(Operation.get("/estafette/" + p, call -> notHere(managed, call))));
     COMMANDS.forEach(c ->
         all.add(
-            Endpoint.post(
+            Operation.post(
                 "/estafette/" + c,
                 call -> CompletableFuture.completedFuture(notHere(managed, call)))));
     return all;

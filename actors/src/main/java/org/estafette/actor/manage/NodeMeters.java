@@ -11,7 +11,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.estafette.actor.monitor.NodeHealth;
 import org.estafette.channel.ChannelStats;
-import org.estafette.channel.Refusal;
+import org.estafette.channel.DropReason;
 import org.estafette.channel.SendOutcome;
 
 /** Registers a node's own metrics: readiness, vectors in use, the tensor channel. */
@@ -67,7 +67,7 @@ final class NodeMeters {
             c -> c.unsent(outcome));
       }
     }
-    for (Refusal reason : Refusal.values()) {
+    for (DropReason reason : DropReason.values()) {
       counter(
           "refused",
           "Frames that were not delivered",

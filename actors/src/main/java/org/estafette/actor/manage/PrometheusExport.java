@@ -24,7 +24,7 @@ final class PrometheusExport implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics gc = new JvmGcMetrics();
-  private final @Nullable RunMeters run;
+  private final @Nullable TrainingMeters run;
   private final NodeMeters node;
 
   PrometheusExport(ManagedNode managed) {
@@ -45,7 +45,7 @@ final class PrometheusExport implements AutoCloseable {
     new UptimeMetrics().bindTo(registry);
     gc.bindTo(registry);
     node = new NodeMeters(managed, registry);
-    run = managed.run() == null ? null : new RunMeters(managed.run().view(), registry);
+    run = managed.run() == null ? null : new TrainingMeters(managed.run().view(), registry);
   }
 
   HttpResponse answer(AuthorizedRequest call) {

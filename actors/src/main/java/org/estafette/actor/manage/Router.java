@@ -35,7 +35,7 @@ final class Router {
                   + " form-action 'none'"));
 
   private final RequestAuthorizer authorizer;
-  private final List<Endpoint> endpoints;
+  private final List<Operation> endpoints;
   private final Function<AuthorizedRequest, @Nullable HttpResponse> files;
   private final Function<HttpRequest, CompletionStage<HttpResponse>> akka;
   private final Materializer materializer;
@@ -47,7 +47,7 @@ final class Router {
    */
   Router(
       RequestAuthorizer authorizer,
-      List<Endpoint> endpoints,
+      List<Operation> endpoints,
       Function<AuthorizedRequest, @Nullable HttpResponse> files,
       Function<HttpRequest, CompletionStage<HttpResponse>> akka,
       Materializer materializer) {
@@ -58,7 +58,7 @@ final class Router {
     this.materializer = materializer;
   }
 
-  List<Endpoint> endpoints() {
+  List<Operation> endpoints() {
     return endpoints;
   }
 
@@ -83,7 +83,7 @@ final class Router {
     String method = call.request().method().value();
     String effectiveMethod = method.equals("HEAD") ? "GET" : method;
     Set<String> allowed = new TreeSet<>();
-    for (Endpoint e : endpoints) {
+    for (Operation e : endpoints) {
       Optional<List<String>> parts = e.parts(path);
       if (parts.isPresent()) {
         if (e.method().equals(effectiveMethod)) {

@@ -20,7 +20,7 @@ final class DecisionMetrics {
         a.report().meanLoss(),
         a.staleness(),
         a.weight(),
-        a.merged() ? Metric.Outcome.MERGED : Metric.Outcome.ACCEPTED,
+        a.merged() ? Metric.PushStatus.MERGED : Metric.PushStatus.ACCEPTED,
         null);
   }
 
@@ -35,7 +35,7 @@ final class DecisionMetrics {
         m.report().meanLoss(),
         0,
         1,
-        Metric.Outcome.ACCEPTED,
+        Metric.PushStatus.ACCEPTED,
         null,
         new Metric.Mix(
             m.fresh(), m.held(), m.mass(), Double.isNaN(m.spread()) ? null : m.spread()));
@@ -52,7 +52,7 @@ final class DecisionMetrics {
         Double.NaN,
         0,
         0,
-        Metric.Outcome.REFUSED,
+        Metric.PushStatus.REFUSED,
         r.reason().key() + ": " + r.detail());
   }
 

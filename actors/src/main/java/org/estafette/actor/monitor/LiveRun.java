@@ -122,7 +122,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         pushes.add(p);
         recent.add(p);
         // A refused push may name any slot, so it does not create a worker.
-        if (p.outcome() != Metric.Outcome.REFUSED || statistics.containsKey(p.worker())) {
+        if (p.outcome() != Metric.PushStatus.REFUSED || statistics.containsKey(p.worker())) {
           statistics(p.worker()).add(p);
         }
       }

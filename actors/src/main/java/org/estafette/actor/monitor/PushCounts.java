@@ -17,7 +17,7 @@ final class PushCounts {
   private @Nullable DiscardedWork wasted;
 
   /** Continues the counts of a resumed run. */
-  void resume(RunCounters before) {
+  void resume(SavedCounters before) {
     accepted = before.pushes().accepted();
     merged = before.pushes().merged();
     refused.putAll(before.pushes().refused());

@@ -12,30 +12,30 @@ public interface RunControl {
    *
    * @param by who sent the command, for the log
    */
-  CompletionStage<Outcome> pause(String by);
+  CompletionStage<Reply> pause(String by);
 
   /** Resumes a paused run where it stopped. */
-  CompletionStage<Outcome> resume(String by);
+  CompletionStage<Reply> resume(String by);
 
-  /** Writes a checkpoint now. Completes when it is on disk; {@link Outcome.Done} gives its path. */
-  CompletionStage<Outcome> checkpoint(String by);
+  /** Writes a checkpoint now. Completes when it is on disk; {@link Reply.Done} gives its path. */
+  CompletionStage<Reply> checkpoint(String by);
 
   /** Writes a checkpoint and ends the run, as Ctrl+C does. */
-  CompletionStage<Outcome> stop(String by);
+  CompletionStage<Reply> stop(String by);
 
   /**
    * Releases a worker from quarantine: its next round is accepted.
    *
    * @param worker its slot, "worker-3"
    */
-  CompletionStage<Outcome> release(String worker, String by);
+  CompletionStage<Reply> release(String worker, String by);
 
   /**
    * Changes configuration keys during the run. If one of them cannot be changed, none is.
    *
    * @param keys relative to {@code estafette}, with their values in HOCON
    */
-  CompletionStage<Outcome> change(Map<String, String> keys, String by);
+  CompletionStage<Reply> change(Map<String, String> keys, String by);
 
   /**
    * Injects a fault.
@@ -43,29 +43,28 @@ public interface RunControl {
    * @param fault HOCON: a fault as in a plan, {@code {"kind": "lose", …}}, or {@code {"plan":
    *     NAME}} for a bundled plan
    */
-  default CompletionStage<Outcome> fault(String fault, String by) {
-    return CompletableFuture.completedFuture(
-        new Outcome.Conflict("faults cannot be injected here"));
+  default CompletionStage<Reply> fault(String fault, String by) {
+    return CompletableFuture.completedFuture(new Reply.Conflict("faults cannot be injected here"));
   }
 
   /** The result of a command. */
-  sealed interface Outcome {
+  sealed interface Reply {
     /** What was done, or why not, as text. */
     String detail();
 
     /** The command was carried out, or had already taken effect. */
-    record Done(String detail) implements Outcome {}
+    record Done(String detail) implements Reply {}
 
     /** The run's current state does not allow the command. */
-    record Conflict(String detail) implements Outcome {}
+    record Conflict(String detail) implements Reply {}
 
     /** The command names something that the run does not have, such as an unknown worker. */
-    record Unknown(String detail) implements Outcome {}
+    record Unknown(String detail) implements Reply {}
 
     /** The command is invalid for any run: an unknown key, a value out of range. */
-    record Invalid(String detail) implements Outcome {}
+    record Invalid(String detail) implements Reply {}
 
     /** The command was attempted and failed. */
-    record Failed(String detail) implements Outcome {}
+    record Failed(String detail) implements Reply {}
   }
 }

@@ -197,7 +197,7 @@ public final class RunMonitor {
   }
 
   /** Continues the counters of a resumed run; call this before {@link #resume}. */
-  public void restoreCounters(RunCounters saved) {
+  public void restoreCounters(SavedCounters saved) {
     startsAt = saved.seconds();
     trainedBefore = saved.trainingSeconds();
     counts.resume(saved);
@@ -207,9 +207,9 @@ public final class RunMonitor {
   }
 
   /** The counters to save in a checkpoint. */
-  public RunCounters counters() {
+  public SavedCounters counters() {
     Snapshot s = snapshot;
-    return new RunCounters(
+    return new SavedCounters(
         s.seconds(),
         s.totalSeconds(),
         s.pushes().with(null), // Reset on resume; unknown to older releases.

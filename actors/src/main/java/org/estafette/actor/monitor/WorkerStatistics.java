@@ -42,7 +42,7 @@ final class WorkerStatistics {
 
   void add(Metric.PushRecord push) {
     lastPushAt = push.seconds();
-    if (push.outcome() == Metric.Outcome.REFUSED) {
+    if (push.outcome() == Metric.PushStatus.REFUSED) {
       counts.refused(reason(push));
       return;
     }
@@ -55,7 +55,7 @@ final class WorkerStatistics {
     if (push.roundSeconds() > 0) {
       stepsPerSecond = push.steps() / push.roundSeconds();
     }
-    counts.applied(push.staleness(), push.outcome() == Metric.Outcome.MERGED);
+    counts.applied(push.staleness(), push.outcome() == Metric.PushStatus.MERGED);
     completeRestart(push.seconds());
   }
 

@@ -290,27 +290,27 @@ public sealed interface ServerMessage {
     String by();
 
     /** Completed with the result. */
-    CompletableFuture<RunControl.Outcome> reply();
+    CompletableFuture<RunControl.Reply> reply();
   }
 
   /** See {@link RunControl#pause}. */
-  record Pause(String by, CompletableFuture<RunControl.Outcome> reply) implements Command {}
+  record Pause(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
   /** See {@link RunControl#resume}. */
-  record Resume(String by, CompletableFuture<RunControl.Outcome> reply) implements Command {}
+  record Resume(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
   /** See {@link RunControl#checkpoint}. */
-  record CheckpointNow(String by, CompletableFuture<RunControl.Outcome> reply) implements Command {}
+  record CheckpointNow(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
   /** See {@link RunControl#stop}. */
-  record StopNow(String by, CompletableFuture<RunControl.Outcome> reply) implements Command {}
+  record StopNow(String by, CompletableFuture<RunControl.Reply> reply) implements Command {}
 
   /** See {@link RunControl#release}. */
-  record ReleaseWorker(String worker, String by, CompletableFuture<RunControl.Outcome> reply)
+  record ReleaseWorker(String worker, String by, CompletableFuture<RunControl.Reply> reply)
       implements Command {}
 
   /** See {@link RunControl#change}. */
-  record Change(Map<String, String> keys, String by, CompletableFuture<RunControl.Outcome> reply)
+  record Change(Map<String, String> keys, String by, CompletableFuture<RunControl.Reply> reply)
       implements Command {}
 
   /** The timeout for all workers to pause has expired. */

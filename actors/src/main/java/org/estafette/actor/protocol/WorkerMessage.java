@@ -1,6 +1,7 @@
 package org.estafette.actor.protocol;
 
 import akka.actor.typed.ActorRef;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,20 +38,20 @@ public sealed interface WorkerMessage {
       implements WorkerMessage, ControlMessage {}
 
   /**
-   * The registrar of a run without a server has registered the worker. {@link LiveWorkers} follows
+   * The run actor of a run without a server has registered the worker. {@link LiveWorkers} follows
    * with the other workers.
    *
    * @param slot its slot
    * @param incarnation counts the workers in that slot
-   * @param registrar address for tensors to the registrar
+   * @param runActor address for tensors to the run actor
    * @param stepsBefore local steps that each worker took in the resumed part of the run
    * @param first source of its initial parameters
-   * @param telemetry whether the registrar understands {@link ServerMessage.Telemetry}
+   * @param telemetry whether the run actor understands {@link ServerMessage.Telemetry}
    */
   record PeerRegistered(
       int slot,
       int incarnation,
-      Endpoint registrar,
+      @JsonProperty("registrar") Endpoint runActor,
       long stepsBefore,
       First first,
       boolean telemetry)
@@ -71,7 +72,7 @@ public sealed interface WorkerMessage {
   enum First {
     /** A new run: they are generated from the seed. */
     SEED,
-    /** A resumed run: the registrar sends the mean of the workers' saved parameters. */
+    /** A resumed run: the run actor sends the mean of the workers' saved parameters. */
     SENT,
     /** Other workers are already training: they are pulled from a neighbour. */
     NEIGHBOUR
@@ -97,7 +98,7 @@ public sealed interface WorkerMessage {
   record Address(int slot, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {}
 
   /**
-   * The registrar changes the pace of a worker without a server from its next round on; see {@link
+   * The run actor changes the pace of a worker without a server from its next round on; see {@link
    * org.estafette.algorithm.peer.RoundPace}. Workers of older releases ignore it.
    *
    * @param reached local steps of the whole run so far
@@ -118,7 +119,7 @@ public sealed interface WorkerMessage {
       implements WorkerMessage, ControlMessage {}
 
   /**
-   * The registrar asks for the worker's parameters.
+   * The run actor asks for the worker's parameters.
    *
    * @param id of the request; the answer has it as the version in its header
    * @param round after which the worker is to send them

@@ -141,7 +141,7 @@ public sealed interface Metric {
       double loss,
       long staleness,
       double weight,
-      Outcome outcome,
+      PushStatus outcome,
       @Nullable String reason,
       @Nullable Mix mix)
       implements Metric {
@@ -156,7 +156,7 @@ public sealed interface Metric {
         double loss,
         long staleness,
         double weight,
-        Outcome outcome,
+        PushStatus outcome,
         @Nullable String reason) {
       this(
           seconds,
@@ -266,7 +266,7 @@ public sealed interface Metric {
   }
 
   /** Outcomes of a push. */
-  enum Outcome {
+  enum PushStatus {
     /** Applied on its own. */
     ACCEPTED,
     /** Applied together with others. */

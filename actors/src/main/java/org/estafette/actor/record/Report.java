@@ -24,11 +24,11 @@ public final class Report {
 
   private static final int MAX_EVENTS = 200;
 
-  private final List<RunRecord> runs;
+  private final List<FolderContents> runs;
   private final PreviousRun previous;
   private final @Nullable String folder;
 
-  private Report(List<RunRecord> runs, PreviousRun previous, @Nullable String folder) {
+  private Report(List<FolderContents> runs, PreviousRun previous, @Nullable String folder) {
     this.runs = runs;
     this.previous = previous;
     this.folder = folder;
@@ -54,7 +54,8 @@ public final class Report {
     String link =
         from == null ? to.toUri().getRawPath() : Html.address(from.relativize(to).toString());
     RunFolder.replace(
-        file, new Report(List.of(RunRecord.load(folder)), PreviousRun.of(folder), link).html());
+        file,
+        new Report(List.of(FolderContents.load(folder)), PreviousRun.of(folder), link).html());
   }
 
   /**
@@ -62,7 +63,7 @@ public final class Report {
    *
    * @throws IOException if it cannot be written
    */
-  public static void write(Path file, List<RunRecord> runs) throws IOException {
+  public static void write(Path file, List<FolderContents> runs) throws IOException {
     RunFolder.replace(file, html(runs));
   }
 
@@ -71,7 +72,7 @@ public final class Report {
    *
    * @throws IllegalArgumentException if there is no run
    */
-  public static String html(List<RunRecord> runs) {
+  public static String html(List<FolderContents> runs) {
     if (runs.isEmpty()) {
       throw new IllegalArgumentException("runs=0 (expected at least one)");
     }
@@ -103,7 +104,7 @@ public final class Report {
     page.text(title());
     boolean ended = runs.stream().allMatch(run -> run.summary() != null);
     page.raw(ended ? "" : " <span class='badge open'>unfinished</span>").raw("</h1>");
-    RunRecord first = runs.getFirst();
+    FolderContents first = runs.getFirst();
     if (runs.size() == 1) {
       page.raw("<div class=sub>").raw(subtitle(first.summary())).raw("</div>");
     }
@@ -165,7 +166,7 @@ public final class Report {
       ReportSamples.write(page, runs.getFirst());
     }
     boolean one = runs.size() == 1;
-    RunRecord first = runs.getFirst();
+    FolderContents first = runs.getFirst();
     boolean pushed = one && first.pushes().findAny().isPresent();
     page.raw("<div class='curves wide'>");
     if (measured) {
@@ -223,7 +224,7 @@ public final class Report {
       String text,
       Function<Telemetry, @Nullable Number> value) {
     if (runs.stream()
-        .flatMap(RunRecord::progress)
+        .flatMap(FolderContents::progress)
         .map(Metric.ProgressPoint::telemetry)
         .anyMatch(t -> t != null && value.apply(t) != null)) {
       chart(page, kind, title, text, false);
@@ -249,7 +250,7 @@ public final class Report {
     page.raw("</section>");
   }
 
-  private static String timelineText(RunRecord run) {
+  private static String timelineText(FolderContents run) {
     String text = "One lane per worker, one bar per round; each bar ends with a push.";
     long pushes = run.pushes().count();
     if (pushes > ReportData.MAX_BARS) {
@@ -263,7 +264,7 @@ public final class Report {
     return text;
   }
 
-  private static void details(Html page, RunRecord run) {
+  private static void details(Html page, FolderContents run) {
     Map<String, ReportWorkers> statistics = ReportWorkers.of(run);
     if (!statistics.isEmpty()) {
       page.raw("<section class='card wide nowrap'><h2>Workers</h2>");
@@ -345,13 +346,13 @@ public final class Report {
   }
 
   /** Runs with the same name, from different folders, are numbered. */
-  private static List<RunRecord> distinctNames(List<RunRecord> runs) {
+  private static List<FolderContents> distinctNames(List<FolderContents> runs) {
     Map<String, Integer> seen = new LinkedHashMap<>();
-    List<RunRecord> named = new ArrayList<>();
-    for (RunRecord run : runs) {
+    List<FolderContents> named = new ArrayList<>();
+    for (FolderContents run : runs) {
       int times = seen.merge(run.name(), 1, Integer::sum);
       String name = times == 1 ? run.name() : run.name() + " (" + times + ")";
-      named.add(new RunRecord(name, run.config(), run.summary(), run.metrics()));
+      named.add(new FolderContents(name, run.config(), run.summary(), run.metrics()));
     }
     return named;
   }

@@ -83,12 +83,12 @@ record ReportData(
    *
    * @param previous the baseline for a single run
    */
-  static ReportData of(List<RunRecord> runs, PreviousRun previous) {
+  static ReportData of(List<FolderContents> runs, PreviousRun previous) {
     List<Curves> curves = runs.stream().map(ReportData::curves).toList();
     if (runs.size() != 1) {
       return new ReportData(curves, List.of(), List.of(), List.of(), List.of(), null);
     }
-    RunRecord run = runs.getFirst();
+    FolderContents run = runs.getFirst();
     Map<String, Integer> lanes = lanes(run);
     return new ReportData(
         curves,
@@ -106,7 +106,7 @@ record ReportData(
   }
 
   /** The workers' names in natural order: w2 before w10. */
-  static List<String> workers(RunRecord run) {
+  static List<String> workers(FolderContents run) {
     return Stream.concat(
             run.pushes().map(Metric.PushRecord::worker),
             run.events().map(Metric.WorkerEvent::worker))
@@ -115,7 +115,7 @@ record ReportData(
         .toList();
   }
 
-  private static Map<String, Integer> lanes(RunRecord run) {
+  private static Map<String, Integer> lanes(FolderContents run) {
     Map<String, Integer> lanes = new LinkedHashMap<>();
     for (String worker : workers(run)) {
       if (lanes.size() < MAX_LANES) {
@@ -125,7 +125,7 @@ record ReportData(
     return lanes;
   }
 
-  private static Curves curves(RunRecord run) {
+  private static Curves curves(FolderContents run) {
     return curves(run.name(), MetricsLog.valid(run.progress()::iterator));
   }
 
@@ -170,7 +170,7 @@ record ReportData(
     return e == null || e.consensus() == null ? null : number(e.consensus());
   }
 
-  private static List<List<@Nullable Object>> bars(RunRecord run, Map<String, Integer> lanes) {
+  private static List<List<@Nullable Object>> bars(FolderContents run, Map<String, Integer> lanes) {
     List<Metric.PushRecord> shown =
         run.pushes().filter(push -> lanes.containsKey(push.worker())).toList();
     List<List<@Nullable Object>> bars = new ArrayList<>();
@@ -193,7 +193,7 @@ record ReportData(
     return bars;
   }
 
-  private static int code(Metric.Outcome outcome) {
+  private static int code(Metric.PushStatus outcome) {
     return switch (outcome) {
       case ACCEPTED -> 0;
       case MERGED -> 1;
@@ -201,7 +201,7 @@ record ReportData(
     };
   }
 
-  private static List<List<Object>> events(RunRecord run, Map<String, Integer> lanes) {
+  private static List<List<Object>> events(FolderContents run, Map<String, Integer> lanes) {
     Stream<List<Object>> workers =
         run.events()
             .map(event ->
@@ -222,10 +222,10 @@ record ReportData(
     return Stream.concat(workers, faults).toList();
   }
 
-  private static List<Bin> staleness(RunRecord run) {
+  private static List<Bin> staleness(FolderContents run) {
     long[] values =
         run.pushes()
-            .filter(push -> push.outcome() != Metric.Outcome.REFUSED)
+            .filter(push -> push.outcome() != Metric.PushStatus.REFUSED)
             .mapToLong(Metric.PushRecord::staleness)
             .toArray();
     if (values.length == 0) {

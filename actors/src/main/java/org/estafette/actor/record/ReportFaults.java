@@ -11,7 +11,7 @@ final class ReportFaults {
 
   private final List<List<Metric.FaultRecord>> faults;
 
-  ReportFaults(RunRecord run) {
+  ReportFaults(FolderContents run) {
     Map<Long, List<Metric.FaultRecord>> byId = new LinkedHashMap<>();
     run.faults().forEach(f -> byId.computeIfAbsent(f.id(), id -> new ArrayList<>()).add(f));
     this.faults = List.copyOf(byId.values());

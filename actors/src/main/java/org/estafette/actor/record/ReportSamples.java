@@ -9,7 +9,7 @@ final class ReportSamples {
 
   private ReportSamples() {}
 
-  static void write(Html page, RunRecord run) {
+  static void write(Html page, FolderContents run) {
     List<Metric.ProgressPoint> all = new ArrayList<>();
     for (Metric.ProgressPoint point : MetricsLog.valid(run.progress()::iterator)) {
       if (point.sample() != null && !point.sample().isBlank()) {

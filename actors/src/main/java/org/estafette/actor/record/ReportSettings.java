@@ -24,9 +24,9 @@ import org.estafette.actor.config.ConfigReader;
 final class ReportSettings {
   private static final String NONE = "<span class=none>–</span>";
 
-  private final List<RunRecord> runs;
+  private final List<FolderContents> runs;
 
-  ReportSettings(List<RunRecord> runs) {
+  ReportSettings(List<FolderContents> runs) {
     this.runs = runs;
   }
 

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The headline figures of a run, from its summary or, if it has not ended, from its last point. */
 final class ReportTiles {
-  private final RunRecord run;
+  private final FolderContents run;
   private final @Nullable Summary summary;
   private final Metric.@Nullable ProgressPoint last;
 
-  ReportTiles(RunRecord run) {
+  ReportTiles(FolderContents run) {
     this.run = run;
     this.summary = run.summary();
     this.last = run.progress().reduce((a, b) -> b).orElse(null);

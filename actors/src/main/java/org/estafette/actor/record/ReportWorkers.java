@@ -19,7 +19,7 @@ final class ReportWorkers {
 
   private ReportWorkers() {}
 
-  static Map<String, ReportWorkers> of(RunRecord run) {
+  static Map<String, ReportWorkers> of(FolderContents run) {
     Map<String, ReportWorkers> byWorker = new TreeMap<>(NaturalOrder.INSTANCE);
     run.events().forEach(e -> byWorker.computeIfAbsent(e.worker(), w -> new ReportWorkers()));
     run.pushes()
@@ -55,7 +55,7 @@ final class ReportWorkers {
       case MERGED -> merged++;
       case REFUSED -> refused++;
     }
-    if (push.outcome() != Metric.Outcome.REFUSED) {
+    if (push.outcome() != Metric.PushStatus.REFUSED) {
       stalenessSum += push.staleness();
       stalenessMax = Math.max(stalenessMax, push.staleness());
     }

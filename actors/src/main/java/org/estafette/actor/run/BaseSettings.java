@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.pretrained.FileDigests;
-import org.estafette.actor.pretrained.ModelFolder;
-import org.estafette.actor.pretrained.StoredAdapter;
+import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.StoredAdapter;
 
 /**
  * The settings that tie a run to the model it starts from. Being part of the configuration, they

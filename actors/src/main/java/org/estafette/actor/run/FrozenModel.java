@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.pretrained.AdapterConfig;
-import org.estafette.actor.pretrained.FileDigests;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.format.model.AdapterConfig;
+import org.estafette.format.model.FileDigests;
 import org.estafette.memory.Float32Vector;
 
 /**

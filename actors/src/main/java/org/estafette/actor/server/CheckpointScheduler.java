@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.fault.CrashInjection;
-import org.estafette.actor.monitor.RunControl.Outcome;
-import org.estafette.actor.monitor.RunCounters;
+import org.estafette.actor.monitor.RunControl.Reply;
+import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -32,8 +32,8 @@ final class CheckpointScheduler {
   private final RunSetup setup;
   private final LiveConfig config;
   private final Executor io;
-  private final List<CompletableFuture<Outcome>> requests = new ArrayList<>();
-  private final List<CompletableFuture<Outcome>> beingWritten = new ArrayList<>();
+  private final List<CompletableFuture<Reply>> requests = new ArrayList<>();
+  private final List<CompletableFuture<Reply>> beingWritten = new ArrayList<>();
   private boolean due;
   private boolean inProgress;
   private long savedVersion;
@@ -65,7 +65,7 @@ final class CheckpointScheduler {
   }
 
   /** Completes {@code reply} when the next checkpoint is written. */
-  void request(CompletableFuture<Outcome> reply) {
+  void request(CompletableFuture<Reply> reply) {
     requests.add(reply);
     due = true;
   }
@@ -95,7 +95,7 @@ final class CheckpointScheduler {
           copies.put(name, lease.vector());
         });
     ServerState state = live.with(copies);
-    RunCounters counters = setup.monitor().counters();
+    SavedCounters counters = setup.monitor().counters();
     context.pipeToSelf(
         CompletableFuture.supplyAsync(
             () -> {
@@ -127,15 +127,15 @@ final class CheckpointScheduler {
     CrashInjection.reached(CrashInjection.SAVED);
     newest = m.path();
     failure = m.failure();
-    Outcome outcome;
+    Reply outcome;
     if (newest != null) {
       setup.log().saved(newest.toString(), m.version());
       savedVersion = m.version();
-      outcome = new Outcome.Done(newest.toString());
+      outcome = new Reply.Done(newest.toString());
     } else {
       setup.log().notSaved(failure);
       context.getLog().error("checkpoint not written, training continues: {}", failure);
-      outcome = new Outcome.Failed("the checkpoint could not be written: " + failure);
+      outcome = new Reply.Failed("the checkpoint could not be written: " + failure);
     }
     beingWritten.forEach(reply -> reply.complete(outcome));
     beingWritten.clear();

@@ -370,8 +370,8 @@ final class MeanModel implements ModelSource {
   }
 
   @Override
-  public RunControl.Outcome release(ServerMessage.ReleaseWorker request) {
-    return new RunControl.Outcome.Conflict(
+  public RunControl.Reply release(ServerMessage.ReleaseWorker request) {
+    return new RunControl.Reply.Conflict(
         "this run has no server, and therefore no quarantine (expected strategy = async or sync)");
   }
 

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.control.RunEventLog;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.slf4j.Logger;
@@ -25,7 +25,7 @@ final class MemberMonitor {
 
   private final Address self;
   private final Version release;
-  private final RunEventLog log;
+  private final EventLog log;
 
   /**
    * Akka recommends a stable-after of 7 s for 5 nodes and 10 s for 10. Quick detection allows 2 s,
@@ -60,7 +60,7 @@ final class MemberMonitor {
   /**
    * @param quick whether the cluster downs unreachable nodes quickly
    */
-  MemberMonitor(ActorContext<ServerMessage> context, RunEventLog log, boolean quick) {
+  MemberMonitor(ActorContext<ServerMessage> context, EventLog log, boolean quick) {
     this.quick = quick;
     Cluster cluster = Cluster.get(context.getSystem());
     this.self = cluster.selfMember().address();

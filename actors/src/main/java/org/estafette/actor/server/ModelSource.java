@@ -7,7 +7,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a run's model comes from: a server's participant owns it ({@link ServerModel}), or it is
+ * Where a run's model comes from: a server's participant owns it ({@link ServerDriver}), or it is
  * the mean of the workers' parameters ({@link MeanModel}). Used by the thread of the {@link
  * RunActor}.
  */
@@ -37,7 +37,7 @@ interface ModelSource extends AutoCloseable {
   void budget(long tokens);
 
   /** Releases a worker from quarantine. */
-  RunControl.Outcome release(ServerMessage.ReleaseWorker request);
+  RunControl.Reply release(ServerMessage.ReleaseWorker request);
 
   /** Whether a checkpoint can be taken now; false while an open round holds pushes. */
   boolean atRest();

@@ -12,13 +12,13 @@ import akka.actor.typed.receptionist.Receptionist;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.estafette.actor.control.DownedNode;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
-import org.estafette.actor.control.RunEventLog;
 import org.estafette.actor.fault.CrashInjection;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
@@ -46,7 +46,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private final RunSetup setup;
   private final RunMonitor monitor;
-  private final RunEventLog log;
+  private final EventLog log;
   private final LiveConfig config;
   private final PauseController pauses;
   private final WorkerRegistry workers;
@@ -105,7 +105,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.model =
         withoutServer
             ? new MeanModel(context, timers, pausable, setup, workers)
-            : new ServerModel(context, pausable, setup, workers);
+            : new ServerDriver(context, pausable, setup, workers);
     Executor io =
         context
             .getSystem()
@@ -357,7 +357,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (!ending.isEmpty()) {
       String detail = "the run is ending: " + ending;
       boolean stop = command instanceof ServerMessage.StopNow;
-      command.reply().complete(stop ? new Outcome.Done(detail) : new Outcome.Conflict(detail));
+      command.reply().complete(stop ? new Reply.Done(detail) : new Reply.Conflict(detail));
       return;
     }
     switch (command) {
@@ -365,7 +365,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.Resume m -> pauses.resume(m, workers.all());
       case ServerMessage.CheckpointNow m -> checkpoint(m);
       case ServerMessage.StopNow m -> {
-        m.reply().complete(new Outcome.Done("stopping after a final checkpoint"));
+        m.reply().complete(new Reply.Done("stopping after a final checkpoint"));
         end(STOPPED_BY + m.by());
       }
       case ServerMessage.ReleaseWorker m -> m.reply().complete(model.release(m));
@@ -376,12 +376,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private void checkpoint(ServerMessage.CheckpointNow m) {
     if (monitor.now().version() == 0) {
-      m.reply()
-          .complete(new Outcome.Conflict("nothing to save yet: the model has not been updated"));
+      m.reply().complete(new Reply.Conflict("nothing to save yet: the model has not been updated"));
     } else if (pauses.paused() && !model.atRest()) {
       m.reply()
           .complete(
-              new Outcome.Conflict(
+              new Reply.Conflict(
                   "the run is paused within a round, and checkpoints are written only between"
                       + " rounds; resume first"));
     } else {

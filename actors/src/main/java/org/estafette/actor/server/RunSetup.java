@@ -2,13 +2,13 @@ package org.estafette.actor.server;
 
 import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.RunContext;
-import org.estafette.actor.control.RunEventLog;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunCheckpoints;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -34,17 +34,17 @@ public record RunSetup(
     RunFactory factory,
     TensorPort port,
     RunMonitor monitor,
-    RunCheckpoints checkpoints,
+    StateCheckpoints checkpoints,
     @Nullable ServerState resume,
     LiveRun live,
-    RunClock clock,
+    PausableClock clock,
     FaultHooks faults,
     RunContext runContext,
     long epoch,
     CompletableFuture<RunResult> result) {
   /** Records events of the run. */
-  RunEventLog log() {
-    return new RunEventLog(monitor, live, clock);
+  EventLog log() {
+    return new EventLog(monitor, live, clock);
   }
 
   /** Fails the run if the actor's constructor throws. */

@@ -13,9 +13,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.PrivacyBudget;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.SavedPrivacy;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
@@ -66,7 +66,7 @@ final class PrivateRun {
     }
     budget.resume(account, history.version(), history.stepsDone());
     describe(budget, history.version(), notices);
-    if (!simulated && newest != null && RunCheckpoints.simulated(newest)) {
+    if (!simulated && newest != null && StateCheckpoints.simulated(newest)) {
       notices.accept(
           "warning   the rounds so far were simulated: whoever knows the seed can remove their"
               + " noise");

@@ -15,15 +15,15 @@ import org.estafette.actor.record.Report;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.tensorboard.TensorBoard;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.jspecify.annotations.Nullable;
 
 /** Records a run in its folder: metrics while it runs, summary and report at the end. */
 public final class RecordedRun implements AutoCloseable {
   private final RunFolder folder;
   private final RunFactory factory;
-  private final RunCheckpoints checkpoints;
+  private final StateCheckpoints checkpoints;
   private final @Nullable Resumption resumed;
   private final MetricsLog metrics;
   private final TensorBoard board;
@@ -32,7 +32,7 @@ public final class RecordedRun implements AutoCloseable {
   private RecordedRun(
       RunFolder folder,
       RunFactory factory,
-      RunCheckpoints checkpoints,
+      StateCheckpoints checkpoints,
       @Nullable Resumption resumed,
       boolean fenced,
       Consumer<Metric> listener,
@@ -84,7 +84,7 @@ public final class RecordedRun implements AutoCloseable {
   public static RecordedRun open(
       RunFolder folder,
       RunFactory factory,
-      RunCheckpoints checkpoints,
+      StateCheckpoints checkpoints,
       @Nullable Resumption resumed,
       Consumer<Metric> listener,
       Consumer<String> messages)
@@ -96,7 +96,7 @@ public final class RecordedRun implements AutoCloseable {
   public static RecordedRun simulated(
       RunFolder folder,
       RunFactory factory,
-      RunCheckpoints checkpoints,
+      StateCheckpoints checkpoints,
       Consumer<Metric> listener,
       Consumer<String> messages)
       throws IOException {
@@ -104,10 +104,10 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   /** The store for the checkpoints of a run. */
-  public static RunCheckpoints checkpoints(RunFolder folder, RunFactory factory)
+  public static StateCheckpoints checkpoints(RunFolder folder, RunFactory factory)
       throws IOException {
     int keep = factory.config().checkpoint().keep();
-    return new RunCheckpoints(folder.checkpoints(), keep, folder.name(), factory);
+    return new StateCheckpoints(folder.checkpoints(), keep, folder.name(), factory);
   }
 
   /** The monitor whose metrics are recorded. */

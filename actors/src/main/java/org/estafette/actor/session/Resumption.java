@@ -7,11 +7,11 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.control.RunContext;
-import org.estafette.actor.monitor.RunCounters;
 import org.estafette.actor.monitor.RunStatus;
+import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param state the server's state in that checkpoint
  * @param counters the run's counters at that time; null if the checkpoint has none
  */
-public record Resumption(StoredCheckpoint from, ServerState state, @Nullable RunCounters counters) {
+public record Resumption(
+    StoredCheckpoint from, ServerState state, @Nullable SavedCounters counters) {
   /**
    * Reads the newest intact checkpoint of a run.
    *
@@ -31,7 +32,7 @@ public record Resumption(StoredCheckpoint from, ServerState state, @Nullable Run
    * @throws ConfigException if the run has nothing left to do
    */
   public static Resumption read(
-      RunFolder folder, RunCheckpoints checkpoints, RunFactory factory, Consumer<String> notices)
+      RunFolder folder, StateCheckpoints checkpoints, RunFactory factory, Consumer<String> notices)
       throws IOException {
     StoredCheckpoint from = newest(folder, checkpoints, notices);
     ServerState state = checkpoints.read(from);
@@ -53,9 +54,9 @@ public record Resumption(StoredCheckpoint from, ServerState state, @Nullable Run
    * @throws CheckpointException if there is none
    */
   public static StoredCheckpoint newest(
-      RunFolder folder, RunCheckpoints checkpoints, Consumer<String> notices) throws IOException {
+      RunFolder folder, StateCheckpoints checkpoints, Consumer<String> notices) throws IOException {
     CheckpointStore.Search search = checkpoints.latest();
-    RunCheckpoints.reports(search).forEach(notices);
+    StateCheckpoints.reports(search).forEach(notices);
     StoredCheckpoint newest = search.checkpoint();
     if (newest == null) {
       throw new CheckpointException(

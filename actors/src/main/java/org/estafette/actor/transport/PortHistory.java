@@ -7,7 +7,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.fault.FrameFaultListener;
 import org.estafette.actor.history.HistoryRecorder;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Records nothing before {@link #begin}.
  */
 public final class PortHistory implements FrameFaultListener, AutoCloseable {
-  private final DoubleSupplier clock = new RunClock(0);
+  private final DoubleSupplier clock = new PausableClock(0);
   private volatile @Nullable HistoryRecorder recorder;
 
   /**

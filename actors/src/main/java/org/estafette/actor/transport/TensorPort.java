@@ -26,10 +26,10 @@ import org.estafette.algorithm.codec.Encoding;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.ChannelStats;
+import org.estafette.channel.DropReason;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.FrameKey;
-import org.estafette.channel.Refusal;
 import org.estafette.channel.SendOutcome;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Lease;
@@ -331,7 +331,7 @@ public final class TensorPort implements AutoCloseable {
           switch (update) {
             case PseudoGradient p -> toServer && !fromServer;
             case GlobalModel m -> !toServer && fromServer;
-            // Workers send their models to the registrar, too, on request.
+            // Workers send their models to the run actor, too, on request.
             case NeighbourModel m -> !fromServer;
             case NeighbourShare s -> !toServer && !fromServer;
             case MergedPush m -> false;
@@ -353,8 +353,8 @@ public final class TensorPort implements AutoCloseable {
     }
 
     @Override
-    public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {
-      if (reason == Refusal.NOT_AUTHENTIC || reason == Refusal.REPLAYED) {
+    public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
+      if (reason == DropReason.NOT_AUTHENTIC || reason == DropReason.REPLAYED) {
         return; // The channel logs these itself, rate-limited against floods.
       }
       String seen = detail.isEmpty() ? reason.sentence() : reason.sentence() + " (" + detail + ")";

@@ -43,8 +43,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor of a worker without a server: drives a {@link Peer}. The registrar tells it which
- * workers are live. Workers send models to each other, and to the registrar only on request.
+ * The actor of a worker without a server: drives a {@link Peer}. The run actor tells it which
+ * workers are live. Workers send models to each other, and to the run actor only on request.
  */
 final class PeerActor extends TrainingActor {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
@@ -172,7 +172,7 @@ final class PeerActor extends TrainingActor {
     Set<Endpoint> live = new HashSet<>();
     now.values().forEach(a -> live.add(a.endpoint()));
     if (registered != null) {
-      live.add(registered.registrar());
+      live.add(registered.runActor());
     }
     Set<Endpoint> gone = new HashSet<>();
     before.values().forEach(a -> gone.add(a.endpoint()));
@@ -243,7 +243,7 @@ final class PeerActor extends TrainingActor {
     }
   }
 
-  /** The registrar removed this worker as lost, so the others refuse its messages. */
+  /** The run actor removed this worker as lost, so the others refuse its messages. */
   @Override
   protected void registerAgain() {
     leave();
@@ -313,7 +313,7 @@ final class PeerActor extends TrainingActor {
     setup
         .port()
         .send(
-            a.registrar(),
+            a.runActor(),
             PeerId.SERVER,
             new NeighbourModel(header, ExchangeTag.MODEL, copy),
             why -> me.tell(new WorkerMessage.ParametersNotSent(w, why)));

@@ -18,8 +18,8 @@ import org.estafette.actor.process.ProcessFailure;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.ProcessUsage;
-import org.estafette.actor.run.RunClock;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
@@ -53,7 +53,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final WorkerFaults faults;
   private final WorkerInbox inbox = new WorkerInbox();
   private final Effects effects = new TrainingEffects();
-  private final RunClock clock = new RunClock(0);
+  private final PausableClock clock = new PausableClock(0);
   private final PausableTimers<WorkerMessage> pausable;
   private final StagedVectors staged;
   private final Consumer<Update> evaluations = this::forProcess;

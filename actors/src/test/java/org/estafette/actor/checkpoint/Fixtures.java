@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.Map;
+import org.estafette.format.model.Transformers;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 

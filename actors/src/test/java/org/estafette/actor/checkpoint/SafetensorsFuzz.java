@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.format.safetensors.SafetensorsFile;
+import org.estafette.format.safetensors.StoredTensor;
 
 /** A safetensors file is either read completely or rejected with its name in the message. */
 public final class SafetensorsFuzz {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.estafette.format.safetensors.Dtype;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 

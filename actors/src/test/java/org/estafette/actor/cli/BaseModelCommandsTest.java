@@ -12,13 +12,13 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.estafette.actor.checkpoint.Dtype;
-import org.estafette.actor.checkpoint.WeightFiles;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.pretrained.TinyFolders;
 import org.estafette.actor.run.BaseSettings;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.format.model.TinyFolders;
+import org.estafette.format.safetensors.Dtype;
+import org.estafette.format.safetensors.WeightFiles;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,7 +129,7 @@ final class BaseModelCommandsTest {
             ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of()));
     Path own = TinyFolders.model(dir.resolve("own"), "'rope_theta': 5");
     RunConfig node =
-        ConfigReader.parse(sent, Map.of("model.init", RunOptions.absolute(own)), key -> {});
+        ConfigReader.parse(sent, Map.of("model.init", TrainingOptions.absolute(own)), key -> {});
     assertThatThrownBy(() -> open(node))
         .hasMessageContaining(own.resolve("config.json") + " has SHA-256");
     Path tokenizer = dir.resolve("base/tokenizer.json");
@@ -197,10 +197,13 @@ final class BaseModelCommandsTest {
         ConfigReader.read(
             null,
             Map.of(
-                "model.init", RunOptions.absolute(dir.resolve("adapter")), "model.lora.rank", "4"));
+                "model.init",
+                TrainingOptions.absolute(dir.resolve("adapter")),
+                "model.lora.rank",
+                "4"));
     assertThat(BaseSettings.recorded(released, true))
-        .containsEntry("model.init", RunOptions.absolute(dir.resolve("base")))
-        .containsEntry("model.adapter", RunOptions.absolute(dir.resolve("adapter")))
+        .containsEntry("model.init", TrainingOptions.absolute(dir.resolve("base")))
+        .containsEntry("model.adapter", TrainingOptions.absolute(dir.resolve("adapter")))
         .doesNotContainKey("model.lora.config");
     assertThat(BaseSettings.recorded(released, false)).containsKey("model.lora.config");
   }

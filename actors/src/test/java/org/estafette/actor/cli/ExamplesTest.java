@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -127,7 +127,7 @@ final class ExamplesTest {
       "tokens", "3200"
     };
     try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), settings)) {
-      RunCheckpoints checkpoints = new RunCheckpoints(dir.resolve("el"), 2, "tiny", factory);
+      StateCheckpoints checkpoints = new StateCheckpoints(dir.resolve("el"), 2, "tiny", factory);
       if (interrupted) {
         try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(3200, m -> {}))) {
           run.start();

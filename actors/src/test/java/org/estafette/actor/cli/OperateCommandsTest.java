@@ -19,7 +19,7 @@ import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.manage.FakeNode;
 import org.estafette.actor.manage.FakeRun;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.security.KeyFolderGenerator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,7 +49,7 @@ final class OperateCommandsTest {
   @BeforeEach
   void forget() {
     RUN.asked.clear();
-    RUN.outcome = new Outcome.Done("paused: 2 workers keep their rounds");
+    RUN.outcome = new Reply.Done("paused: 2 workers keep their rounds");
   }
 
   @Test
@@ -105,7 +105,7 @@ final class OperateCommandsTest {
 
   @Test
   void shouldSayWhoCannotBeReleased() {
-    RUN.outcome = new Outcome.Unknown("no worker is called worker-9 (expected worker-0)");
+    RUN.outcome = new Reply.Unknown("no worker is called worker-9 (expected worker-0)");
     Result unknown = call("release", "--run", folder.toString(), "worker-9");
     assertThat(unknown.status()).isEqualTo(ExitStatus.REFUSED.code());
     assertThat(unknown.err())
@@ -117,7 +117,7 @@ final class OperateCommandsTest {
 
   @Test
   void shouldSayWhyACommandIsNotDone() {
-    RUN.outcome = new Outcome.Conflict("the run is over");
+    RUN.outcome = new Reply.Conflict("the run is over");
     Result over = call("pause", "--run", folder.toString());
     assertThat(over.status()).isEqualTo(ExitStatus.REFUSED.code());
     assertThat(over.err()).isEqualTo("estafette: the run is over\n");

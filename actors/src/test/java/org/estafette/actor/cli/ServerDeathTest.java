@@ -175,7 +175,8 @@ final class ServerDeathTest {
       if (metric instanceof Metric.RunEvent e && e.text().startsWith("server of epoch ")) {
         Matcher m = GOES_ON.matcher(e.text());
         version = m.matches() ? Long.parseLong(m.group(2)) : 0;
-      } else if (metric instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED) {
+      } else if (metric instanceof Metric.PushRecord p
+          && p.outcome() != Metric.PushStatus.REFUSED) {
         version++;
       }
     }

@@ -26,8 +26,8 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
@@ -67,7 +67,7 @@ final class ClusterTest {
 
   private Coordinator.Plan plan(
       RunFactory factory, @Nullable ServerState resume, int local, int more) throws Exception {
-    RunCheckpoints checkpoints = checkpoints(factory);
+    StateCheckpoints checkpoints = checkpoints(factory);
     if (resume != null) {
       checkpoints.latest(); // As the resume command does.
     }
@@ -81,8 +81,8 @@ final class ClusterTest {
         more);
   }
 
-  private RunCheckpoints checkpoints(RunFactory factory) throws Exception {
-    return new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
+  private StateCheckpoints checkpoints(RunFactory factory) throws Exception {
+    return new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
   }
 
   private static RunResult end(Coordinator coordinator) throws Exception {
@@ -91,7 +91,7 @@ final class ClusterTest {
 
   private long accepted() {
     return metrics.stream()
-        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED)
+        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED)
         .count();
   }
 
@@ -108,7 +108,7 @@ final class ClusterTest {
     long steps = 0;
     double first = Double.NaN;
     for (Metric m : metrics) {
-      if (m instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED) {
+      if (m instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED) {
         steps += p.steps();
         first = Double.isNaN(first) ? p.loss() : first;
       }
@@ -213,7 +213,7 @@ final class ClusterTest {
                     .anyMatch(m ->
                         m instanceof Metric.PushRecord p
                             && p.worker().equals("worker-1")
-                            && p.outcome() != Metric.Outcome.REFUSED));
+                            && p.outcome() != Metric.PushStatus.REFUSED));
         coordinator.stop("enough");
         assertThat(end(coordinator).reason()).isEqualTo("enough");
         node.result().get(20, TimeUnit.SECONDS);
@@ -269,7 +269,7 @@ final class ClusterTest {
     run++;
     metrics.clear();
     try (RunFactory factory = TinyRuns.factory(text, "tokens", "100000000")) {
-      RunCheckpoints store = checkpoints(factory);
+      StateCheckpoints store = checkpoints(factory);
       ServerState saved = store.read(CheckpointStore.open(checkpoint));
       assertThat(saved.epoch()).isEqualTo(1);
       assertThat(saved.vectors().keySet()).contains(ServerState.PARAMETERS, "momentum", "buffer");

@@ -18,15 +18,15 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.control.RunContext;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
@@ -95,11 +95,11 @@ final class ControlTest {
             new RunContext("tiny-1", "test", savedConfigs::add)));
   }
 
-  private RunCheckpoints checkpoints(RunFactory factory) throws Exception {
-    return new RunCheckpoints(dir.resolve("checkpoints-" + run), 3, "tiny", factory);
+  private StateCheckpoints checkpoints(RunFactory factory) throws Exception {
+    return new StateCheckpoints(dir.resolve("checkpoints-" + run), 3, "tiny", factory);
   }
 
-  private static Outcome outcome(CompletionStage<Outcome> asked) throws Exception {
+  private static Reply outcome(CompletionStage<Reply> asked) throws Exception {
     return asked.toCompletableFuture().get(40, TimeUnit.SECONDS);
   }
 
@@ -109,7 +109,7 @@ final class ControlTest {
 
   private List<Metric.PushRecord> accepted() {
     return metrics.stream()
-        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED)
+        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED)
         .map(Metric.PushRecord.class::cast)
         .toList();
   }
@@ -125,9 +125,9 @@ final class ControlTest {
   }
 
   /** Pauses while the workers are blocked in a step, so the run cannot finish first. */
-  private Outcome pause(Coordinator coordinator) throws Exception {
+  private Reply pause(Coordinator coordinator) throws Exception {
     await().atMost(Duration.ofSeconds(30)).until(() -> CountingModel.steps(counter) > HOLD_FROM);
-    CompletionStage<Outcome> asked = coordinator.control().pause("ada");
+    CompletionStage<Reply> asked = coordinator.control().pause("ada");
     await()
         .atMost(Duration.ofSeconds(10))
         .until(() -> coordinator.view().status().state() == RunState.PAUSED);
@@ -197,7 +197,7 @@ final class ControlTest {
         awaitPushes(4);
         assertThat(coordinator.view().status().state()).isEqualTo(RunState.TRAINING);
         assertThat(pause(coordinator))
-            .isEqualTo(new Outcome.Done("paused by ada: all workers have paused"));
+            .isEqualTo(new Reply.Done("paused by ada: all workers have paused"));
         assertThat(outcome(coordinator.control().pause("bob")).detail()).contains("by ada");
         RunStatus paused = coordinator.view().status();
         assertThat(paused.state()).isEqualTo(RunState.PAUSED);
@@ -206,15 +206,15 @@ final class ControlTest {
         assertThat(coordinator.view().status().seconds())
             .as("a pause takes no time")
             .isEqualTo(paused.seconds());
-        Outcome saved = outcome(coordinator.control().checkpoint("ada"));
-        if (strategy.equals("sync") && saved instanceof Outcome.Conflict c) {
+        Reply saved = outcome(coordinator.control().checkpoint("ada"));
+        if (strategy.equals("sync") && saved instanceof Reply.Conflict c) {
           assertThat(c.detail()).contains("within a round");
         } else {
-          assertThat(saved).isInstanceOf(Outcome.Done.class);
+          assertThat(saved).isInstanceOf(Reply.Done.class);
           assertThat(CheckpointStore.verify(Path.of(saved.detail())).ok()).isTrue();
         }
         assertIdle(Duration.ofMillis(300));
-        assertThat(outcome(coordinator.control().resume("ada"))).isInstanceOf(Outcome.Done.class);
+        assertThat(outcome(coordinator.control().resume("ada"))).isInstanceOf(Reply.Done.class);
         assertThat(coordinator.view().status().state()).isNotEqualTo(RunState.PAUSED);
         ended = end(coordinator);
       }
@@ -307,12 +307,12 @@ final class ControlTest {
             .extracting(Metric.RunEvent::text)
             .anyMatch(t -> t.endsWith(" is a member"));
       }
-      assertThat(outcome(coordinator.control().stop("ada"))).isInstanceOf(Outcome.Done.class);
+      assertThat(outcome(coordinator.control().stop("ada"))).isInstanceOf(Reply.Done.class);
       RunResult ended = end(coordinator);
       assertThat(ended.reason()).isEqualTo("stopped by ada");
       assertThat(ended.stopped()).isTrue();
       assertThat(CheckpointStore.verify(ended.checkpoint()).ok()).isTrue();
-      assertThat(outcome(coordinator.control().pause("ada"))).isInstanceOf(Outcome.Conflict.class);
+      assertThat(outcome(coordinator.control().pause("ada"))).isInstanceOf(Reply.Conflict.class);
     }
   }
 
@@ -349,12 +349,12 @@ final class ControlTest {
     try (RunFactory factory = factory(settings);
         Coordinator coordinator = start(factory, 2)) {
       awaitPushes(4);
-      Outcome unknown =
+      Reply unknown =
           outcome(
               coordinator
                   .control()
                   .change(Map.of("tokens", "64000", "checkpoint.evry", "1s"), "ada"));
-      assertThat(unknown).isInstanceOf(Outcome.Invalid.class);
+      assertThat(unknown).isInstanceOf(Reply.Invalid.class);
       assertThat(unknown.detail())
           .contains("unknown key checkpoint.evry")
           .contains("closest key that can be changed is checkpoint.every")
@@ -362,18 +362,18 @@ final class ControlTest {
       assertThat(outcome(coordinator.control().change(Map.of("outer.rate", "2"), "ada")).detail())
           .contains("outer.rate cannot be changed");
       assertThat(outcome(coordinator.control().change(Map.of("evaluation.every", "7"), "ada")))
-          .isInstanceOf(Outcome.Invalid.class);
+          .isInstanceOf(Reply.Invalid.class);
       assertThat(outcome(coordinator.control().change(Map.of("tokens", "1"), "ada")))
-          .isInstanceOf(Outcome.Conflict.class);
+          .isInstanceOf(Reply.Conflict.class);
       assertThat(savedConfigs).as("nothing was changed").isEmpty();
       assertThat(events(Metric.RunKind.CHANGED)).isEmpty();
 
-      Outcome done =
+      Reply done =
           outcome(
               coordinator
                   .control()
                   .change(Map.of("estafette.tokens", "6400", "checkpoint.every", "1s"), "ada"));
-      assertThat(done).isInstanceOf(Outcome.Done.class);
+      assertThat(done).isInstanceOf(Reply.Done.class);
       assertThat(done.detail()).contains("tokens 100000000 -> 6400");
       assertThat(savedConfigs).hasSize(1);
       assertThat(ConfigReader.parse(savedConfigs.element(), Map.of(), key -> {}).tokens())
@@ -401,8 +401,8 @@ final class ControlTest {
             "false")) {
       try (Coordinator coordinator = start(factory, 2)) {
         awaitPushes(3); // 20 steps in rounds of 5, one of which is held.
-        Outcome longer = outcome(coordinator.control().change(Map.of("tokens", "6400"), "ada"));
-        assertThat(longer).isInstanceOf(Outcome.Done.class);
+        Reply longer = outcome(coordinator.control().change(Map.of("tokens", "6400"), "ada"));
+        assertThat(longer).isInstanceOf(Reply.Done.class);
         awaitPushes(10); // By the first worker alone.
         CountingModel.release(counter);
         assertThat(end(coordinator).finished()).isTrue();
@@ -440,12 +440,12 @@ final class ControlTest {
       StoredCheckpoint saved;
       try (Coordinator coordinator = start(factory, 2)) {
         awaitPushes(8);
-        CompletionStage<Outcome> stop = coordinator.control().stop("ada");
+        CompletionStage<Reply> stop = coordinator.control().stop("ada");
         CountingModel.release(counter);
         outcome(stop);
         saved = CheckpointStore.open(end(coordinator).checkpoint());
       }
-      RunCheckpoints store = checkpoints(factory);
+      StateCheckpoints store = checkpoints(factory);
       RunMonitor monitor = new RunMonitor(factory.config().tokens(), metrics::add);
       monitor.restoreCounters(java.util.Objects.requireNonNull(store.counters(saved)));
       double before = monitor.now().seconds();

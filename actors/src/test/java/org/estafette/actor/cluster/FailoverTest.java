@@ -24,8 +24,8 @@ import org.estafette.actor.control.RunContext;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
@@ -54,7 +54,7 @@ final class FailoverTest {
     return TinyRuns.factory(TinyRuns.text(dir), more);
   }
 
-  private Coordinator.Plan plan(RunFactory factory, RunCheckpoints checkpoints) {
+  private Coordinator.Plan plan(RunFactory factory, StateCheckpoints checkpoints) {
     return new Coordinator.Plan(
         System.nanoTime(),
         factory,
@@ -77,7 +77,7 @@ final class FailoverTest {
   @Test
   void shouldStopAServerAsSoonAsAnotherHasTakenOver() throws Exception {
     try (RunFactory factory = factory("tokens", "100000000")) {
-      RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
+      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
       try (Coordinator former = Coordinator.start(plan(factory, own))) {
         await().atMost(TIMEOUT).until(() -> former.now().version() > 2);
         // A successor's first action, which a frozen or partitioned server does not hear about.
@@ -92,7 +92,7 @@ final class FailoverTest {
   @Test
   void shouldEndTheRunAndReportWhyWhenItsMediaDriverIsGone() throws Exception {
     try (RunFactory factory = factory("tokens", "100000000")) {
-      RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
+      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
       Coordinator.Plan plan = plan(factory, own);
       try (Coordinator coordinator = Coordinator.start(plan)) {
         await().atMost(TIMEOUT).until(() -> coordinator.now().version() > 2);
@@ -111,7 +111,7 @@ final class FailoverTest {
   void shouldKeepTrainingWhileTheDiskIsFullAndSaveAgainWhenThereIsRoom() throws Exception {
     AtomicBoolean full = new AtomicBoolean();
     try (RunFactory factory = factory("tokens", "100000000", "checkpoint.every", "100ms")) {
-      RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
+      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
       own.guard((step, path) -> {
         if (full.get() && step.equals("write") && path.toString().contains("state")) {
           throw new IOException("No space left on device");
@@ -143,7 +143,7 @@ final class FailoverTest {
   }
 
   /** Takes over from the checkpoints alone. */
-  private ServerHost.Successor successor(RunFactory factory, RunCheckpoints checkpoints) {
+  private ServerHost.Successor successor(RunFactory factory, StateCheckpoints checkpoints) {
     return new ServerHost.Successor() {
       @Override
       public ServerHost.TakeoverState succeed(long epoch) throws IOException {
@@ -165,7 +165,7 @@ final class FailoverTest {
   private ServerHost host(
       RunFactory factory, long run, LauncherNode launcher, SharedDriver driver, String role)
       throws Exception {
-    RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
+    StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
     return ServerHost.start(
         new ServerHost.Plan(
             run,
@@ -239,7 +239,7 @@ final class FailoverTest {
   void shouldContinueATakenOverRunIfTheManagementPortIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         RunFactory factory = factory("management.port", String.valueOf(taken.getLocalPort()))) {
-      RunCheckpoints own = new RunCheckpoints(checkpoints(), 3, "tiny", factory);
+      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
       ServerHost.Plan plan =
           new ServerHost.Plan(
               System.nanoTime(), factory, own, "", 0, null, List.of(), successor(factory, own));

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FaultyRuns;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.junit.jupiter.api.Timeout;
 
 /** With actors and the tensor channel, in this JVM. */
@@ -26,7 +26,7 @@ final class FaultyRunsActorTest extends FaultyRuns {
                 System.nanoTime(),
                 factory,
                 monitor,
-                new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+                new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
                 null,
                 2,
                 0));

@@ -22,8 +22,8 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
@@ -110,7 +110,7 @@ final class JoinStormTest {
 
   private Coordinator.Plan plan(long number, RunFactory factory, @Nullable ServerState resume)
       throws Exception {
-    RunCheckpoints checkpoints = checkpoints(number == run ? "checkpoints" : "twin", factory);
+    StateCheckpoints checkpoints = checkpoints(number == run ? "checkpoints" : "twin", factory);
     if (resume != null) {
       checkpoints.latest();
     }
@@ -124,13 +124,13 @@ final class JoinStormTest {
         NODES);
   }
 
-  private RunCheckpoints checkpoints(String folder, RunFactory factory) throws Exception {
-    return new RunCheckpoints(dir.resolve(folder), 3, "tiny", factory);
+  private StateCheckpoints checkpoints(String folder, RunFactory factory) throws Exception {
+    return new StateCheckpoints(dir.resolve(folder), 3, "tiny", factory);
   }
 
   private Set<String> pushed() {
     return metrics.stream()
-        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED)
+        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED)
         .map(m -> ((Metric.PushRecord) m).worker())
         .collect(Collectors.toSet());
   }

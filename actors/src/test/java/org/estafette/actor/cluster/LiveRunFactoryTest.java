@@ -10,7 +10,7 @@ import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.Decision;
@@ -33,7 +33,7 @@ final class LiveRunFactoryTest {
       RunContext home = new RunContext("tiny", "test", PAST::forEach, null, hocon -> {});
       LiveRun live =
           LiveRunFactory.begin(
-              1, factory, monitor, home, 1, new RunClock(0), new CompletableFuture<>());
+              1, factory, monitor, home, 1, new PausableClock(0), new CompletableFuture<>());
       monitor.decided(3, new Decision.Joined(PeerId.worker(0), 2));
       return live.workers().getFirst();
     }

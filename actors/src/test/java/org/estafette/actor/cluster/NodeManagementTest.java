@@ -21,8 +21,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Json;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,7 +40,7 @@ final class NodeManagementTest {
             System.nanoTime(),
             factory,
             new RunMonitor(factory.config().tokens(), metric -> {}),
-            new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+            new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
             null,
             1,
             more));

@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -51,7 +51,7 @@ final class OverlapActorTest {
             "schedule.scope", "shard")) {
       TinyCluster run = train(factory, 1);
       Float32Vector trained =
-          RunCheckpoints.parameters(run.checkpoints.latest().checkpoint(), factory);
+          StateCheckpoints.parameters(run.checkpoints.latest().checkpoint(), factory);
       Float32Vector x = factory.initialParameters();
       Float32Vector delta = Float32Vector.allocate(x.length());
       try (DeviceTrainer loop = factory.newTrainer()) {
@@ -65,7 +65,7 @@ final class OverlapActorTest {
       difference.axpy(-1, delta);
       assertThat(Math.sqrt(difference.squaredNorm()))
           .isLessThan(1e-4 * Math.sqrt(delta.squaredNorm()));
-      assertThat(run.pushes()).allMatch(p -> p.outcome() == Metric.Outcome.ACCEPTED);
+      assertThat(run.pushes()).allMatch(p -> p.outcome() == Metric.PushStatus.ACCEPTED);
       assertThat(run.metrics())
           .noneMatch(
               m -> m instanceof Metric.WorkerEvent e && e.reason().contains("were discarded"));

@@ -16,8 +16,8 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
@@ -67,7 +67,7 @@ final class PeerClusterTest {
         run,
         factory,
         new RunMonitor(factory.config().tokens(), metrics::add),
-        new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+        new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
         resume,
         local,
         more);
@@ -79,7 +79,7 @@ final class PeerClusterTest {
 
   private Stream<Metric.PushRecord> rounds() {
     return metrics.stream()
-        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() == Metric.Outcome.ACCEPTED)
+        .filter(m -> m instanceof Metric.PushRecord p && p.outcome() == Metric.PushStatus.ACCEPTED)
         .map(Metric.PushRecord.class::cast);
   }
 
@@ -221,7 +221,7 @@ final class PeerClusterTest {
       Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
       try (coordinator) {
         saved =
-            new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
+            new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
                 .read(CheckpointStore.open(end(coordinator).checkpoint()));
       }
     }

@@ -39,7 +39,7 @@ final class QuantizedActorTest {
       TinyCluster run = new TinyCluster(factory, folder, WORKERS);
       run.history();
       List<Metric.PushRecord> pushes = run.pushes();
-      assertThat(pushes).noneMatch(p -> p.outcome() == Metric.Outcome.REFUSED);
+      assertThat(pushes).noneMatch(p -> p.outcome() == Metric.PushStatus.REFUSED);
       assertThat(pushes.getLast().loss()).isLessThan(pushes.getFirst().loss() - 0.2);
       // Parameters to begin with, then a push and its answer each; plus header overhead.
       long plain = Float.BYTES * factory.layout().length();

@@ -10,11 +10,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ final class QuarantineReleaseTest {
         .map(Metric.WorkerEvent.class::cast);
   }
 
-  private Outcome release(Coordinator coordinator, String worker) throws Exception {
+  private Reply release(Coordinator coordinator, String worker) throws Exception {
     return coordinator
         .control()
         .release(worker, "ada")
@@ -71,7 +71,7 @@ final class QuarantineReleaseTest {
                   System.nanoTime(),
                   factory,
                   new RunMonitor(factory.config().tokens(), metrics::add),
-                  new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+                  new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
                   null,
                   3,
                   0));
@@ -80,7 +80,7 @@ final class QuarantineReleaseTest {
           released(coordinator);
         } else {
           assertThat(release(coordinator, "worker-2"))
-              .isInstanceOf(Outcome.Conflict.class)
+              .isInstanceOf(Reply.Conflict.class)
               .satisfies(o -> assertThat(o.detail()).contains("no server"));
         }
         coordinator.control().stop("ada").toCompletableFuture().get(30, TimeUnit.SECONDS);
@@ -94,18 +94,18 @@ final class QuarantineReleaseTest {
         .atMost(Duration.ofSeconds(30))
         .until(() -> events(Metric.Kind.QUARANTINED).findAny().isPresent());
     assertThat(release(coordinator, "worker-0"))
-        .isInstanceOf(Outcome.Conflict.class)
+        .isInstanceOf(Reply.Conflict.class)
         .satisfies(o -> assertThat(o.detail()).startsWith("worker-0 is not in quarantine"));
     for (String name : new String[] {"worker-9", "worker-", "server", "worker-99999999999"}) {
       assertThat(release(coordinator, name))
           .isEqualTo(
-              new Outcome.Unknown(
+              new Reply.Unknown(
                   "no worker is called "
                       + name
                       + " (expected one that has joined: worker-0, worker-1, worker-2)"));
     }
     assertThat(events(Metric.Kind.RELEASED)).isEmpty();
-    assertThat(release(coordinator, "worker-2")).isInstanceOf(Outcome.Done.class);
+    assertThat(release(coordinator, "worker-2")).isInstanceOf(Reply.Done.class);
     assertThat(events(Metric.Kind.RELEASED))
         .singleElement()
         .satisfies(e -> {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
-import org.estafette.actor.history.RunHistory;
+import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,7 @@ final class RecordedHistoryTest {
   @Test
   void theHistoryOfARunShouldKeepTheGuarantees() throws Exception {
     Path folder = Files.createDirectories(dir.resolve("run"));
-    RunHistory.Verdict v =
+    CombinedHistory.Verdict v =
         train(folder, "history.record", "true", "history.vectors", "true").history();
     assertThat(v.files()).isEqualTo(1);
     assertThat(v.killed()).isZero();

@@ -137,7 +137,7 @@ final class ReleasedMessagesTest {
   @Test
   void nodesShouldHaveTheNamesAndRolesThatOthersLookFor() {
     assertThat(system.name()).isEqualTo("estafette");
-    assertThat(RunInfoActor.NAME).as("akka://estafette@HOST:PORT/user/…").isEqualTo("door");
+    assertThat(DescriptionActor.NAME).as("akka://estafette@HOST:PORT/user/…").isEqualTo("door");
     assertThat(FailoverNotice.SERVER).isEqualTo("server");
     assertThat(FailoverNotice.LAUNCHER).isEqualTo("launcher");
     assertThat(NodeActorSystem.roleOf("local-1")).isEqualTo("key-local-1");

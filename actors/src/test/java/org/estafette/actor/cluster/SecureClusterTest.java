@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
@@ -63,7 +63,7 @@ final class SecureClusterTest {
             System.nanoTime(),
             factory,
             new RunMonitor(factory.config().tokens(), metrics::add),
-            new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+            new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
             null,
             1,
             1));
@@ -84,7 +84,7 @@ final class SecureClusterTest {
         .filter(m ->
             m instanceof Metric.PushRecord p
                 && p.worker().equals(worker)
-                && p.outcome() != Metric.Outcome.REFUSED)
+                && p.outcome() != Metric.PushStatus.REFUSED)
         .count();
   }
 

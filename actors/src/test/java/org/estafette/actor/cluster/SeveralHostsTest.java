@@ -21,8 +21,8 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
@@ -93,7 +93,8 @@ final class SeveralHostsTest {
 
   private Coordinator.Plan plan(
       long number, RunFactory factory, @Nullable ServerState resume, int more) throws Exception {
-    RunCheckpoints checkpoints = new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
+    StateCheckpoints checkpoints =
+        new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
     if (resume != null) {
       checkpoints.latest();
     }
@@ -141,7 +142,7 @@ final class SeveralHostsTest {
         .filter(m ->
             m instanceof Metric.PushRecord p
                 && p.worker().equals(worker)
-                && p.outcome() != Metric.Outcome.REFUSED)
+                && p.outcome() != Metric.PushStatus.REFUSED)
         .count();
   }
 
@@ -212,10 +213,10 @@ final class SeveralHostsTest {
       RunResult ended = coordinator.result().get(90, TimeUnit.SECONDS);
       assertThat(ended.checkpoint()).isNotNull();
       saved =
-          new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
+          new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
               .read(CheckpointStore.open(ended.checkpoint()));
       for (Metric m : metrics) {
-        if (m instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED) {
+        if (m instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED) {
           steps += p.steps();
         }
       }
@@ -230,12 +231,12 @@ final class SeveralHostsTest {
       coordinator.stop("enough");
       RunResult ended = coordinator.result().get(90, TimeUnit.SECONDS);
       ServerState again =
-          new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
+          new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
               .read(CheckpointStore.open(java.util.Objects.requireNonNull(ended.checkpoint())));
       long more = 0;
       long applied = 0;
       for (Metric m : metrics) {
-        if (m instanceof Metric.PushRecord p && p.outcome() != Metric.Outcome.REFUSED) {
+        if (m instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED) {
           more += p.steps();
           applied++;
         }

@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.control.RunContext;
-import org.estafette.actor.history.RunHistory;
+import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.server.RunResult;
 
 /** A whole run with actors and the tensor channel in this JVM, from its start to its end. */
 final class TinyCluster {
   final RunMonitor monitor;
-  final RunCheckpoints checkpoints;
+  final StateCheckpoints checkpoints;
 
   /** What all its nodes have sent. */
   final long bytesSent;
@@ -38,7 +38,7 @@ final class TinyCluster {
     this.workers = workers;
     this.synchronous = factory.config().synchronous();
     this.monitor = new RunMonitor(factory.config().tokens(), metrics::add);
-    this.checkpoints = new RunCheckpoints(folder.resolve("checkpoints"), 3, "tiny", factory);
+    this.checkpoints = new StateCheckpoints(folder.resolve("checkpoints"), 3, "tiny", factory);
     Coordinator coordinator =
         Coordinator.start(
             new Coordinator.Plan(
@@ -60,8 +60,8 @@ final class TinyCluster {
   }
 
   /** Checks the recorded history and returns the verdict. */
-  RunHistory.Verdict history() throws Exception {
-    RunHistory.Verdict v = RunHistory.read(List.of(folder)).check();
+  CombinedHistory.Verdict history() throws Exception {
+    CombinedHistory.Verdict v = CombinedHistory.read(List.of(folder)).check();
     assertThat(v.violations()).isEmpty();
     // A synchronous round is one version, of several pushes.
     long versions = synchronous ? (long) v.applied() / workers : v.applied();

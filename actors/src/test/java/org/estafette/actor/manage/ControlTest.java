@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.AfterAll;
@@ -32,7 +32,7 @@ final class ControlTest {
   @BeforeEach
   void forget() {
     run.asked.clear();
-    run.outcome = new Outcome.Done("done as told");
+    run.outcome = new Reply.Done("done as told");
   }
 
   @Test
@@ -58,11 +58,11 @@ final class ControlTest {
   void shouldPassOnWhichWorkerIsToBeReleased() throws Exception {
     assertThat(node.post("/estafette/workers/worker-3/release", "").statusCode()).isEqualTo(200);
     assertThat(run.asked).containsExactly("release worker-3 by management at 127.0.0.1");
-    run.outcome = new Outcome.Unknown("no worker is called worker-9");
+    run.outcome = new Reply.Unknown("no worker is called worker-9");
     JsonNode unknown = problem(node.post("/estafette/workers/worker-9/release", ""), 404);
     assertThat(unknown.path("type").asText()).isEqualTo(Problem.UNKNOWN);
     assertThat(unknown.path("detail").asText()).isEqualTo("no worker is called worker-9");
-    run.outcome = new Outcome.Conflict("worker-3 is not in quarantine");
+    run.outcome = new Reply.Conflict("worker-3 is not in quarantine");
     problem(node.post("/estafette/workers/worker-3/release", ""), 409);
     run.asked.clear();
     problem(node.post("/estafette/workers//release", ""), 404);
@@ -85,16 +85,16 @@ final class ControlTest {
 
   @Test
   void shouldDistinguishConflictsFailuresAndInvalidCommands() throws Exception {
-    run.outcome = new Outcome.Conflict("the run is over");
+    run.outcome = new Reply.Conflict("the run is over");
     assertThat(problem(node.post("/estafette/run/pause", ""), 409).path("type").asText())
         .isEqualTo(Problem.CONFLICT);
-    run.outcome = new Outcome.Invalid("outer.rule cannot be changed");
+    run.outcome = new Reply.Invalid("outer.rule cannot be changed");
     assertThat(
             problem(node.post("/estafette/run/config", "{\"outer.rule\":\"sgd\"}"), 422)
                 .path("detail")
                 .asText())
         .isEqualTo("outer.rule cannot be changed");
-    run.outcome = new Outcome.Failed("no space left on device");
+    run.outcome = new Reply.Failed("no space left on device");
     assertThat(problem(node.post("/estafette/run/checkpoint", ""), 500).path("detail").asText())
         .contains("no space left");
   }
@@ -119,7 +119,7 @@ final class ControlTest {
   void shouldRefuseEveryCommandIfWritesAreOff() throws Exception {
     FakeRun other = new FakeRun();
     try (FakeNode readOnly = FakeNode.withRun(other, false)) {
-      for (Endpoint e : readOnly.management.endpoints()) {
+      for (Operation e : readOnly.management.endpoints()) {
         if (e.method().equals("POST")) {
           JsonNode problem = problem(readOnly.post(e.path(), "{\"tokens\": 1}"), 403);
           assertThat(problem.path("type").asText()).isEqualTo(Problem.WRITES_OFF);

@@ -106,7 +106,7 @@ final class EventsTest {
       // Nobody reads: the sockets' buffers fill first, then the queue.
       long published = 8L * EventStream.MAX_QUEUED;
       for (long i = 0; i < published; i++) {
-        run.publish(FakeRun.push(20, "worker-0", i, 1, Metric.Outcome.ACCEPTED, null));
+        run.publish(FakeRun.push(20, "worker-0", i, 1, Metric.PushStatus.ACCEPTED, null));
       }
       // Reading now yields the queued events, then the end of the stream.
       InputStream in = reader.getInputStream();

@@ -29,22 +29,22 @@ public final class FakeRun implements RunView, RunControl {
   final List<Consumer<LiveEvent>> subscribers = new CopyOnWriteArrayList<>();
   private final List<LiveEvent> kept = new ArrayList<>();
   public volatile RunState state = RunState.TRAINING;
-  public volatile Outcome outcome = new Outcome.Done("done as told");
+  public volatile Reply outcome = new Reply.Done("done as told");
   volatile Exception failure;
   volatile boolean withServer = true;
 
   public FakeRun() {
     publish(new Metric.WorkerEvent(0.5, "worker-0", Metric.Kind.JOINED, "from 127.0.0.1:25520"));
     publish(new Metric.WorkerEvent(0.7, "worker-1", Metric.Kind.LOST, "its process ended", 1, 4));
-    publish(push(1, "worker-0", 0, 2, Metric.Outcome.ACCEPTED, null));
-    publish(push(2, "worker-1", 0, 3, Metric.Outcome.MERGED, "same-period"));
-    publish(push(3, "worker-1", 1, 9, Metric.Outcome.REFUSED, "too-stale"));
+    publish(push(1, "worker-0", 0, 2, Metric.PushStatus.ACCEPTED, null));
+    publish(push(2, "worker-1", 0, 3, Metric.PushStatus.MERGED, "same-period"));
+    publish(push(3, "worker-1", 1, 9, Metric.PushStatus.REFUSED, "too-stale"));
     publish(point(3));
     publish(new Metric.RunEvent(4, Metric.RunKind.CHECKPOINT, "version 7"));
   }
 
   public static Metric.PushRecord push(
-      double at, String worker, long round, long stale, Metric.Outcome outcome, String reason) {
+      double at, String worker, long round, long stale, Metric.PushStatus outcome, String reason) {
     return new Metric.PushRecord(
         at, worker, round, 1.5, 10, 2560, 2.75, stale, 0.5, outcome, reason);
   }
@@ -220,7 +220,7 @@ public final class FakeRun implements RunView, RunControl {
     return () -> subscribers.remove(listener);
   }
 
-  private CompletionStage<Outcome> told(String what, String by) {
+  private CompletionStage<Reply> told(String what, String by) {
     asked.add(what + " by " + by);
     if (failure != null) {
       return CompletableFuture.failedFuture(failure);
@@ -229,37 +229,37 @@ public final class FakeRun implements RunView, RunControl {
   }
 
   @Override
-  public CompletionStage<Outcome> pause(String by) {
+  public CompletionStage<Reply> pause(String by) {
     return told("pause", by);
   }
 
   @Override
-  public CompletionStage<Outcome> resume(String by) {
+  public CompletionStage<Reply> resume(String by) {
     return told("resume", by);
   }
 
   @Override
-  public CompletionStage<Outcome> checkpoint(String by) {
+  public CompletionStage<Reply> checkpoint(String by) {
     return told("checkpoint", by);
   }
 
   @Override
-  public CompletionStage<Outcome> stop(String by) {
+  public CompletionStage<Reply> stop(String by) {
     return told("stop", by);
   }
 
   @Override
-  public CompletionStage<Outcome> release(String worker, String by) {
+  public CompletionStage<Reply> release(String worker, String by) {
     return told("release " + worker, by);
   }
 
   @Override
-  public CompletionStage<Outcome> change(Map<String, String> keys, String by) {
+  public CompletionStage<Reply> change(Map<String, String> keys, String by) {
     return told("change " + keys, by);
   }
 
   @Override
-  public CompletionStage<Outcome> fault(String fault, String by) {
+  public CompletionStage<Reply> fault(String fault, String by) {
     return told("fault " + fault, by);
   }
 }

@@ -74,7 +74,7 @@ final class MetricsTest {
   void aRefusedPushShouldNotCountAsAZeroLengthRound() throws Exception {
     withServer.publish(
         new Metric.PushRecord(
-            5, "worker-0", 1, 0, 0, 0, Double.NaN, 0, 0, Metric.Outcome.REFUSED, "duplicate"));
+            5, "worker-0", 1, 0, 0, 0, Double.NaN, 0, 0, Metric.PushStatus.REFUSED, "duplicate"));
     assertThat(samples(node))
         .containsEntry("estafette_round_seconds_bucket{le=\"1.0\"}", 0.0)
         .containsEntry("estafette_worker_round_seconds{worker=\"worker-0\"}", 1.5);

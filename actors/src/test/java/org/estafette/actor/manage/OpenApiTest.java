@@ -18,7 +18,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
-import org.estafette.actor.monitor.RunControl.Outcome;
+import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.record.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -154,12 +154,12 @@ final class OpenApiTest {
   private static void commands(OpenApiChecker d, FakeNode node, FakeRun run) throws Exception {
     for (String command : COMMANDS) {
       String path = "/estafette/" + command;
-      for (Outcome outcome :
+      for (Reply outcome :
           List.of(
-              new Outcome.Done("done"),
-              new Outcome.Conflict("over"),
-              new Outcome.Invalid("unknown"),
-              new Outcome.Failed("disk full"))) {
+              new Reply.Done("done"),
+              new Reply.Conflict("over"),
+              new Reply.Invalid("unknown"),
+              new Reply.Failed("disk full"))) {
         run.outcome = outcome;
         d.check(path, node.post(path, "{\"checkpoint.every\": \"30s\"}"));
       }
@@ -192,7 +192,7 @@ final class OpenApiTest {
   private static void elsewhere(OpenApiChecker d) throws Exception {
     try (FakeNode worker = FakeNode.worker("http://192.0.2.1:8558");
         FakeNode lost = FakeNode.worker(null)) {
-      for (Endpoint e : worker.management.endpoints()) {
+      for (Operation e : worker.management.endpoints()) {
         if (d.documented().contains(e.method() + " " + e.path() + " 404")) {
           d.check(
               e.path(),

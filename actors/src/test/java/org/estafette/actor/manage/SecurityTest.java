@@ -37,7 +37,7 @@ final class SecurityTest {
             FakeNode.settings(true, OptionalInt.of(0), password.toString()),
             FakeNode.NO_KEYS,
             run)) {
-      for (Endpoint e : node.management.endpoints()) {
+      for (Operation e : node.management.endpoints()) {
         for (String credentials :
             new String[] {
               "", "estafette:wrong", "estafette:", ":correct horse", "other:correct horse"

@@ -41,12 +41,12 @@ final class LiveRunTest {
 
   private static Metric.PushRecord push(double at, String worker, int steps, double weight) {
     return new Metric.PushRecord(
-        at, worker, 1, 2.0, steps, 10L * steps, 2.5, 3, weight, Metric.Outcome.ACCEPTED, null);
+        at, worker, 1, 2.0, steps, 10L * steps, 2.5, 3, weight, Metric.PushStatus.ACCEPTED, null);
   }
 
   private static Metric.PushRecord refused(double at, String worker, String reason) {
     return new Metric.PushRecord(
-        at, worker, 1, 0, 0, 0, Double.NaN, 0, 0, Metric.Outcome.REFUSED, reason);
+        at, worker, 1, 0, 0, 0, Double.NaN, 0, 0, Metric.PushStatus.REFUSED, reason);
   }
 
   private static Metric.ProgressPoint point(double at, Double validation) {
@@ -394,7 +394,18 @@ final class LiveRunTest {
   void shouldNotCreateAWorkerForARefusedPush() {
     live.accept(
         new Metric.PushRecord(
-            2, "worker-99", 1, 1, 5, 160, 1, 0, 0, Metric.Outcome.REFUSED, "unknown worker", null));
+            2,
+            "worker-99",
+            1,
+            1,
+            5,
+            160,
+            1,
+            0,
+            0,
+            Metric.PushStatus.REFUSED,
+            "unknown worker",
+            null));
     assertThat(live.workers()).isEmpty();
   }
 }

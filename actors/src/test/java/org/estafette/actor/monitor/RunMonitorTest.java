@@ -39,7 +39,8 @@ final class RunMonitorTest {
     RunMonitor first = monitor();
     giveUp(first, 12, 1536);
     JsonMapper json = JsonMapper.builder().build();
-    RunCounters saved = json.readValue(json.writeValueAsBytes(first.counters()), RunCounters.class);
+    SavedCounters saved =
+        json.readValue(json.writeValueAsBytes(first.counters()), SavedCounters.class);
     RunMonitor second = monitor();
     second.restoreCounters(saved);
     giveUp(second, 3, 384);

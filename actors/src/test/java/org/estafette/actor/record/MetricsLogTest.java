@@ -191,7 +191,7 @@ class MetricsLogTest {
         3.5,
         11,
         0,
-        reason == null ? Metric.Outcome.ACCEPTED : Metric.Outcome.REFUSED,
+        reason == null ? Metric.PushStatus.ACCEPTED : Metric.PushStatus.REFUSED,
         reason);
   }
 

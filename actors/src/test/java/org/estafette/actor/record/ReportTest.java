@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ReportTest {
-  private static final RunRecord RUN = SampleRun.of("run-a", 42, 3_000_000, 1.6, 4);
+  private static final FolderContents RUN = SampleRun.of("run-a", 42, 3_000_000, 1.6, 4);
 
   @TempDir Path folder;
 
@@ -60,7 +60,7 @@ class ReportTest {
         new Metric.FaultRecord(
             4.5, 3, "fill-shm", null, "not-carried-out", "fill-shm is not carried out here", 0));
     lines.add(new Metric.FaultRecord(8, 1, "lose", null, "ended", "over: 7 messages lost", 7));
-    String page = Report.html(List.of(new RunRecord("f", RUN.config(), RUN.summary(), lines)));
+    String page = Report.html(List.of(new FolderContents("f", RUN.config(), RUN.summary(), lines)));
     assertThat(page)
         .contains("<h2>Faults</h2>", "20 % &lt;lost&gt; for 5 s", "over: 7 messages lost")
         .contains("still active when the run ended", "not carried out")
@@ -100,7 +100,7 @@ class ReportTest {
             2.5,
             0,
             1,
-            Metric.Outcome.ACCEPTED,
+            Metric.PushStatus.ACCEPTED,
             null,
             new Metric.Mix(2, 1, 4, 0.1));
     Path log = folder.resolve("metrics.jsonl");
@@ -109,7 +109,8 @@ class ReportTest {
       metrics.append(round);
     }
     assertThat(MetricsLog.read(log)).containsExactly(point, round);
-    String page = Report.html(List.of(new RunRecord("relay", "", null, List.of(point, round))));
+    String page =
+        Report.html(List.of(new FolderContents("relay", "", null, List.of(point, round))));
     assertThat(page)
         .contains("data-chart=consensus>", "Consensus distance", "0.125", "graph epoch 3")
         .doesNotContain("data-chart=staleness>", "Gain G");
@@ -154,7 +155,7 @@ class ReportTest {
               Staleness.NONE));
     }
     JsonNode curves =
-        data(Report.html(List.of(new RunRecord("long", "", null, metrics)))).at("/runs/0");
+        data(Report.html(List.of(new FolderContents("long", "", null, metrics)))).at("/runs/0");
     int points = curves.get("tokens").size();
     assertThat(points).isBetween(1_000, 1_500);
     assertThat(curves.get("tokens").get(points - 1).asLong()).isEqualTo(100_000);
@@ -170,7 +171,7 @@ class ReportTest {
           new Metric.ProgressPoint(
               tokens, tokens, 1, tokens, null, null, 1, 1, 1, Pushes.NONE, Staleness.NONE));
     }
-    JsonNode data = data(Report.html(List.of(new RunRecord("resumed", "", null, metrics))));
+    JsonNode data = data(Report.html(List.of(new FolderContents("resumed", "", null, metrics))));
     assertThat(data.at("/runs/0/tokens").toString()).isEqualTo("[10,20,25,35]");
   }
 
@@ -180,9 +181,9 @@ class ReportTest {
     for (int i = 0; i < 30_000; i++) {
       metrics.add(
           new Metric.PushRecord(
-              i, "w" + i % 100, i, 1, 1, 1, 1, i % 500, 1, Metric.Outcome.ACCEPTED, null));
+              i, "w" + i % 100, i, 1, 1, 1, 1, i % 500, 1, Metric.PushStatus.ACCEPTED, null));
     }
-    String page = Report.html(List.of(new RunRecord("wide", "", null, metrics)));
+    String page = Report.html(List.of(new FolderContents("wide", "", null, metrics)));
     JsonNode data = data(page);
     assertThat(data.at("/workers").size()).isEqualTo(ReportData.MAX_LANES);
     assertThat(data.at("/pushes").size()).isLessThanOrEqualTo(ReportData.MAX_BARS);
@@ -193,7 +194,7 @@ class ReportTest {
 
   @Test
   void shouldOverlaySeveralRuns() throws IOException {
-    RunRecord other = SampleRun.of("run-b", 43, 1_000_000, 1.7, 4);
+    FolderContents other = SampleRun.of("run-b", 43, 1_000_000, 1.7, 4);
     String page = Report.html(List.of(RUN, other, RUN));
     JsonNode data = data(page);
     assertThat(data.at("/runs").size()).isEqualTo(3);
@@ -207,10 +208,12 @@ class ReportTest {
 
   @Test
   void aRenamedKeyShouldNotCountAsADifference() {
-    RunRecord before =
-        new RunRecord("before", "estafette { seed = 1, workers.patience = 9s }", null, List.of());
-    RunRecord after =
-        new RunRecord("after", "estafette { seed = 2, workers.timeout = 9s }", null, List.of());
+    FolderContents before =
+        new FolderContents(
+            "before", "estafette { seed = 1, workers.patience = 9s }", null, List.of());
+    FolderContents after =
+        new FolderContents(
+            "after", "estafette { seed = 2, workers.timeout = 9s }", null, List.of());
     assertThat(Report.html(List.of(before, after)))
         .contains("<code>estafette.seed")
         .doesNotContain("<code>estafette.workers.");
@@ -222,7 +225,7 @@ class ReportTest {
     for (int i = 0; i < 250; i++) {
       many.add(new Metric.WorkerEvent(100 + i, "worker-x", Metric.Kind.LOST, "loss no. " + i));
     }
-    String page = Report.html(List.of(new RunRecord("many", RUN.config(), null, many)));
+    String page = Report.html(List.of(new FolderContents("many", RUN.config(), null, many)));
     assertThat(page).contains("The last 200; ", "loss no. 249<", "loss no. 50<");
     assertThat(page).doesNotContain("loss no. 49<");
   }
@@ -230,9 +233,9 @@ class ReportTest {
   @Test
   void shouldSayThatARunHasNotEnded() {
     List<Metric> some = RUN.metrics().subList(0, 60);
-    String page = Report.html(List.of(new RunRecord("running", RUN.config(), null, some)));
+    String page = Report.html(List.of(new FolderContents("running", RUN.config(), null, some)));
     assertThat(page).contains(">unfinished<", "there is no summary yet");
-    assertThat(Report.html(List.of(new RunRecord("empty", "x = {", null, List.of()))))
+    assertThat(Report.html(List.of(new FolderContents("empty", "x = {", null, List.of()))))
         .contains("none recorded", "x = {")
         .doesNotContain("data-chart=loss-tokens>");
   }
@@ -244,8 +247,9 @@ class ReportTest {
         List.of(
             new Metric.WorkerEvent(1, evil, Metric.Kind.LOST, evil),
             new Metric.PushRecord(
-                1, evil, 1, 1, 1, 1, Double.NaN, 1, 0, Metric.Outcome.REFUSED, evil));
-    String page = Report.html(List.of(new RunRecord(evil, "a = \"" + "<b>" + "\"", null, metrics)));
+                1, evil, 1, 1, 1, 1, Double.NaN, 1, 0, Metric.PushStatus.REFUSED, evil));
+    String page =
+        Report.html(List.of(new FolderContents(evil, "a = \"" + "<b>" + "\"", null, metrics)));
     assertThat(page).doesNotContain("<script>alert", "<b>");
     assertThat(data(page).at("/workers/0").asText()).isEqualTo(evil);
     assertThat(Pattern.compile("</script>").matcher(page).results().count()).isEqualTo(3);
@@ -260,7 +264,7 @@ class ReportTest {
             new Metric.RunEvent(3, Metric.RunKind.CHECKPOINT_FAILED, "no space left"),
             new Metric.WorkerEvent(
                 4, "worker-3", Metric.Kind.LOST, "its node cannot be reached", 2, 17));
-    String page = Report.html(List.of(new RunRecord("run", "", null, metrics)));
+    String page = Report.html(List.of(new FolderContents("run", "", null, metrics)));
     assertThat(page)
         .contains("the run", "paused by &lt;ada&gt;", "checkpoint-failed", "no space left")
         .contains("its node cannot be reached")

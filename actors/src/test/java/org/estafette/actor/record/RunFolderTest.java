@@ -116,7 +116,7 @@ class RunFolderTest {
   void shouldLoadARunThatHasNotEnded() throws IOException {
     RunFolder run = RunFolder.createAt(folder.resolve("run"));
     run.writeConfig("seed = 7\n");
-    RunRecord record = RunRecord.load(run);
+    FolderContents record = FolderContents.load(run);
     assertThat(record.summary()).isNull();
     assertThat(record.metrics()).isEmpty();
     assertThat(record.name()).isEqualTo("run");

@@ -38,7 +38,7 @@ final class SampleRun {
     this.workers = workers;
   }
 
-  static RunRecord of(String name, long seed, long tokens, double floor, int workers) {
+  static FolderContents of(String name, long seed, long tokens, double floor, int workers) {
     SampleRun run = new SampleRun(name, seed, floor, workers);
     run.go(tokens);
     return run.record();
@@ -83,10 +83,10 @@ final class SampleRun {
   private void push(Pending p, double now) {
     long staleness = version - p.base();
     long draw = CounterRandom.below(seed, version + 7 * p.round(), 40);
-    Metric.Outcome outcome =
+    Metric.PushStatus outcome =
         draw == 0
-            ? Metric.Outcome.REFUSED
-            : draw < 4 ? Metric.Outcome.MERGED : Metric.Outcome.ACCEPTED;
+            ? Metric.PushStatus.REFUSED
+            : draw < 4 ? Metric.PushStatus.MERGED : Metric.PushStatus.ACCEPTED;
     String reason =
         switch (outcome) {
           case ACCEPTED -> null;
@@ -100,7 +100,7 @@ final class SampleRun {
       case MERGED -> merged++;
       case REFUSED -> refused.merge(reason, 1L, Long::sum);
     }
-    if (outcome != Metric.Outcome.REFUSED) {
+    if (outcome != Metric.PushStatus.REFUSED) {
       version++;
       stalenessSum += staleness;
       stalenessMax = Math.max(stalenessMax, staleness);
@@ -115,7 +115,7 @@ final class SampleRun {
             (long) p.steps() * TOKENS_PER_STEP,
             loss(0.06),
             staleness,
-            outcome == Metric.Outcome.REFUSED ? 0 : 0.5,
+            outcome == Metric.PushStatus.REFUSED ? 0 : 0.5,
             outcome,
             reason));
   }
@@ -149,7 +149,7 @@ final class SampleRun {
     return new Staleness(stalenessSum / Math.max(1, accepted + merged), stalenessMax);
   }
 
-  private RunRecord record() {
+  private FolderContents record() {
     Metric.ProgressPoint last = (Metric.ProgressPoint) metrics.getLast();
     Summary summary =
         new Summary(
@@ -176,7 +176,7 @@ final class SampleRun {
             Summary.versions(Map.of("estafette", "0.1.0", "akka", "2.8.5", "aeron", "1.51.0")),
             "OpenJDK 64-Bit Server VM 25.0.3+9 (Eclipse Adoptium)",
             new MachineInfo("Linux 6.1", "amd64", 2, 24L << 30));
-    return new RunRecord(name, config(), summary, metrics);
+    return new FolderContents(name, config(), summary, metrics);
   }
 
   private String config() {

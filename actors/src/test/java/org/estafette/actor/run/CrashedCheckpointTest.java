@@ -80,7 +80,7 @@ final class CrashedCheckpointTest {
       for (int crashAt = 0; crashed; crashAt++) {
         Path folder = dir.resolve("crash-" + crashAt);
         crashed = crash(factory, folder, crashAt);
-        RunCheckpoints restarted = new RunCheckpoints(folder, 2, "tiny", factory);
+        StateCheckpoints restarted = new StateCheckpoints(folder, 2, "tiny", factory);
         assertThat(restarted.latest().corrupt()).isEmpty();
         StoredCheckpoint found = restarted.latest().checkpoint();
         assertThat(found).isNotNull();
@@ -102,7 +102,7 @@ final class CrashedCheckpointTest {
 
   /** Returns whether the process died before the second checkpoint was finished. */
   private static boolean crash(RunFactory factory, Path folder, int crashAt) throws Exception {
-    RunCheckpoints checkpoints = new RunCheckpoints(folder, 2, "tiny", factory);
+    StateCheckpoints checkpoints = new StateCheckpoints(folder, 2, "tiny", factory);
     try (SimulatedRun run = simulation(factory)) {
       run.start();
       until(run, 4);

@@ -59,7 +59,7 @@ public abstract class FaultyRuns {
       assertThat(
               ended
                   .pushes()
-                  .filter(p -> p.outcome() != Metric.Outcome.REFUSED)
+                  .filter(p -> p.outcome() != Metric.PushStatus.REFUSED)
                   .mapToInt(Metric.PushRecord::steps)
                   .sum())
           .as("each step counts once")
@@ -93,7 +93,7 @@ public abstract class FaultyRuns {
     assertThat(
             ended
                 .pushes()
-                .filter(p -> p.outcome() == Metric.Outcome.REFUSED)
+                .filter(p -> p.outcome() == Metric.PushStatus.REFUSED)
                 .map(Metric.PushRecord::reason))
         .allMatch(reason -> reason.startsWith("duplicate"));
   }
@@ -118,7 +118,7 @@ public abstract class FaultyRuns {
     assertThat(
             ended
                 .pushes()
-                .filter(p -> p.outcome() == Metric.Outcome.REFUSED)
+                .filter(p -> p.outcome() == Metric.PushStatus.REFUSED)
                 .map(Metric.PushRecord::reason))
         .anyMatch(reason -> reason.contains("not_finite"));
     // Steps taken after an unusable push are reported as wasted.
@@ -153,7 +153,7 @@ public abstract class FaultyRuns {
             "list = [{ kind = poison, who = worker-0, venom = nan, at-version = 1, seconds = 1s"
                 + " }]");
     List<Metric.PushRecord> refused =
-        ended.pushes().filter(p -> p.outcome() == Metric.Outcome.REFUSED).toList();
+        ended.pushes().filter(p -> p.outcome() == Metric.PushStatus.REFUSED).toList();
     assertThat(refused)
         .isNotEmpty()
         .allMatch(p -> p.worker().equals("worker-0") && p.reason().contains("not_finite"));

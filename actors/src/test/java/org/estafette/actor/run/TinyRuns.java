@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
 
 /** Runs so small that a test can afford a whole cluster: a GPT of one layer on a generated text. */
 public final class TinyRuns {

@@ -26,9 +26,9 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.RunCheckpoints;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
@@ -56,14 +56,14 @@ final class MeanModelTest {
   private final long run = System.nanoTime();
   private final CompletableFuture<RunResult> result = new CompletableFuture<>();
   private RunFactory factory;
-  private RunCheckpoints checkpoints;
+  private StateCheckpoints checkpoints;
   private TensorPort port;
   private ActorSystem<Void> system;
 
   @BeforeEach
   void start() throws Exception {
     factory = TinyRuns.factory(TinyRuns.text(dir), "strategy", "relay", "workers.count", "2");
-    checkpoints = new RunCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
+    checkpoints = new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
     port =
         new TensorPort(
             ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)),
@@ -89,7 +89,7 @@ final class MeanModelTest {
 
   private ActorRef<ServerMessage> runActor(@Nullable ServerState resume) {
     RunMonitor monitor = new RunMonitor(factory.config().tokens(), metric -> {});
-    RunClock clock = new RunClock(0);
+    PausableClock clock = new PausableClock(0);
     RunContext home = RunContext.none("tiny");
     LiveRun live = LiveRunFactory.begin(run, factory, monitor, home, 2, clock, result);
     RunSetup setup =
@@ -197,7 +197,7 @@ final class MeanModelTest {
     });
     ActorRef<ServerMessage> runActor = runActor(saved());
     PlayedWorker one = new PlayedWorker(runActor, "one");
-    CompletableFuture<RunControl.Outcome> asked = new CompletableFuture<>();
+    CompletableFuture<RunControl.Reply> asked = new CompletableFuture<>();
     runActor.tell(new ServerMessage.CheckpointNow("a test", asked));
     one.answers();
     runActor.tell(new ServerMessage.StopRun("enough"));
@@ -209,7 +209,7 @@ final class MeanModelTest {
     assertThat(ending.checkpoint()).isNotNull();
     assertThat(CheckpointStore.open(ending.checkpoint()).version()).isEqualTo(VERSION);
     assertThat(asked.get(20, TimeUnit.SECONDS))
-        .isEqualTo(new RunControl.Outcome.Done(ending.checkpoint().toString()));
+        .isEqualTo(new RunControl.Reply.Done(ending.checkpoint().toString()));
     TestProbe.create(system).expectTerminated(runActor, TIMEOUT);
   }
 }

@@ -15,7 +15,7 @@ import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.PeerId;
-import org.estafette.channel.Refusal;
+import org.estafette.channel.DropReason;
 import org.estafette.fault.Fault;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
@@ -94,7 +94,7 @@ final class FaultyPortTest {
     await()
         .atMost(Duration.ofSeconds(20))
         .until(() -> arrived.size() == SENT - lost - damaged + doubled);
-    assertThat(port.stats().refused(Refusal.WRONG_CHECKSUM)).isEqualTo(damaged);
+    assertThat(port.stats().refused(DropReason.WRONG_CHECKSUM)).isEqualTo(damaged);
     assertThat(port.stats().refusedTotal()).isEqualTo(damaged);
     assertThat(failures).hasValue(0);
     assertThat(values).as("what arrives is unaltered").allMatch(v -> v == 0);

@@ -90,7 +90,7 @@ final class TensorPortTest {
   }
 
   @Test
-  void shouldCarryModelsAndSharesFromWorkerToWorkerAndModelsToTheRegistrar() {
+  void shouldCarryModelsAndSharesFromWorkerToWorkerAndModelsToTheRunActor() {
     send(BOB, new NeighbourModel(header(ALICE, 1), new ExchangeTag(2, 1, 3.5), filled(0.25)));
     send(BOB, new NeighbourShare(header(ALICE, 2), ExchangeTag.MODEL, filled(0.5)));
     send(PeerId.SERVER, new NeighbourModel(header(BOB, 1), ExchangeTag.MODEL, filled(0.75)));

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.control.PausableTimers;
-import org.estafette.actor.run.RunClock;
+import org.estafette.actor.run.PausableClock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,7 +26,7 @@ final class PauseTest {
   @Test
   void aStoppedClockShouldNotAdvance() {
     AtomicLong nanos = new AtomicLong(5_000_000_000L);
-    RunClock clock = new RunClock(10, nanos::get);
+    PausableClock clock = new PausableClock(10, nanos::get);
     nanos.addAndGet(2_000_000_000L);
     assertThat(clock.getAsDouble()).isEqualTo(12);
     clock.stop();
@@ -51,7 +51,7 @@ final class PauseTest {
 
   private static Behavior<Ask> timing(AtomicLong nanos, ActorRef<String> told) {
     return Behaviors.withTimers(timers -> {
-      PausableTimers<Ask> own = new PausableTimers<>(timers, new RunClock(0, nanos::get));
+      PausableTimers<Ask> own = new PausableTimers<>(timers, new PausableClock(0, nanos::get));
       return Behaviors.receiveMessage(ask -> {
         switch (ask) {
           case Set s -> own.start(s.key(), new Due(s.key()), s.seconds());

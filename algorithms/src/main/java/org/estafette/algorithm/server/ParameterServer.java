@@ -19,7 +19,7 @@ import org.estafette.memory.FlatVector;
  * sender receives the new parameters and its next round without waiting for other workers, unless a
  * grace window is set.
  */
-public final class ParameterServer extends ModelServer {
+public final class ParameterServer extends AbstractServer {
   private static final String GRACE = "grace";
 
   private final List<Reply> held = new ArrayList<>();

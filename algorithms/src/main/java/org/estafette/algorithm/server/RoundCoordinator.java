@@ -28,7 +28,7 @@ import org.estafette.memory.FlatVector;
  * rule is SGD with rate 1. A round ends when every live participant has pushed; the mean over the
  * pushes that arrived makes one outer step.
  */
-public final class RoundCoordinator extends ModelServer {
+public final class RoundCoordinator extends AbstractServer {
   private static final String QUORUM = "quorum";
 
   /** How a round's pushes are weighted. */

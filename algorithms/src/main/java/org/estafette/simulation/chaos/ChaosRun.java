@@ -26,11 +26,11 @@ import org.estafette.history.Violation;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
 import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a case and checks its history. The same seed gives the same verdict. */
@@ -137,7 +137,7 @@ public final class ChaosRun {
         SimulationPlan.of(run.workers(), new Link(0.05, 0.001))
             .dying(0.7, List.of())
             .faulty(run.faults()),
-        new ServerSetup(
+        new SimulatedServerParts(
             this::server,
             new MergingQueue(QueueOptions.of(4, ChaosCase.PERIOD)),
             run.secondsPerUpdate(),
@@ -155,11 +155,11 @@ public final class ChaosRun {
     return server;
   }
 
-  private WorkerSetup<ServerWorker> worker(int slot, int incarnation) {
+  private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
     LocalTrainer trainer = run.trainer();
     trainers.add(trainer);
     ServerWorker worker = new LocalSgdWorker(1, run.timeout(), Double.NaN);
-    return new WorkerSetup<>(
+    return new SimulatedWorkerParts<>(
         run.codec().isEmpty()
             ? worker
             : feedback.watch(

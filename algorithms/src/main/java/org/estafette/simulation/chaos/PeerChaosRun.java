@@ -23,8 +23,8 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 
 /**
  * Runs a case without a server and checks its history. The same seed gives the same verdict, bit
@@ -140,7 +140,7 @@ public final class PeerChaosRun {
         Verdict.withLeaks(result.violations(), pool));
   }
 
-  private WorkerSetup<Peer> worker(int slot, int incarnation) {
+  private SimulatedWorkerParts<Peer> worker(int slot, int incarnation) {
     incarnations++;
     LocalTrainer trainer = run.trainer();
     trainers.put(slot, trainer);
@@ -151,7 +151,7 @@ public final class PeerChaosRun {
     StepTime time = StepTime.constant(0.1 + 0.05 * slot);
     PeerProvider provider = run.kind().provider();
     if (!(provider instanceof PeerMethodProvider methodProvider)) {
-      return new WorkerSetup<>(
+      return new SimulatedWorkerParts<>(
           mutation
               .peer()
               .apply(provider.create(run.request(), run.graph(), PeerChaosCase.LAYOUT, x, late)),
@@ -165,7 +165,7 @@ public final class PeerChaosRun {
         late
             ? PeerWorker.joining(run.request().plan(), run.graph(), method, x)
             : PeerWorker.starting(run.request().plan(), run.graph(), method, x);
-    return new WorkerSetup<>(
+    return new SimulatedWorkerParts<>(
         mutation.peer().apply(peer),
         mutation.mailbox().apply(method.delivery(run.kind().pace()).newMailbox(64)),
         trainer,

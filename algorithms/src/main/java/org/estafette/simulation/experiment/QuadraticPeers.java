@@ -16,9 +16,9 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 import org.estafette.simulation.quadratic.RandomQuadratics;
 
 /**
@@ -83,7 +83,7 @@ record QuadraticPeers(
         simulation,
         (slot, incarnation) -> {
           Worker worker = factory.create(incarnation, Float64Vector.zeros(length));
-          return new WorkerSetup<>(
+          return new SimulatedWorkerParts<>(
               worker.peer(),
               worker.mailbox(),
               trainer,

@@ -23,11 +23,11 @@ import org.estafette.history.Replay;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
 import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 import org.junit.jupiter.api.Test;
 
 /** Plans with faults of every kind, at times and at versions, over many seeds. */
@@ -82,7 +82,7 @@ final class PlannedFaultsTest {
             SimulationPlan.of(run.workers(), new Link(0.05, 0.001))
                 .dying(0.7, List.of())
                 .faulty(plan(run)),
-            new ServerSetup(
+            new SimulatedServerParts(
                 () -> {
                   servers.add(run.server());
                   return servers.getLast();
@@ -92,7 +92,7 @@ final class PlannedFaultsTest {
                 run.saveEvery()),
             (slot, incarnation) -> {
               trainers.add(run.trainer());
-              return new WorkerSetup<>(
+              return new SimulatedWorkerParts<>(
                   new LocalSgdWorker(1, run.timeout(), Double.NaN),
                   trainers.getLast(),
                   StepTime.constant(0.1 + 0.05 * slot));

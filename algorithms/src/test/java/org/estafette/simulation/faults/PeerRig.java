@@ -30,9 +30,9 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Link;
 import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 
 /**
  * The rig without a server: seven workers, worker i with the loss 1 + ½‖x − i‖², so that the
@@ -135,7 +135,7 @@ record PeerRig(
               PeerMethod watched =
                   history.recording(PeerId.worker(slot), incarnation, method.get());
               Float64Vector x = Float64Vector.zeros(DIMENSION);
-              return new WorkerSetup<>(
+              return new SimulatedWorkerParts<>(
                   incarnation > 1
                       ? PeerWorker.joining(plan, graph, watched, x)
                       : PeerWorker.starting(plan, graph, watched, x),

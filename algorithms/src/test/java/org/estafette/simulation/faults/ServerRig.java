@@ -39,11 +39,11 @@ import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
 import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 
 /**
  * The common rig: a server and four workers of slightly unequal speed, delayed Nesterov outside, a
@@ -157,7 +157,7 @@ final class ServerRig {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(WORKERS, new Link(0.02, 0.001)).dying(0.7, List.of()).faulty(faults),
-            new ServerSetup(
+            new SimulatedServerParts(
                 this::server,
                 new MergingQueue(QueueOptions.of(8, 3)),
                 secondsPerUpdate,
@@ -230,7 +230,7 @@ final class ServerRig {
     return server;
   }
 
-  private WorkerSetup<ServerWorker> worker(int slot, int incarnation) {
+  private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
     DoubleUnaryOperator rate = t -> t < STEPS / 2.0 ? 0.02 : 0.005;
     LocalTrainer trainer =
         new ReferenceTrainer(
@@ -246,7 +246,7 @@ final class ServerRig {
             },
             rate);
     trainers.add(trainer);
-    return new WorkerSetup<>(
+    return new SimulatedWorkerParts<>(
         new LocalSgdWorker(1, 3, Double.NaN), trainer, StepTime.constant(0.1 + 0.01 * slot));
   }
 

@@ -5,9 +5,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
+import org.estafette.channel.DropReason;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
-import org.estafette.channel.Refusal;
 import org.estafette.channel.SendOutcome;
 import org.estafette.channel.TensorChannel;
 import org.estafette.memory.Float32Vector;
@@ -126,7 +126,7 @@ final class ChannelPath implements Route, ChannelListener {
   }
 
   @Override
-  public void refused(@Nullable FrameHeader header, Refusal reason, String detail) {
+  public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
     fail(reason + ": " + detail);
   }
 

@@ -26,9 +26,9 @@ import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Link;
 import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 import org.estafette.simulation.quadratic.QuadraticsSpec;
 import org.estafette.simulation.quadratic.RandomQuadratics;
 import org.estafette.topology.MixingMatrix;
@@ -125,7 +125,7 @@ public final class PeersBench {
         new PeerSimulator(
             SimulationPlan.of(workers, new Link(0.01, 0)),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     PeerWorker.starting(
                         plan,
                         variant.graph(),

@@ -16,8 +16,8 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -118,7 +118,7 @@ public final class RelayBench {
               System.nanoTime(),
               factory,
               monitor,
-              new RunCheckpoints(folder.resolve("checkpoints"), 1, "whole", factory),
+              new StateCheckpoints(folder.resolve("checkpoints"), 1, "whole", factory),
               null,
               workers,
               0);

@@ -27,11 +27,11 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
 import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 
 /**
  * Measures the simulator's events per second on one thread, with trivial training (one parameter,
@@ -156,9 +156,9 @@ public final class SimulatorBench {
             t -> 0.1);
     return new ServerSimulator(
         SimulationPlan.of(workers, new Link(0.01, 0)),
-        new ServerSetup(server, new FifoQueue(QueueOptions.of(workers, 1))),
+        new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(workers, 1))),
         (slot, incarnation) ->
-            new WorkerSetup<>(
+            new SimulatedWorkerParts<>(
                 new LocalSgdWorker(1, Double.POSITIVE_INFINITY, Double.NaN),
                 trainer,
                 StepTime.constant(1 + (slot * 7919L % 1000) * 1e-3)),

@@ -12,7 +12,7 @@ public final class SvgDrawing {
   private SvgDrawing() {}
 
   /** The document. */
-  public static String of(Graph graph, Layout layout, String title) {
+  public static String of(Graph graph, Positions layout, String title) {
     double inner = WIDTH - 2 * MARGIN;
     double drawn = Math.max(2, layout.aspect() * inner);
     double height = drawn + 2 * MARGIN + 24;

@@ -28,7 +28,7 @@ public final class TerminalDrawing {
    *
    * @param columns width in characters
    */
-  public static Optional<String> of(Graph graph, Layout layout, int columns) {
+  public static Optional<String> of(Graph graph, Positions layout, int columns) {
     if (graph.size() > MAX_NODES || graph.edges().size() > MAX_EDGES) {
       return Optional.empty();
     }
@@ -36,7 +36,7 @@ public final class TerminalDrawing {
     return Optional.of(new TerminalDrawing(columns, rows).draw(graph, layout));
   }
 
-  private String draw(Graph graph, Layout layout) {
+  private String draw(Graph graph, Positions layout) {
     int[] column = new int[graph.size()];
     int[] row = new int[graph.size()];
     for (int i = 0; i < graph.size(); i++) {

@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.estafette.actor.config.MethodKind;
-import org.estafette.actor.data.UnreadableDataException;
+import org.estafette.format.data.UnreadableDataException;
 import org.estafette.simulation.experiment.ClaimsExperiment;
 import org.estafette.simulation.experiment.Experiment;
 import org.estafette.simulation.experiment.ExperimentResult;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import org.estafette.actor.data.UnreadableDataException;
+import org.estafette.format.data.UnreadableDataException;
 import org.estafette.simulation.experiment.Experiment;
 import org.estafette.simulation.experiment.ExperimentResult;
 import org.estafette.simulation.experiment.ExperimentResult.Claim;

@@ -9,13 +9,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.data.UnreadableDataException;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
 import org.estafette.simulation.experiment.ExperimentResult.Series;
 
 /**

@@ -40,13 +40,13 @@ import org.estafette.simulation.Link;
 import org.estafette.simulation.Links;
 import org.estafette.simulation.MessageLoss;
 import org.estafette.simulation.PeerSimulator;
-import org.estafette.simulation.ServerSetup;
 import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.SimulationState;
 import org.estafette.simulation.Simulator;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +116,7 @@ public final class SimulatedRun implements AutoCloseable {
   private ServerSimulator serverSimulator() {
     return new ServerSimulator(
         plan(),
-        new ServerSetup(
+        new SimulatedServerParts(
             () ->
                 regions == null
                     ? factory.newServer(RUN, factory.initialParameters(), key(-1, 0))
@@ -187,24 +187,24 @@ public final class SimulatedRun implements AutoCloseable {
         : (slot - servers) * config.simulation().regions().count() / config.workers().count();
   }
 
-  private WorkerSetup<ServerWorker> participant(int slot, int incarnation) {
+  private SimulatedWorkerParts<ServerWorker> participant(int slot, int incarnation) {
     if (regions == null) {
       return worker(slot, incarnation);
     }
     if (slot >= servers) {
-      WorkerSetup<ServerWorker> worker = worker(slot - servers, incarnation);
-      return new WorkerSetup<>(
+      SimulatedWorkerParts<ServerWorker> worker = worker(slot - servers, incarnation);
+      return new SimulatedWorkerParts<>(
           new RegionWorker(worker.participant(), PeerId.worker(region(slot))),
           worker.trainer(),
           worker.stepTime());
     }
-    return new WorkerSetup<>(
+    return new SimulatedWorkerParts<>(
         regions.region(RUN, slot, Double.POSITIVE_INFINITY, encoder(slot)),
         evaluator, // Unused: the region's workers do the training.
         StepTime.constant(1));
   }
 
-  private WorkerSetup<ServerWorker> worker(int slot, int incarnation) {
+  private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
     double seconds = config.workers().stepSeconds() / config.workers().speed(slot);
     // Without faults no message is lost, so no timeouts are needed, and the simulation has no timer
     // events.
@@ -212,7 +212,7 @@ public final class SimulatedRun implements AutoCloseable {
         faults.isEmpty() ? Double.POSITIVE_INFINITY : config.workers().timeout().toNanos() / 1e9;
     // Within a region, links are fast.
     PushEncoder encoder = regions == null ? encoder(slot) : null;
-    return new WorkerSetup<>(
+    return new SimulatedWorkerParts<>(
         factory.newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
         trainer(slot, encoder),
         stepTime(slot, incarnation));
@@ -230,8 +230,8 @@ public final class SimulatedRun implements AutoCloseable {
     return encoder;
   }
 
-  private WorkerSetup<Peer> peer(int slot, int incarnation) {
-    return new WorkerSetup<>(
+  private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
+    return new SimulatedWorkerParts<>(
         factory.newPeer(RUN, factory.initialParameters(), incarnation > 1),
         factory.newMailbox(),
         trainer(slot, null),

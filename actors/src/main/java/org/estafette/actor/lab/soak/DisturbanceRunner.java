@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class DisturbanceRunner {
   private final LaunchedRun run;
   private final ManagementProbe probe;
-  private final RunProcesses processes;
+  private final LaunchedProcesses processes;
   private final Consumer<String> message;
   private final Set<ProcessHandle> seen = new HashSet<>();
   private final TreeMap<String, Integer> done = new TreeMap<>();
@@ -36,7 +36,7 @@ final class DisturbanceRunner {
   DisturbanceRunner(LaunchedRun run, ManagementProbe probe, Consumer<String> message) {
     this.run = run;
     this.probe = probe;
-    this.processes = new RunProcesses(run.handle());
+    this.processes = new LaunchedProcesses(run.handle());
     this.message = message;
   }
 
@@ -96,7 +96,7 @@ final class DisturbanceRunner {
     return switch (what) {
       case Disturbance.KillWorker k -> {
         Optional<ProcessHandle> worker = processes.worker(k.worker());
-        worker.ifPresent(RunProcesses::kill);
+        worker.ifPresent(LaunchedProcesses::kill);
         worker.ifPresent(w -> workerDeaths.merge(k.worker(), 1, Integer::sum));
         yield worker.isPresent() ? null : "its replacement has not started yet";
       }
@@ -106,7 +106,7 @@ final class DisturbanceRunner {
           yield "there is no server at the moment";
         }
         pendingDeath = new Death(System.nanoTime(), server.get().pid());
-        RunProcesses.kill(server.get());
+        LaunchedProcesses.kill(server.get());
         serverDeaths++;
         yield null;
       }
@@ -114,7 +114,7 @@ final class DisturbanceRunner {
         long pid = server().map(ProcessHandle::pid).orElse(-1L);
         Optional<ProcessHandle> other =
             processes.hosts().stream().filter(h -> pid >= 0 && h.pid() != pid).findFirst();
-        other.ifPresent(RunProcesses::kill);
+        other.ifPresent(LaunchedProcesses::kill);
         yield other.isPresent() ? null : "there is no standby at the moment";
       }
       case Disturbance.Stop s -> {
@@ -122,9 +122,9 @@ final class DisturbanceRunner {
         if (process.isEmpty()) {
           yield "the process is not running";
         }
-        RunProcesses.signal(process.get(), "STOP");
+        LaunchedProcesses.signal(process.get(), "STOP");
         Thread.sleep((long) (1000 * s.seconds()));
-        RunProcesses.signal(process.get(), "CONT");
+        LaunchedProcesses.signal(process.get(), "CONT");
         yield null;
       }
       case Disturbance.Injected a -> {

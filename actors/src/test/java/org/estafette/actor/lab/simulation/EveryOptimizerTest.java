@@ -13,8 +13,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -84,7 +84,7 @@ final class EveryOptimizerTest {
         whole = copy(run.server().parameters());
       }
       assertThat(losses.getLast()).isLessThan(losses.getFirst());
-      RunCheckpoints checkpoints = new RunCheckpoints(dir.resolve("saved"), 2, "tiny", factory);
+      StateCheckpoints checkpoints = new StateCheckpoints(dir.resolve("saved"), 2, "tiny", factory);
       try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
         run.start();
         run.run(() -> run.server().version() >= 3, at -> {});

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunCheckpoints;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
@@ -71,8 +71,8 @@ final class SimulatedRunTest {
         whole = copy(run.server().parameters());
         ended = run.now();
       }
-      RunCheckpoints checkpoints =
-          new RunCheckpoints(dir.resolve("ck-" + strategy), 2, "tiny", factory);
+      StateCheckpoints checkpoints =
+          new StateCheckpoints(dir.resolve("ck-" + strategy), 2, "tiny", factory);
       try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(3200, m -> {}))) {
         run.start();
         long stop = strategy.equals("sync") ? 3 : 7;
@@ -86,7 +86,7 @@ final class SimulatedRunTest {
       RunMonitor monitor = new RunMonitor(3200, m -> {});
       try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
         var found =
-            new RunCheckpoints(dir.resolve("ck-" + strategy), 2, "tiny", factory)
+            new StateCheckpoints(dir.resolve("ck-" + strategy), 2, "tiny", factory)
                 .latest()
                 .checkpoint();
         assertThat(found).isNotNull();

@@ -178,12 +178,12 @@ public final class ScriptedRun implements RunView {
   private void push(Worker w) {
     long staleness = server ? version - w.base : 0;
     long draw = CounterRandom.below(seed, pushes, 40);
-    Metric.Outcome outcome =
+    Metric.PushStatus outcome =
         !server
-            ? Metric.Outcome.ACCEPTED
+            ? Metric.PushStatus.ACCEPTED
             : draw == 0
-                ? Metric.Outcome.REFUSED
-                : draw < 4 ? Metric.Outcome.MERGED : Metric.Outcome.ACCEPTED;
+                ? Metric.PushStatus.REFUSED
+                : draw < 4 ? Metric.PushStatus.MERGED : Metric.PushStatus.ACCEPTED;
     @org.jspecify.annotations.Nullable String why = null;
     w.loss = loss(0.05);
     w.last = now;
@@ -204,7 +204,7 @@ public final class ScriptedRun implements RunView {
         w.refused.merge(key, 1L, Long::sum);
       }
     }
-    boolean applied = outcome != Metric.Outcome.REFUSED;
+    boolean applied = outcome != Metric.PushStatus.REFUSED;
     if (applied) {
       version++;
       tokens += (long) w.roundSteps * TOKENS_PER_STEP;

@@ -16,11 +16,11 @@ import org.estafette.algorithm.train.ReferenceTrainer;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.Link;
-import org.estafette.simulation.ServerSetup;
 import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
 import org.estafette.simulation.SimulationPlan;
 import org.estafette.simulation.StepTime;
-import org.estafette.simulation.WorkerSetup;
 
 /** Simulates a server with equally fast workers and instant links. Worker k trains on shard k. */
 final class IdealCluster {
@@ -56,9 +56,9 @@ final class IdealCluster {
     try (ServerSimulator simulator =
         new ServerSimulator(
             SimulationPlan.of(workers, Link.INSTANT),
-            new ServerSetup(server, new FifoQueue(QueueOptions.of(100, 1))),
+            new SimulatedServerParts(server, new FifoQueue(QueueOptions.of(100, 1))),
             (slot, incarnation) ->
-                new WorkerSetup<>(
+                new SimulatedWorkerParts<>(
                     new LocalSgdWorker(1, Double.POSITIVE_INFINITY, 1),
                     new ReferenceTrainer(dimension, objective, rate::at),
                     StepTime.constant(1)),

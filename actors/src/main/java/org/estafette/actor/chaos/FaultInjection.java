@@ -1,0 +1,212 @@
+package org.estafette.actor.chaos;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.estafette.actor.config.BundledFaultPlans;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.FaultPlanReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.fault.NodeFaults;
+import org.estafette.actor.monitor.RunControl.Reply;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.run.ConfiguredFaults;
+import org.estafette.actor.run.PausableClock;
+import org.estafette.actor.server.FaultHooks;
+import org.estafette.actor.server.ResumePosition;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.algorithm.PeerId;
+import org.estafette.fault.FaultKind;
+import org.estafette.fault.FaultPlan;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fault injection of a run, on the node that has the run's actor: forwards run events and
+ * requested faults to the {@link FaultCoordinator}. Exists only if {@code estafette.faults.enabled}
+ * is on. Thread-safe.
+ */
+public final class FaultInjection implements FaultHooks {
+  /** Exit status of a process that was killed by SIGKILL. */
+  private static final int KILLED = 137;
+
+  private static final long MAX_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final int workers;
+  private final FaultPlan plan;
+  private final NodeFaults activeFaults = new NodeFaults("coordinator");
+  private final CompletableFuture<ActorRef<FaultCoordinator.Message>> coordinator =
+      new CompletableFuture<>();
+  private volatile ProcessKiller processes = (key, downtime) -> false;
+  private volatile boolean serverMayCrash;
+  private volatile long versionAwaited = Long.MAX_VALUE;
+  private final List<ServerMessage> buffered = new ArrayList<>();
+  private @Nullable Consumer<ServerMessage> serving;
+  private volatile boolean over;
+
+  private FaultInjection(RunConfig config) {
+    this.workers = config.workers().count();
+    this.plan = ConfiguredFaults.plan(config);
+  }
+
+  /**
+   * Null if the run allows no faults.
+   *
+   * @throws ConfigException if the plan cannot be read
+   */
+  public static @Nullable FaultInjection of(RunConfig config) {
+    return config.faults().enabled() ? new FaultInjection(config) : null;
+  }
+
+  public NodeFaults activeFaults() {
+    return activeFaults;
+  }
+
+  FaultPlan plan() {
+    return plan;
+  }
+
+  /** Sets how worker processes are killed. */
+  public void processes(ProcessKiller killer) {
+    processes = killer;
+  }
+
+  /** Allows crashing this process: it hosts only the server, and a standby can take over. */
+  public void serverMayCrash() {
+    serverMayCrash = true;
+  }
+
+  ProcessKiller processes() {
+    return processes;
+  }
+
+  boolean canCrashServer() {
+    return serverMayCrash;
+  }
+
+  /** The lowest version of the model at which a fault is due. */
+  void awaits(long version) {
+    versionAwaited = version;
+  }
+
+  /**
+   * Starts the {@link FaultCoordinator}.
+   *
+   * @param position that a resumed run had reached
+   * @param first number of the next fault
+   */
+  public void begin(
+      ActorContext<?> context,
+      PausableClock clock,
+      ResumePosition position,
+      TensorPort port,
+      long first) {
+    coordinator.complete(
+        context.spawn(
+            FaultCoordinator.create(this, clock, position, port, first, this::tellServer),
+            "faults"));
+  }
+
+  /** Ends all faults: the node shuts down. */
+  public void end() {
+    over = true;
+  }
+
+  private void tell(FaultCoordinator.Message message) {
+    coordinator.thenAccept(to -> to.tell(message));
+  }
+
+  @Override
+  public synchronized void serving(Consumer<ServerMessage> me) {
+    serving = me;
+    buffered.forEach(me);
+    buffered.clear();
+  }
+
+  /**
+   * Delivers at once, or when the run's actor is up: the faults of a short run must not be lost.
+   */
+  private synchronized void tellServer(ServerMessage message) {
+    Consumer<ServerMessage> to = serving;
+    if (to == null) {
+      buffered.add(message);
+    } else {
+      to.accept(message);
+    }
+  }
+
+  @Override
+  public void joined(RegisteredWorker worker) {
+    tell(new FaultCoordinator.Joined(worker));
+  }
+
+  @Override
+  public void left(PeerId worker, int incarnation) {
+    tell(new FaultCoordinator.Left(worker, incarnation));
+  }
+
+  @Override
+  public void version(long version) {
+    if (version >= versionAwaited) {
+      versionAwaited = Long.MAX_VALUE; // The coordinator sets the next one.
+      tell(new FaultCoordinator.Version(version));
+    }
+  }
+
+  @Override
+  public void reported(ServerMessage.FaultReport report) {
+    tell(new FaultCoordinator.Reported(report.id(), report.met()));
+  }
+
+  @Override
+  public void ending() {
+    tell(new FaultCoordinator.End());
+  }
+
+  @Override
+  public void crash() {
+    Runtime.getRuntime().halt(KILLED);
+  }
+
+  @Override
+  public void freeze(double seconds) {
+    long until = System.nanoTime() + (long) (seconds * 1e9);
+    while (!over && System.nanoTime() - until < 0) {
+      LockSupport.parkNanos(MAX_PARK_NANOS);
+    }
+  }
+
+  /** Injects one fault, or a bundled plan, on request. */
+  public CompletionStage<Reply> inject(String text, double now) {
+    FaultPlan requested;
+    try {
+      String named = FaultPlanReader.named(text);
+      requested =
+          named.isEmpty()
+              ? FaultPlanReader.one(text, now, workers)
+              : FaultPlanReader.read(
+                      BundledFaultPlans.find(named)
+                          .orElseThrow(() ->
+                              new ConfigException(
+                                  "plan = "
+                                      + named
+                                      + " (expected one of "
+                                      + String.join(", ", BundledFaultPlans.names())
+                                      + ")")),
+                      workers)
+                  .from(now);
+    } catch (ConfigException e) {
+      return CompletableFuture.completedFuture(new Reply.Invalid(String.valueOf(e.getMessage())));
+    }
+    tell(new FaultCoordinator.Plan(requested));
+    return CompletableFuture.completedFuture(
+        new Reply.Done(requested.all().map(FaultKind::text).collect(Collectors.joining("; "))));
+  }
+}

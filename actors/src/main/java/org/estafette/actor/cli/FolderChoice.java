@@ -1,0 +1,62 @@
+package org.estafette.actor.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.session.OpenedRun;
+
+/** Finds the run that a command starts or resumes, and reads its configuration. */
+final class FolderChoice {
+  private FolderChoice() {}
+
+  /**
+   * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
+   */
+  static OpenedRun open(TrainingOptions options) throws IOException {
+    options.openModel();
+    if (!options.resume) {
+      if (options.out != null && !isNewOrEmpty(options.out)) {
+        throw new ConfigException(
+            "--out "
+                + options.out
+                + " (expected a new or an empty folder; to continue the run in it, add --resume)");
+      }
+      return OpenedRun.fresh(options.readWithBase(null), options.out);
+    }
+    Path path = options.out != null ? options.out : newest(Path.of(options.read(null).runFolder()));
+    RunFolder folder;
+    try {
+      folder = RunFolder.open(path);
+    } catch (IOException e) {
+      throw new ConfigException("--resume: " + e.getMessage());
+    }
+    return OpenedRun.resumed(folder, options.readWithBase(folder.config()));
+  }
+
+  private static boolean isNewOrEmpty(Path out) throws IOException {
+    if (!Files.isDirectory(out)) {
+      return !Files.exists(out);
+    }
+    try (Stream<Path> content = Files.list(out)) {
+      return content.findAny().isEmpty();
+    }
+  }
+
+  private static Path newest(Path runs) throws IOException {
+    if (!Files.isDirectory(runs)) {
+      throw new ConfigException(
+          "--resume: there is no folder " + runs + "; select the run with --out DIR");
+    }
+    try (Stream<Path> folders = Files.list(runs)) {
+      return folders
+          .filter(f -> Files.isRegularFile(f.resolve("config.conf")))
+          .max(Comparator.comparing((Path f) -> f.resolve("config.conf").toFile().lastModified()))
+          .orElseThrow(() ->
+              new ConfigException("--resume: no run in " + runs + "; select one with --out DIR"));
+    }
+  }
+}

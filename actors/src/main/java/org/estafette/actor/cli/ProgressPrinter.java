@@ -1,0 +1,96 @@
+package org.estafette.actor.cli;
+
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.estafette.actor.cli.progress.ProgressDisplay;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.server.RunResult;
+import org.jspecify.annotations.Nullable;
+
+/** Prints a run's header, events and progress. */
+final class ProgressPrinter {
+  private ProgressPrinter() {}
+
+  static void showFault(ProgressDisplay display, Metric metric) {
+    if (metric instanceof Metric.FaultRecord f) {
+      display.message(
+          String.format(Locale.ROOT, "  fault %d %s: %s", f.id(), f.phase(), f.reason()));
+    }
+  }
+
+  static void show(ProgressDisplay display, Metric metric) {
+    showFault(display, metric);
+    if (metric instanceof Metric.WorkerEvent e && e.kind() != Metric.Kind.JOINED) {
+      display.message("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
+    } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
+      display.message("  run " + e.kind().json() + ": " + e.text());
+    }
+  }
+
+  private static boolean isWorthShowing(Metric.RunKind kind) {
+    return switch (kind) {
+      case PAUSED, RESUMED, CHANGED, CHECKPOINT_FAILED -> true;
+      case CHECKPOINT, STOPPING, MEMBER, NOTE -> false;
+    };
+  }
+
+  /** Prints the run's data, model, methods and folder. */
+  static void header(ProgressDisplay display, RunFolder folder, RunFactory factory) {
+    header(display, factory);
+    display.message("  run       " + folder.path());
+  }
+
+  /** Prints data, model and methods, and why tuning chose them. */
+  static void header(ProgressDisplay display, RunFactory factory) {
+    factory
+        .describe()
+        .forEach(
+            (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
+    String label = "  chosen    ";
+    for (String choice : factory.choices()) {
+      display.message(label + choice);
+      label = " ".repeat(label.length());
+    }
+  }
+
+  /** Prints where the run can be joined and watched. */
+  static void addresses(ProgressDisplay display, String address, @Nullable String management) {
+    display.message("  join      estafette node --join " + address);
+    if (management != null) {
+      display.message("  dashboard " + management + "/estafette/");
+    }
+  }
+
+  /** Updates the progress display until the run ends. */
+  static RunResult await(
+      CompletableFuture<RunResult> result, ProgressDisplay display, RunMonitor monitor, long began)
+      throws Exception {
+    LastShownValidation shown = new LastShownValidation();
+    while (true) {
+      try {
+        return result.get(500, TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        RunMonitor.Snapshot now = monitor.now();
+        display.target(now.budgetTokens());
+        display.update(shown.next(now, (System.nanoTime() - began) / 1e9));
+      }
+    }
+  }
+
+  /** Remembers the validation shown last, so that a progress line contains only new ones. */
+  static final class LastShownValidation {
+    private @Nullable Double validation;
+
+    Metric.ProgressPoint next(RunMonitor.Snapshot now, double at) {
+      boolean isNew = !Objects.equals(validation, now.validationLoss());
+      validation = now.validationLoss();
+      return now.point(at, isNew);
+    }
+  }
+}

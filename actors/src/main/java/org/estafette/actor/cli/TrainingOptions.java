@@ -1,0 +1,259 @@
+package org.estafette.actor.cli;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.estafette.actor.config.BundledFaultPlans;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.BaseSettings;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Common options of the commands that start a run. */
+final class TrainingOptions {
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "CONF",
+      description = "Configuration (HOCON); without one, the defaults.")
+  @Nullable Path conf;
+
+  @Option(
+      names = "--data",
+      paramLabel = "PATH",
+      description =
+          "Text, JSON, CSV, Parquet or Arrow: a file, a folder or a zip. Default: the Java sources"
+              + " of the running JDK.")
+  @Nullable Path data;
+
+  @Option(
+      names = "--validation",
+      paramLabel = "PATH",
+      description =
+          "Validation data, or a share of --data. Default: its validation files, or else 0.1.")
+  @Nullable String validation;
+
+  @Option(
+      names = "--model",
+      paramLabel = "DIR",
+      description = "Model to fine-tune: a Hugging Face model or adapter, or a checkpoint.")
+  @Nullable Path model;
+
+  @Mixin BaseOption base = new BaseOption();
+
+  @Option(
+      names = "--tokenizer",
+      paramLabel = "PATH",
+      description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
+  @Nullable Path tokenizer;
+
+  @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
+  @Nullable Integer workers;
+
+  @Option(
+      names = "--tokens",
+      paramLabel = "N",
+      description = "Tokens to train on, over all workers.")
+  @Nullable Long tokens;
+
+  @Option(names = "--seed", paramLabel = "N", description = "Random seed.")
+  @Nullable Long seed;
+
+  @Option(
+      names = "--device",
+      paramLabel = "D",
+      description = "auto, cpu or cuda:N; several: cuda:0,cuda:1 or cuda:*.")
+  @Nullable String device;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Run folder. Default: a new one below runs/.")
+  @Nullable Path out;
+
+  @Option(
+      names = "--resume",
+      description = "Continue from the last checkpoint of --out DIR, or of the newest run.")
+  boolean resume;
+
+  @Option(
+      names = "--set",
+      paramLabel = "key=value",
+      description = "Sets a configuration key; may be repeated.")
+  List<String> set = List.of();
+
+  @Option(
+      names = "--faults",
+      paramLabel = "PLAN",
+      description = "Faults to inject: a plan (HOCON), or one of conf/faults.")
+  @Nullable String faults;
+
+  @Option(names = "--plain", description = "Plain lines instead of a progress line.")
+  boolean plain;
+
+  @Option(
+      names = "--json",
+      description =
+          "Print the summary as JSON on standard output; the rest goes to standard error.")
+  boolean json;
+
+  /** Settings that apply unless the configuration or the command line overrides them. */
+  Map<String, String> defaults = Map.of();
+
+  private @Nullable PretrainedSettings pretrained;
+
+  /** What follows from the stored model that the run starts from; overrides all else. */
+  private final Map<String, String> derived = new LinkedHashMap<>();
+
+  /** Reads what kind of model {@code --model} names. Must come before the configuration is read. */
+  void openModel() throws IOException {
+    if (model != null) {
+      pretrained = PretrainedSettings.of(model, base.folder);
+      defaults = pretrained.defaults();
+    }
+  }
+
+  Map<String, String> settings() {
+    Map<String, String> settings =
+        new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
+    put(settings, "data.path", data == null ? null : absolute(data));
+    put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
+    put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
+    put(settings, "workers.count", workers);
+    put(settings, "tokens", tokens);
+    put(settings, "seed", seed);
+    put(settings, "device", device == null ? null : quoted(device));
+    if (faults != null) {
+      settings.put("faults.plan", quoted(faultPlan(faults)));
+      settings.put("faults.enabled", "true");
+    }
+    settings.putAll(parse(set));
+    settings.putAll(derived);
+    return settings;
+  }
+
+  /** Parses the {@code key=value} pairs of {@code --set}. */
+  static Map<String, String> parse(List<String> pairs) {
+    return parse("--set", pairs);
+  }
+
+  /**
+   * Parses {@code key=value} pairs.
+   *
+   * @param what the option that precedes them, for messages
+   */
+  static Map<String, String> parse(String what, List<String> pairs) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (String pair : pairs) {
+      int at = pair.indexOf('=');
+      if (at < 1) {
+        throw new ConfigException(what + " " + pair + " (expected " + what + " key=value)");
+      }
+      settings.put(pair.substring(0, at).strip(), pair.substring(at + 1).strip());
+    }
+    return settings;
+  }
+
+  /** Rejects an option whose value is below the minimum. */
+  static void atLeast(double min, String option, double value) {
+    if (!(value >= min)) {
+      String given = value % 1 == 0 ? String.valueOf((long) value) : String.valueOf(value);
+      throw new ConfigException(option + " " + given + " (expected >= " + (long) min + ")");
+    }
+  }
+
+  /** A string literal for HOCON or JSON. */
+  static String quoted(Object text) {
+    return ConfigUtil.quoteString(text.toString());
+  }
+
+  /** The absolute path, quoted. */
+  static String absolute(Path path) {
+    return quoted(path.toAbsolutePath().normalize());
+  }
+
+  /** A number as it is, anything else as an absolute path. */
+  private static String shareOrPath(String given) {
+    boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
+    return number ? given : absolute(Path.of(given));
+  }
+
+  private static void put(Map<String, String> map, String key, @Nullable Object value) {
+    if (value != null) {
+      map.put(key, value.toString());
+    }
+  }
+
+  /**
+   * The configuration that the options describe.
+   *
+   * @param recorded that of the run to be resumed; null for a new run
+   */
+  RunConfig read(@Nullable Path recorded) {
+    Map<String, String> own = new LinkedHashMap<>(defaults);
+    for (Path file : new Path[] {conf, recorded}) {
+      own.keySet().removeIf(key -> file != null && ConfigReader.sets(file, key));
+    }
+    if (conf == null) {
+      own.remove("tuning"); // It is on anyway, and by name it would change what a count means.
+    }
+    own.putAll(settings());
+    if (conf == null) {
+      return recorded == null ? ConfigReader.read(null, own) : ConfigReader.recorded(recorded, own);
+    }
+    try {
+      return recorded == null
+          ? ConfigReader.read(conf, own)
+          : ConfigReader.resumed(recorded, conf, own);
+    } catch (ConfigException e) {
+      if (Files.exists(conf) && !conf.toString().matches(".*\\.(conf|json|hocon)")) {
+        throw new ConfigException(e.getMessage() + "\n  to train on it as data: --data " + conf, e);
+      }
+      throw e;
+    }
+  }
+
+  /** As {@link #read}, with the settings that tie the run to the model it starts from. */
+  RunConfig readWithBase(@Nullable Path recorded) throws IOException {
+    RunConfig config = read(recorded);
+    if (pretrained == null) {
+      derived.putAll(base.settings(config));
+    } else if (recorded == null) {
+      pretrained.checkTokenizer(config);
+    }
+    if (config.model().init().isEmpty()) {
+      return config;
+    }
+    if (recorded != null && (conf != null || model != null)) {
+      Map<String, String> kept =
+          BaseSettings.kept(ConfigReader.recorded(recorded, Map.of()), config);
+      kept.keySet().removeAll(parse(set).keySet());
+      derived.putAll(kept);
+    }
+    derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
+    return read(recorded);
+  }
+
+  /** The file at that path, or the bundled plan with that name. */
+  private static Path faultPlan(String given) {
+    Path file = Path.of(given);
+    if (Files.isRegularFile(file)) {
+      return file.toAbsolutePath().normalize();
+    }
+    return BundledFaultPlans.find(given)
+        .orElseThrow(() ->
+            new ConfigException(
+                "--faults "
+                    + given
+                    + " (expected a file, or one of "
+                    + String.join(", ", BundledFaultPlans.names())
+                    + ")"));
+  }
+}

@@ -1,0 +1,29 @@
+package org.estafette.actor.control;
+
+import org.estafette.actor.monitor.LiveRun;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.monitor.RunStatus;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.PausableClock;
+
+/** Records events of a run in its metrics and its status. */
+public record EventLog(RunMonitor monitor, LiveRun live, PausableClock clock) {
+  public void event(Metric.RunKind kind, String text) {
+    monitor.event(clock.getAsDouble(), kind, text);
+  }
+
+  public void saved(String path, long version) {
+    live.checkpoint(new RunStatus.CheckpointStatus(path, version, clock.getAsDouble()));
+    event(Metric.RunKind.CHECKPOINT, "version " + version + " is saved in " + path);
+  }
+
+  public void notSaved(String why) {
+    event(Metric.RunKind.CHECKPOINT_FAILED, why);
+  }
+
+  public void stopping(String reason) {
+    event(
+        Metric.RunKind.STOPPING,
+        reason.equals("finished") ? "finished: the budget is used up" : reason);
+  }
+}

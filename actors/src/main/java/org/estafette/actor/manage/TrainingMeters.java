@@ -1,0 +1,257 @@
+package org.estafette.actor.manage;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
+import org.estafette.actor.monitor.LiveEvent;
+import org.estafette.actor.monitor.RunState;
+import org.estafette.actor.monitor.RunStatus;
+import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.Telemetry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run's metrics. Values from its status are read at each scrape. Histograms are updated by
+ * events, on the thread that decides on updates, so the listener only counts.
+ */
+final class TrainingMeters implements AutoCloseable {
+  // Micrometer allows no bucket for 0; 0.5 is equivalent, as staleness is an integer.
+  private static final double[] STALENESS = {0.5, 1, 2, 4, 8, 16, 32, 64, 128, 256};
+  private static final double[] ROUND_SECONDS = {0.1, 0.3, 1, 3, 10, 30, 60, 120, 300, 600};
+
+  private final RunView view;
+  private final MeterRegistry registry;
+  private final WorkerMeters workers;
+  private final DistributionSummary staleness;
+  private final Timer rounds;
+  private final Counter written;
+  private final Counter failed;
+  private final Map<String, Double> roundSeconds = new ConcurrentHashMap<>();
+  private final AutoCloseable subscription;
+  private volatile RunStatus status;
+  private volatile boolean withoutServer;
+
+  TrainingMeters(RunView view, MeterRegistry registry) {
+    this.view = view;
+    this.registry = registry;
+    this.status = view.status();
+    this.workers = new WorkerMeters(registry, roundSeconds);
+    this.staleness =
+        DistributionSummary.builder("estafette.push.staleness")
+            .description("Updates of the model between a push's pull and its application")
+            .serviceLevelObjectives(STALENESS)
+            .register(registry);
+    this.rounds =
+        Timer.builder("estafette.round")
+            .description("Duration of rounds, from pull to push")
+            .serviceLevelObjectives(
+                DoubleStream.of(ROUND_SECONDS)
+                    .mapToObj(s -> Duration.ofMillis(Math.round(1000 * s)))
+                    .toArray(Duration[]::new))
+            .register(registry);
+    this.written = checkpoints("written");
+    this.failed = checkpoints("failed");
+    gauges();
+    this.subscription = EventSubscription.follow(view, 0, "the metrics of the run", this::on);
+  }
+
+  private Counter checkpoints(String outcome) {
+    return Counter.builder("estafette.checkpoints")
+        .description("Checkpoints since this node started")
+        .tag("outcome", outcome)
+        .register(registry);
+  }
+
+  private void gauges() {
+    Gauge.builder("estafette.release", () -> 1)
+        .description("Release and strategy of this run")
+        .tag("release", status.release())
+        .tag("strategy", status.strategy())
+        .register(registry);
+    for (RunState state : RunState.values()) {
+      Gauge.builder("estafette.run.state", this, m -> m.status.state() == state ? 1 : 0)
+          .description("1 for the state that the run is in")
+          .tag("state", state.json())
+          .register(registry);
+    }
+    gauge("run.seconds", "Time since the run began", RunStatus::seconds);
+    gauge(
+        "run.eta.seconds",
+        "Time until the budget is used up at the current throughput",
+        s -> orNaN(s.etaSeconds()));
+    gauge("run.warnings", "Active warnings", s -> s.warnings().size());
+    counter("tokens", "Tokens trained on by all workers", RunStatus::tokens);
+    gauge("tokens.budget", "Length of the run", RunStatus::budgetTokens);
+    gauge("tokens.per.second", "Throughput over the last few points", RunStatus::tokensPerSecond);
+    counter("local.steps", "Local steps of all workers", RunStatus::localSteps);
+    gauge("train.loss", "Mean training loss of the latest rounds, nats", s -> orNaN(s.trainLoss()));
+    gauge("validation.loss", "Latest validation loss, nats", s -> orNaN(s.validationLoss()));
+    gauge(
+        "validation.accuracy.ratio",
+        "Latest validation accuracy, 0 to 1",
+        s -> orNaN(s.validationAccuracy()));
+    gauge(
+        "learning.rate",
+        "Learning rate, mean over the workers' latest rounds",
+        s -> orNaN(s, Telemetry::learningRate));
+    gauge(
+        "gradient.norm",
+        "Gradient norm before clipping, in the last step of a round; mean over the workers",
+        s -> orNaN(s, Telemetry::gradientNorm));
+    gauge(
+        "memory.bytes",
+        "Main memory of all processes of the run",
+        s -> orNaN(s, Telemetry::memoryBytes));
+    gauge(
+        "processors.busy",
+        "Processor seconds per second of all processes of the run",
+        s -> orNaN(s, Telemetry::processors));
+    gauge(
+        "gpu.memory.bytes",
+        "Memory in use on the run's GPUs, by any program",
+        s -> orNaN(s, Telemetry::gpuMemoryBytes));
+    gauge(
+        "gpu.busy.ratio",
+        "Mean utilization of the run's GPUs, 0 to 1",
+        s -> orNaN(s, Telemetry::gpuBusy));
+    gauge("model.version", "Updates of the global model", RunStatus::version);
+    gauge("outer.gain", "K w lr/(1-beta) of the outer step", RunStatus::gain);
+    gauge("checkpoint.age.seconds", "Time since the last checkpoint", TrainingMeters::age);
+    gauge(
+        "checkpoint.version",
+        "Version of the model in the newest checkpoint",
+        s -> s.checkpoint() == null ? Double.NaN : s.checkpoint().version());
+    gauge("staleness.mean", "Mean staleness of the applied pushes", s -> s.staleness().mean());
+    gauge("staleness.max", "Maximum staleness of the applied pushes", s -> s.staleness().max());
+    gauge("workers.live", "Live workers", RunStatus::workers);
+    gauge("workers.expected", "Configured number of workers", RunStatus::workersExpected);
+    counter("restarts", "Workers that rejoined after being lost", RunStatus::restarts);
+    pushes("accepted", "", s -> s.pushes().accepted());
+    pushes("merged", "", s -> s.pushes().merged());
+  }
+
+  private void exchanges() {
+    gauge(
+        "consensus.distance",
+        "Consensus distance, as last measured",
+        s -> orNaN(of(s).consensus()));
+    gauge("graph.epoch", "Increases with each membership change", s -> of(s).epoch());
+    counter("graph.repairs", "Graph repairs after a worker was lost", s -> of(s).repairs());
+    message("fresh", s -> of(s).fresh());
+    message("held", s -> of(s).held());
+    message("superseded", s -> of(s).superseded());
+  }
+
+  private static Exchanges of(RunStatus s) {
+    return s.exchanges() == null ? new Exchanges(0, 0, 0, 0, 0, null) : s.exchanges();
+  }
+
+  private void message(String use, ToDoubleFunction<RunStatus> value) {
+    FunctionCounter.builder("estafette.exchanges", this, m -> value.applyAsDouble(m.status))
+        .description("Neighbours' messages, by outcome")
+        .tag("message", use)
+        .register(registry);
+  }
+
+  private static double age(RunStatus s) {
+    return s.seconds() - (s.checkpoint() == null ? 0 : s.checkpoint().seconds());
+  }
+
+  private static double orNaN(RunStatus s, Function<Telemetry, @Nullable Number> value) {
+    Number known = s.telemetry() == null ? null : value.apply(s.telemetry());
+    return known == null ? Double.NaN : known.doubleValue();
+  }
+
+  private static double orNaN(@Nullable Double value) {
+    return value == null ? Double.NaN : value;
+  }
+
+  private void gauge(String name, String what, ToDoubleFunction<RunStatus> value) {
+    Gauge.builder("estafette." + name, this, m -> value.applyAsDouble(m.status))
+        .description(what)
+        .register(registry);
+  }
+
+  private void counter(String name, String what, ToDoubleFunction<RunStatus> value) {
+    FunctionCounter.builder("estafette." + name, this, m -> value.applyAsDouble(m.status))
+        .description(what)
+        .register(registry);
+  }
+
+  private void pushes(String outcome, String reason, ToDoubleFunction<RunStatus> value) {
+    FunctionCounter.builder("estafette.pushes", this, m -> value.applyAsDouble(m.status))
+        .description("Pushes received, by outcome")
+        .tags(Tags.of("outcome", outcome, "reason", reason))
+        .register(registry);
+  }
+
+  private void on(LiveEvent event) {
+    switch (event.metric()) {
+      case Metric.PushRecord p -> {
+        if (p.outcome() != Metric.PushStatus.REFUSED) {
+          staleness.record(p.staleness());
+        }
+        // The round time of a refused push is unknown, and recorded as 0.
+        if (p.outcome() != Metric.PushStatus.REFUSED || p.roundSeconds() > 0) {
+          rounds.record(Math.round(p.roundSeconds() * 1e9), TimeUnit.NANOSECONDS);
+          roundSeconds.put(p.worker(), p.roundSeconds());
+        }
+      }
+      case Metric.RunEvent r when r.kind() == Metric.RunKind.CHECKPOINT -> written.increment();
+      case Metric.RunEvent r when r.kind() == Metric.RunKind.CHECKPOINT_FAILED ->
+          failed.increment();
+      case Metric.FaultRecord f -> fault(f);
+      default -> {}
+    }
+  }
+
+  private void fault(Metric.FaultRecord f) {
+    if (f.phase().equals("began") || f.phase().equals("not-carried-out")) {
+      Counter.builder("estafette.faults")
+          .description("Injected faults, by kind")
+          .tag("kind", f.kind())
+          .tag("outcome", f.phase())
+          .register(registry)
+          .increment();
+    }
+  }
+
+  /** Reads the current values, and registers metrics for new workers and reasons. */
+  void refresh() {
+    status = view.status();
+    if (status.exchanges() != null && !withoutServer) {
+      withoutServer = true;
+      exchanges();
+    }
+    // Registering an existing metric has no effect.
+    status
+        .pushes()
+        .refused()
+        .keySet()
+        .forEach(reason ->
+            pushes("refused", reason, s -> s.pushes().refused().getOrDefault(reason, 0L)));
+    workers.refresh(view.workers(), status.seconds());
+  }
+
+  @Override
+  public void close() {
+    try {
+      subscription.close();
+    } catch (Exception e) {
+      throw new IllegalStateException("could not unsubscribe from the run's events", e);
+    }
+  }
+}

@@ -1,0 +1,30 @@
+package org.estafette.actor.monitor;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.estafette.actor.record.DiscardedWork;
+import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.Staleness;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run's counters at a checkpoint. A resumed run continues from them, so that its summary covers
+ * the whole run.
+ *
+ * @param seconds since the run began, without pauses
+ * @param trainingSeconds of these, since the first round was assigned
+ * @param pushes by outcome
+ * @param staleness of the applied pushes
+ * @param restarts of workers
+ * @param exchanges of a run without a server; null with a server
+ * @param wasted training in discarded rounds; null if there was none
+ */
+public record SavedCounters(
+    double seconds,
+    double trainingSeconds,
+    Pushes pushes,
+    Staleness staleness,
+    int restarts,
+    @Nullable Exchanges exchanges,
+    // Omitted if null, so that releases without this field can still read most checkpoints.
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiscardedWork wasted) {}

@@ -1,0 +1,349 @@
+package org.estafette.actor.run;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.estafette.actor.checkpoint.Checkpoint;
+import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.actor.checkpoint.CheckpointStore;
+import org.estafette.actor.checkpoint.FencingEpochs;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.checkpoint.VectorDigests;
+import org.estafette.actor.checkpoint.Verification;
+import org.estafette.actor.checkpoint.WriteGuard;
+import org.estafette.actor.fault.CrashInjection;
+import org.estafette.actor.monitor.SavedCounters;
+import org.estafette.algorithm.guard.GuardState;
+import org.estafette.algorithm.outer.AveragingOuter;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.estafette.simulation.SimulationState;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a server's or a simulation's state as a checkpoint, and reads it back. */
+public final class StateCheckpoints {
+  private static final String STATE = "server.json";
+  private static final String COUNTERS = "run.json";
+  private static final String SIMULATION = "simulation.json";
+  private static final String SIMULATION_VECTOR = "simulation-";
+  private static final String LENGTHS = "simulation_lengths";
+  private static final String DIGESTS = "digests";
+  private static final String EPOCH = "epoch";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final CheckpointStore store;
+  private final Layout layout;
+  private final SavedModel model;
+  private final String run;
+  private final PrivacyBudget privacy;
+  private final ScriptFiles scriptFiles;
+  private volatile WriteGuard extraGuard = WriteGuard.NONE;
+
+  /** The part of a {@link ServerState} that is not a vector. */
+  private record Scalars(
+      int schema,
+      long epoch,
+      long version,
+      long counter,
+      long localSteps,
+      long tokens,
+      long sent,
+      boolean finished,
+      long[] shardProgress,
+      List<WorkerRecord> workers,
+      @Nullable GuardState guard) {}
+
+  /**
+   * The checkpoints of a run folder.
+   *
+   * @param folder {@code checkpoints/}
+   * @param keep number of checkpoints to keep
+   */
+  public StateCheckpoints(Path folder, int keep, String run, RunFactory factory)
+      throws IOException {
+    this.store = new CheckpointStore(folder, keep);
+    this.layout = factory.layout();
+    this.model = factory.savedModel();
+    this.run = run;
+    this.privacy = factory.privacyBudget();
+    this.scriptFiles = ScriptFiles.beside(folder);
+  }
+
+  /** The folder that holds them. */
+  public Path folder() {
+    return store.folder();
+  }
+
+  /**
+   * Refuses to write while {@code full} returns true, as a full disk would; for fault injection.
+   */
+  public void diskFull(BooleanSupplier full) {
+    store.diskFull(full);
+  }
+
+  /** Changes how many checkpoints are kept, from the next write on. */
+  public void keep(int checkpoints) {
+    store.keep(checkpoints);
+  }
+
+  /**
+   * Writes a state whose vectors do not change meanwhile. If there already is an intact checkpoint
+   * of this version, it is kept: no push has arrived since.
+   *
+   * @param counters the run's counters at that time
+   * @return the checkpoint's folder
+   */
+  public Path write(ServerState state, SavedCounters counters) throws IOException {
+    Path existing = findExisting(state);
+    return existing != null
+        ? existing
+        : store.write(builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters)).build());
+  }
+
+  /** The run's counters at that checkpoint; null if it predates saved counters. */
+  public @Nullable SavedCounters counters(StoredCheckpoint checkpoint) throws IOException {
+    return checkpoint.files().contains(COUNTERS)
+        ? JSON.readValue(checkpoint.file(COUNTERS), SavedCounters.class)
+        : null;
+  }
+
+  /**
+   * Claims the next epoch, above those of all earlier servers and checkpoints. This object can then
+   * write until another server claims a later epoch.
+   *
+   * @param holder name of the claiming server, for log messages
+   * @param number of the run
+   */
+  public FencingEpochs.Claim claim(String holder, long number) throws IOException {
+    long saved = 0;
+    if (FencingEpochs.newestIn(store.folder()) == 0) {
+      // Written by a release without claims, or copied without them.
+      StoredCheckpoint newest = store.latest().checkpoint();
+      saved = newest == null ? 0 : JSON.readValue(newest.file(STATE), Scalars.class).epoch();
+    }
+    FencingEpochs.Claim claim = FencingEpochs.claim(store.folder(), saved + 1, holder, number);
+    CrashInjection.reached(CrashInjection.CLAIMED);
+    store.guard(WriteGuard.of(claim).and(extraGuard));
+    return claim;
+  }
+
+  /** Adds a check before each change on disk, so that tests can crash or stall a write. */
+  public void guard(WriteGuard guard) {
+    extraGuard = guard;
+    store.guard(guard);
+  }
+
+  private @Nullable Path findExisting(ServerState state) throws IOException {
+    StoredCheckpoint newest = store.latest().checkpoint();
+    if (newest == null || newest.version() != state.version()) {
+      return null;
+    }
+    Object epoch = newest.attributes().get(EPOCH);
+    Object digests = newest.attributes().get(DIGESTS);
+    boolean formerServer = epoch instanceof Number n && n.longValue() != state.epoch();
+    if (formerServer && digests != null && !digests.equals(VectorDigests.of(state.vectors()))) {
+      // The previous server's last pushes were lost with it, so this version now has different
+      // contents.
+      store.setAside(newest);
+      return null;
+    }
+    return newest.path();
+  }
+
+  /** Writes a whole simulation; the server's parameters are the model. */
+  public Path write(SimulationState state) throws IOException {
+    Path existing = findExisting(state.server());
+    if (existing != null) {
+      return existing;
+    }
+    SimulationCodec.Encoded encoded = SimulationCodec.write(state);
+    Checkpoint.Builder b = builder(state.server());
+    b.file(SIMULATION, encoded.json());
+    b.attribute("simulation_vectors", encoded.vectors().size());
+    List<Long> lengths = encoded.vectors().stream().map(FlatVector::length).toList();
+    if (lengths.stream().anyMatch(n -> n != layout.length())) {
+      b.attribute(LENGTHS, lengths);
+    }
+    for (int i = 0; i < lengths.size(); i++) {
+      Layout form = layoutOf(lengths.get(i));
+      FlatVector vector = encoded.vectors().get(i);
+      if (vector.length() != form.length()) {
+        FlatVector padded = Float32Vector.allocate(form.length());
+        prefix(padded, vector.length()).copyFrom(vector);
+        vector = padded;
+      }
+      b.vector(SIMULATION_VECTOR + i, form, vector);
+    }
+    return store.write(b.build());
+  }
+
+  /** Most vectors have the model's tensors; the state of a push codec may have any length. */
+  private Layout layoutOf(long length) {
+    return length == layout.length() ? layout : Layout.of("values", Math.toIntExact(length));
+  }
+
+  private static Float32Vector prefix(FlatVector padded, long length) {
+    return Float32Vector.wrap(((Float32Vector) padded).segment().asSlice(0, length * Float.BYTES));
+  }
+
+  private Checkpoint.Builder builder(ServerState state) throws IOException {
+    Checkpoint.Builder b = Checkpoint.builder(run, state.version());
+    state
+        .vectors()
+        .forEach((name, vector) -> {
+          if (name.equals(ServerState.PARAMETERS)) {
+            b.model(layout, vector, model.names());
+          } else {
+            b.vector(name, layout, vector);
+          }
+        });
+    if (!model.config().isEmpty()) {
+      b.modelConfig(model.config());
+    }
+    if (model.adapters()) {
+      b.adapters();
+    }
+    model.files().forEach(b::file);
+    scriptFiles.addTo(b);
+    GuardState guard = state.guard();
+    if (privacy.limited()) {
+      b.file(SavedPrivacy.FILE, privacy.saved().json());
+      // The norms of single pushes have no noise, and the guard of such a run does not use them.
+      guard = new GuardState(List.of(), guard.refusedInARow(), guard.suspects(), List.of());
+    }
+    b.file(
+        STATE,
+        JSON.writeValueAsBytes(
+            new Scalars(
+                state.schema(),
+                state.epoch(),
+                state.version(),
+                state.counter(),
+                state.localSteps(),
+                state.tokens(),
+                state.sent(),
+                state.finished(),
+                state.shardProgress(),
+                state.workers(),
+                guard)));
+    b.attribute("tokens", state.tokens()).attribute("local_steps", state.localSteps());
+    b.attribute("vectors", new ArrayList<>(state.vectors().keySet()));
+    b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
+    b.attribute(EPOCH, state.epoch());
+    return b;
+  }
+
+  /** The newest intact checkpoint, with reports on corrupt ones. */
+  public CheckpointStore.Search latest() throws IOException {
+    return store.latest();
+  }
+
+  /** Reports on corrupt checkpoints, one line each. */
+  public static List<String> reports(CheckpointStore.Search search) {
+    return search.corrupt().stream().map(Verification::toString).toList();
+  }
+
+  /** The state in a checkpoint, in newly allocated vectors. */
+  public ServerState read(StoredCheckpoint checkpoint) throws IOException {
+    Scalars s = JSON.readValue(checkpoint.file(STATE), Scalars.class);
+    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
+    for (Object name : vectorNames(checkpoint)) {
+      FlatVector vector = Float32Vector.allocate(layout.length());
+      if (name.equals(ServerState.PARAMETERS)) {
+        checkpoint.readModel(layout, vector, ScriptFiles.namesIn(checkpoint, model.names()));
+      } else {
+        checkpoint.readVector((String) name, layout, vector);
+      }
+      vectors.put((String) name, vector);
+    }
+    Object saved = checkpoint.attributes().get(DIGESTS);
+    Map<String, String> seen = VectorDigests.of(vectors);
+    if (saved != null && !saved.equals(seen)) {
+      throw new CheckpointException(
+          checkpoint.path() + ": vectors are " + seen + " (expected " + saved + ")");
+    }
+    return new ServerState(
+        s.schema(),
+        s.epoch(),
+        s.version(),
+        s.counter(),
+        s.localSteps(),
+        s.tokens(),
+        s.sent(),
+        s.finished(),
+        s.shardProgress(),
+        s.workers(),
+        List.of(),
+        Double.NaN,
+        vectors,
+        s.guard() == null ? GuardState.NONE : s.guard());
+  }
+
+  /** The model parameters in a checkpoint, for the model that {@code factory} makes. */
+  public static Float32Vector parameters(StoredCheckpoint checkpoint, RunFactory factory)
+      throws IOException {
+    Float32Vector vector = Float32Vector.allocate(factory.layout().length());
+    checkpoint.readModel(
+        factory.layout(), vector, ScriptFiles.namesIn(checkpoint, factory.savedNames()));
+    return vector;
+  }
+
+  /** The running mean of the parameters in a checkpoint; empty if the run kept none. */
+  public static Optional<Float32Vector> average(StoredCheckpoint checkpoint, RunFactory factory)
+      throws IOException {
+    if (!vectorNames(checkpoint).contains(AveragingOuter.AVERAGE)) {
+      return Optional.empty();
+    }
+    Float32Vector vector = Float32Vector.allocate(factory.layout().length());
+    checkpoint.readVector(AveragingOuter.AVERAGE, factory.layout(), vector);
+    return Optional.of(vector);
+  }
+
+  /** Whether a checkpoint holds a whole simulation. */
+  public static boolean simulated(StoredCheckpoint checkpoint) {
+    return checkpoint.files().contains(SIMULATION);
+  }
+
+  /** The simulation in a checkpoint; its leases come from {@code lease}. */
+  public SimulationState readSimulation(StoredCheckpoint checkpoint, Supplier<Lease> lease)
+      throws IOException {
+    if (!simulated(checkpoint)) {
+      throw new IOException(
+          checkpoint.path()
+              + " was written by a cluster, not by a simulation; resume it with `estafette train`");
+    }
+    int count = (Integer) Objects.requireNonNull(checkpoint.attributes().get("simulation_vectors"));
+    @Nullable Object lengths = checkpoint.attributes().get(LENGTHS);
+    List<FlatVector> vectors = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      long length =
+          lengths instanceof List<?> all ? ((Number) all.get(i)).longValue() : layout.length();
+      Layout form = layoutOf(length);
+      FlatVector vector = Float32Vector.allocate(form.length());
+      checkpoint.readVector(SIMULATION_VECTOR + i, form, vector);
+      vectors.add(prefix(vector, length));
+    }
+    return SimulationCodec.read(checkpoint.file(SIMULATION), vectors, lease);
+  }
+
+  private static List<?> vectorNames(StoredCheckpoint checkpoint) throws IOException {
+    @Nullable Object names = checkpoint.attributes().get("vectors");
+    if (names instanceof List<?> list) {
+      return list;
+    }
+    throw new IOException(checkpoint.path() + ": the manifest does not list the vectors");
+  }
+}

@@ -1,0 +1,397 @@
+package org.estafette.actor.server;
+
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Adapter;
+import akka.cluster.typed.Cluster;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.actor.control.PausableTimers;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.fault.CrashInjection;
+import org.estafette.actor.mailbox.MailboxRegistry;
+import org.estafette.actor.mailbox.UpdateMessageQueue;
+import org.estafette.actor.monitor.RunControl.Reply;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.KeyMessage;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.View;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.train.TrainOrder;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
+
+/** The model of a run with a server: drives the {@link Server} participant that owns it. */
+final class ServerDriver implements ModelSource {
+  private final ActorContext<ServerMessage> context;
+  private final PausableTimers<ServerMessage> timers;
+  private final RunSetup setup;
+  private final WorkerRegistry workers;
+  private final Server server;
+  private final Effects effects = new ServerEffects();
+  private final @Nullable UpdateMessageQueue mailbox;
+  private boolean unregisteredJoined;
+  private boolean ended;
+
+  ServerDriver(
+      ActorContext<ServerMessage> context,
+      PausableTimers<ServerMessage> timers,
+      RunSetup setup,
+      WorkerRegistry workers) {
+    this.context = context;
+    this.timers = timers;
+    this.setup = setup;
+    this.workers = workers;
+    ServerState resume = setup.resume();
+    if (resume != null) {
+      setup.factory().measured(resume.localSteps(), resume.tokens());
+    }
+    this.server =
+        setup
+            .factory()
+            .newServer(
+                setup.run(),
+                resume == null
+                    ? setup.factory().initialParameters()
+                    : Float32Vector.allocate(setup.factory().layout().length()));
+    if (resume != null) {
+      // A finished run continues if its budget has been raised.
+      boolean finished = resume.finished() && resume.localSteps() >= setup.factory().budget();
+      try {
+        int shards = setup.factory().dataset().shards();
+        server.restore(resume.finished(finished).withShards(shards));
+      } catch (IllegalArgumentException e) {
+        throw new UncheckedIOException(new CheckpointException(String.valueOf(e.getMessage())));
+      }
+    }
+    ResumeVerification.check(setup, server);
+    this.mailbox =
+        MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
+            .find(Adapter.toClassic(context.getSelf()));
+  }
+
+  @Override
+  public void start() {
+    setup
+        .live()
+        .server(
+            MemberMonitor.text(Cluster.get(context.getSystem()).selfMember().address()),
+            setup.epoch());
+    setup.port().history().serving(setup.epoch(), server.version());
+    tell(new Event.Started(view(), now()));
+  }
+
+  @Override
+  public void welcome(RegisteredWorker worker) {
+    worker
+        .actor()
+        .tell(
+            new WorkerMessage.Registered(
+                worker.id().slot(),
+                worker.incarnation(),
+                setup.epoch(),
+                setup.port().endpoint(),
+                setup.port().readable(),
+                true));
+  }
+
+  @Override
+  public void left(RegisteredWorker worker) {
+    peersChanged();
+  }
+
+  @Override
+  public void on(ServerMessage message) {
+    switch (message) {
+      case ServerMessage.Deliver m -> {
+        if (ended) {
+          m.update().discard();
+        } else {
+          tell(new Event.Received(m.update(), now()));
+        }
+      }
+      case ServerMessage.PullRequest m -> tell(new Event.Received(pull(m), now()));
+      case ServerMessage.Keys m ->
+          tell(
+              new Event.Received(
+                  KeyMessage.of(
+                      new Header(
+                          m.run(),
+                          PeerId.worker(m.slot()),
+                          m.incarnation(),
+                          m.sequence(),
+                          m.epoch(),
+                          m.version(),
+                          m.round()),
+                      KeyMessage.Topic.valueOf(m.topic()),
+                      m.values()),
+                  now()));
+      case ServerMessage.MailboxRefused m ->
+          tell(new Event.Rejected(m.header(), m.reason(), now()));
+      case ServerMessage.TimerDue m -> {
+        timers.fired(m.timer());
+        tell(new Event.TimerFired(m.timer(), now()));
+      }
+      case ServerMessage.Wasted m ->
+          setup
+              .monitor()
+              .decided(
+                  now(),
+                  new Decision.Wasted(
+                      PeerId.worker(m.slot()),
+                      m.incarnation(),
+                      m.round(),
+                      m.steps(),
+                      m.tokens(),
+                      m.reason()));
+      default -> {}
+    }
+  }
+
+  private static Pull pull(ServerMessage.PullRequest m) {
+    Header h =
+        new Header(
+            m.run(),
+            PeerId.worker(m.slot()),
+            m.incarnation(),
+            m.sequence(),
+            m.epoch(),
+            m.version(),
+            m.diverged());
+    // Null from releases that do not report codecs.
+    List<String> codecs = m.codecs() == null ? List.of() : m.codecs();
+    return new Pull(h, m.secondsPerStep(), m.diverged() != 0, codecs);
+  }
+
+  private void peersChanged() {
+    tell(new Event.PeersChanged(view(), now()));
+  }
+
+  private View view() {
+    SortedSet<PeerId> live = new TreeSet<>();
+    workers.all().forEach(w -> live.add(w.id()));
+    return new View(PeerId.SERVER, 1, setup.epoch(), live);
+  }
+
+  private void tell(Event event) {
+    if (ended) {
+      return;
+    }
+    if (event instanceof Event.Received) {
+      CrashInjection.reached(CrashInjection.RECEIVED);
+    }
+    setup.port().history().turn();
+    server.on(event, effects);
+    if (mailbox != null) {
+      mailbox.advancedTo(server.counter());
+    }
+    if (unregisteredJoined) {
+      unregisteredJoined = false;
+      peersChanged();
+    }
+  }
+
+  @Override
+  public boolean finished() {
+    return server.finished();
+  }
+
+  @Override
+  public long tokens() {
+    ServerState s = server.state();
+    return setup.factory().measuresTokens()
+        ? s.tokens()
+        : Math.max(s.tokens(), s.localSteps() * setup.factory().tokensPerStep());
+  }
+
+  @Override
+  public void budget(long tokens) {
+    long done = setup.monitor().now().localSteps();
+    server.budget(
+        setup.factory().measuresTokens()
+            ? Math.max(done + 1, setup.factory().steps(tokens))
+            : setup.factory().steps(tokens));
+    peersChanged(); // Assigns work to workers that were idle.
+  }
+
+  @Override
+  public Reply release(ServerMessage.ReleaseWorker request) {
+    String name = request.worker();
+    PeerId worker = PeerId.named(name).orElse(null);
+    if (worker == null) {
+      return unknown(name);
+    }
+    return switch (server.release(worker, request.by(), effects)) {
+      case DONE ->
+          new Reply.Done(
+              name + " is released: its current round will still be refused, the next one counts");
+      case UNKNOWN_WORKER -> unknown(name);
+      case NOT_IN_QUARANTINE ->
+          new Reply.Conflict(
+              name
+                  + " is not in quarantine (expected a quarantined worker; `estafette workers`"
+                  + " lists them)");
+    };
+  }
+
+  private Reply unknown(String name) {
+    String known =
+        server.state().workers().stream()
+            .map(w -> PeerId.worker(w.slot()).toString())
+            .collect(Collectors.joining(", "));
+    return new Reply.Unknown(
+        "no worker is called "
+            + name
+            + " (expected one that has joined: "
+            + (known.isEmpty() ? "there is none yet" : known)
+            + ")");
+  }
+
+  @Override
+  public boolean atRest() {
+    return server.atRest();
+  }
+
+  @Override
+  public ServerState current(boolean now) {
+    return server.state();
+  }
+
+  @Override
+  public void end(String reason) {
+    if (!setup.factory().validatedByWorkers()) {
+      workers.dismiss(reason);
+    }
+    ended = true;
+    if (!server.atRest()) {
+      // Nobody will complete the open round. Without workers to wait for, its pushes are applied.
+      setup.port().history().turn();
+      View nobody = new View(PeerId.SERVER, 1, setup.epoch(), new TreeSet<>());
+      server.on(new Event.PeersChanged(nobody, now()), effects);
+    }
+  }
+
+  @Override
+  public boolean ended() {
+    return ended;
+  }
+
+  @Override
+  public ServerState last() {
+    return server.state();
+  }
+
+  @Override
+  public void close() {
+    setup.port().history().serverGone();
+    server.close();
+  }
+
+  private double now() {
+    return setup.clock().getAsDouble();
+  }
+
+  /** Turns the participant's effects into frames, timers and records. */
+  private final class ServerEffects implements Effects {
+    @Override
+    public void send(PeerId to, Message message) {
+      if (message instanceof KeyMessage keys) {
+        Header h = keys.header();
+        RegisteredWorker worker = workers.find(to);
+        if (worker != null) {
+          worker
+              .actor()
+              .tell(
+                  new WorkerMessage.Keys(
+                      h.run(),
+                      h.sequence(),
+                      h.epoch(),
+                      h.version(),
+                      h.round(),
+                      keys.topic().name(),
+                      keys.values()));
+        }
+        return;
+      }
+      if (!(message instanceof Update update)) {
+        throw new IllegalStateException("a server sends models only, not " + message);
+      }
+      RegisteredWorker worker = workers.find(to);
+      if (worker == null) {
+        update.discard();
+        return;
+      }
+      CrashInjection.reached(CrashInjection.ANSWERING);
+      setup
+          .port()
+          .send(
+              worker.endpoint(),
+              to,
+              update,
+              why -> context.getSystem().log().warn("model for {} not sent: {}", to, why));
+    }
+
+    @Override
+    public void load(FlatVector parameters) {
+      throw new IllegalStateException("a server does not train");
+    }
+
+    @Override
+    public void train(long round, TrainOrder order) {
+      throw new IllegalStateException("a server does not train");
+    }
+
+    @Override
+    public Lease lease() {
+      return setup.port().lease();
+    }
+
+    @Override
+    public void setTimer(String timer, double seconds) {
+      timers.start(timer, new ServerMessage.TimerDue(timer), seconds);
+    }
+
+    @Override
+    public void cancelTimer(String timer) {
+      timers.cancel(timer);
+    }
+
+    @Override
+    public void decided(Decision decision) {
+      if (decision instanceof Decision.Applied) {
+        CrashInjection.reached(CrashInjection.APPLIED);
+        setup.monitor().exchanged(setup.port().pushBytes(), setup.port().answerBytes());
+      }
+      setup.monitor().decided(now(), decision);
+      setup.port().history().decided(decision);
+      switch (decision) {
+        case Decision.Joined j -> {
+          context.getLog().info("{}", decision);
+          // The sender left while its message was in flight; nothing else would remove it.
+          unregisteredJoined |= workers.find(j.worker()) == null;
+        }
+        case Decision.Left l -> context.getLog().info("{}", decision);
+        case Decision.Refused r ->
+            context
+                .getLog()
+                .warn(
+                    "{} refused: {} ({})", r.header().sender(), r.reason().sentence(), r.detail());
+        default -> {}
+      }
+    }
+  }
+}

@@ -1,0 +1,369 @@
+package org.estafette.algorithm.server;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.KeyMessage;
+import org.estafette.algorithm.MergedPush;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.Outcome;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.View;
+import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Common part of the asynchronous and the synchronous server: membership, assignments, refused
+ * pushes, and the saved state.
+ */
+abstract class AbstractServer implements Server {
+  final ServerPlan plan;
+  final FlatVector parameters;
+  final OuterOptimizer outer;
+  final KnownWorkers knownWorkers = new KnownWorkers();
+  final RoundScheduler scheduler;
+  final AdmissionGuard guard;
+  final ParameterSnapshots snapshots;
+
+  /** The outer optimizer, if a round takes several exchanges. */
+  final @Nullable StagedOuter staged;
+
+  long epoch;
+  long version;
+  long tokens;
+  boolean finished;
+  private long sent;
+
+  /**
+   * @param compensates whether pushes are compensated for delay, which requires keeping the
+   *     parameters that each worker pulled
+   */
+  AbstractServer(
+      ServerPlan plan, FlatVector parameters, OuterOptimizer outer, boolean compensates) {
+    this.plan = plan;
+    this.parameters = parameters;
+    this.outer = outer;
+    this.scheduler = new RoundScheduler(plan, knownWorkers);
+    this.guard = new AdmissionGuard(plan, parameters, knownWorkers);
+    this.staged = outer instanceof StagedOuter several ? several : null;
+    this.snapshots =
+        new ParameterSnapshots(
+            () -> staged == null ? parameters : staged.question(parameters), compensates);
+  }
+
+  @Override
+  public final void on(Event event, Effects effects) {
+    switch (event) {
+      case Event.Started e -> started(e.view().epoch(), effects);
+      case Event.PeersChanged e -> {
+        removeUnreachable(e.view(), effects);
+        onMembersChanged(e.at(), effects);
+      }
+      case Event.Received e -> received(e.message(), e.at(), effects);
+      case Event.Rejected e -> rejected(e, effects);
+      case Event.TimerFired e -> onTimer(e.timer(), e.at(), effects);
+      case Event.RoundTrained e -> e.delta().close();
+      case Event.RoundDropped e -> {}
+    }
+  }
+
+  private void received(Message message, double at, Effects effects) {
+    switch (message) {
+      case Pull pull -> pulled(pull, at, effects);
+      case PseudoGradient push -> onPushes(List.of(push), at, effects);
+      case MergedPush merged -> onPushes(merged.members(), at, effects);
+      case KeyMessage keys -> {} // Only for secure aggregation.
+      case Update other -> other.discard();
+    }
+  }
+
+  private void rejected(Event.Rejected e, Effects effects) {
+    Outcome.Refused why = new Outcome.Refused(e.reason(), "refused by the mailbox");
+    effects.decided(new Decision.Refused(e.header(), why.reason(), why.detail()));
+    if (guard.checkOrigin(e.header(), knownWorkers.find(e.header().sender())) == null) {
+      onRefused(e.header(), why, e.at(), effects);
+    }
+  }
+
+  /** Handles the pull of a registered worker. */
+  abstract void onPull(Pull pull, KnownWorkers.Member member, double at, Effects effects);
+
+  abstract void onPushes(List<PseudoGradient> members, double at, Effects effects);
+
+  /** Handles the sender of a refused push, which still needs parameters and work. */
+  abstract void onRefused(Header h, Outcome.Refused why, double at, Effects effects);
+
+  abstract void onMembersChanged(double at, Effects effects);
+
+  abstract void onTimer(String timer, double at, Effects effects);
+
+  /** Starts a new epoch, which voids all rounds in progress; the workers will pull again. */
+  private void started(long newEpoch, Effects effects) {
+    if (newEpoch != epoch) {
+      for (KnownWorkers.Member m : knownWorkers.all()) {
+        leave(m, effects);
+      }
+      abandonRounds(effects);
+    }
+    epoch = newEpoch;
+  }
+
+  /** Abandons the rounds in progress. */
+  abstract void abandonRounds(Effects effects);
+
+  /** Removes the workers that can no longer be reached. */
+  private void removeUnreachable(View view, Effects effects) {
+    for (KnownWorkers.Member m : knownWorkers.all()) {
+      if (m.live() && !view.live().contains(m.id)) {
+        leave(m, effects);
+      }
+    }
+  }
+
+  private void pulled(Pull pull, double at, Effects effects) {
+    Header h = pull.header();
+    Outcome.Refused origin = guard.checkOrigin(h, knownWorkers.find(h.sender()));
+    if (origin != null) {
+      effects.decided(new Decision.Refused(h, origin.reason(), origin.detail()));
+      return;
+    }
+    KnownWorkers.Member member = join(h, effects);
+    if (Double.isNaN(member.secondsPerStep())) {
+      knownWorkers.measured(member, pull.secondsPerStep());
+    }
+    member.begins = !pull.codecs().isEmpty();
+    onPull(pull, member, at, effects);
+  }
+
+  /** Makes the sender a live member; the round of its former incarnation is lost. */
+  final KnownWorkers.Member join(Header h, Effects effects) {
+    KnownWorkers.Member member = knownWorkers.find(h.sender());
+    boolean joins = member == null || member.incarnation != h.incarnation() || !member.live();
+    if (member == null) {
+      member = knownWorkers.add(h.sender());
+    } else if (member.incarnation != h.incarnation()) {
+      leave(member, effects);
+      member.lastSequence = 0;
+    }
+    member.incarnation = h.incarnation();
+    knownWorkers.live(member, true);
+    if (joins) {
+      effects.decided(new Decision.Joined(h.sender(), h.incarnation()));
+      joined(effects);
+    }
+    return member;
+  }
+
+  /**
+   * Records a round's exchange time, excluding its local steps. If answers are encoded, the first
+   * round is skipped: it starts with whole parameters and is not representative.
+   */
+  static void recordOverhead(KnownWorkers.Member member, double seconds) {
+    if (!member.begins) {
+      member.overhead = seconds;
+    }
+    member.begins = false;
+  }
+
+  /** Called after a worker has joined. */
+  void joined(Effects effects) {}
+
+  private void leave(KnownWorkers.Member member, Effects effects) {
+    int lost = scheduler.reclaim(member);
+    guard.left(member);
+    snapshots.forget(member.id);
+    member.waiting = false;
+    forget(member);
+    if (member.live()) {
+      effects.decided(new Decision.Left(member.id, member.incarnation, lost));
+    }
+    knownWorkers.live(member, false);
+  }
+
+  /** Called after a worker has left: no push is expected from it and no answer is due. */
+  abstract void forget(KnownWorkers.Member member);
+
+  /**
+   * Refuses a push.
+   *
+   * @param refused the reason; null if the sender is unknown
+   */
+  final Outcome.Refused refuse(
+      PseudoGradient push, Outcome.@Nullable Refused refused, Effects effects) {
+    Header h = push.header();
+    Outcome.Refused why =
+        refused != null
+            ? refused
+            : new Outcome.Refused(Refusal.UNKNOWN_WORKER, h.sender().toString());
+    push.discard();
+    effects.decided(new Decision.Refused(h, why.reason(), why.detail()));
+    guard.refused(h, why, effects);
+    return why;
+  }
+
+  /**
+   * Sends a worker the parameters and its current or next round.
+   *
+   * @param answers sequence number of the message that this answers
+   * @return whether there was a round to assign
+   */
+  final boolean answer(
+      KnownWorkers.Member member, long answers, Outcome outcome, double at, Effects effects) {
+    Assignment assignment =
+        member.busySteps > 0 ? scheduler.reassign(member, at) : scheduler.next(member, at);
+    member.waiting = assignment == null;
+    Header header = new Header(plan.run(), PeerId.SERVER, 0, ++sent, epoch, version, member.round);
+    if (assignment != null) {
+      assignment = staged == null ? assignment : assignment.atStage(staged.stage());
+      effects.decided(new Decision.Assigned(member.id, assignment, version));
+      scheduler.flagQuarantinedRound(member);
+    }
+    effects.send(
+        member.id,
+        new GlobalModel(
+            header, snapshots.at(version, member.id, effects), answers, outcome, assignment));
+    return assignment != null;
+  }
+
+  /** Ends the run if its budget is used up. */
+  final void finish(Effects effects) {
+    if (!finished && scheduler.exhausted()) {
+      finished = true;
+      effects.decided(new Decision.Finished(version, scheduler.localSteps(), tokens));
+    }
+  }
+
+  @Override
+  public final FlatVector parameters() {
+    return parameters;
+  }
+
+  @Override
+  public final long version() {
+    return version;
+  }
+
+  @Override
+  public final long counter() {
+    return outer.counter();
+  }
+
+  @Override
+  public final boolean finished() {
+    return finished;
+  }
+
+  @Override
+  public final void budget(long localSteps) {
+    scheduler.budget(localSteps);
+  }
+
+  @Override
+  public final Release release(PeerId worker, String by, Effects effects) {
+    return guard.release(worker, by, effects);
+  }
+
+  @Override
+  public void close() {
+    snapshots.clear();
+  }
+
+  /** The parameters and the outer optimizer's vectors, not copied. */
+  private SequencedMap<String, FlatVector> vectors() {
+    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
+    vectors.put(ServerState.PARAMETERS, parameters);
+    vectors.putAll(outer.vectors());
+    return vectors;
+  }
+
+  /** The state to save, including answers held until the grace window ends. */
+  final ServerState state(List<ServerState.HeldAnswer> held, double windowEnds) {
+    SequencedMap<String, FlatVector> vectors = vectors();
+    vectors.putAll(snapshots.kept());
+    return new ServerState(
+        ServerState.SCHEMA,
+        epoch,
+        version,
+        outer.counter(),
+        scheduler.localSteps(),
+        tokens,
+        sent,
+        finished,
+        scheduler.shardProgress(),
+        knownWorkers.records(),
+        held,
+        windowEnds,
+        vectors,
+        guard.state());
+  }
+
+  @Override
+  public void restore(ServerState saved) {
+    SequencedMap<String, FlatVector> present = vectors();
+    check(saved, present);
+    present.forEach((name, here) -> here.copyFrom(vector(saved, name)));
+    outer.restoreCounter(saved.counter());
+    scheduler.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
+    knownWorkers.restore(saved.workers());
+    guard.restore(saved.guard());
+    snapshots.restore(saved.vectors());
+    epoch = saved.epoch();
+    version = saved.version();
+    tokens = saved.tokens();
+    sent = saved.sent();
+    finished = saved.finished();
+  }
+
+  private static FlatVector vector(ServerState saved, String name) {
+    return Objects.requireNonNull(saved.vectors().get(name), name);
+  }
+
+  private static void check(ServerState saved, SequencedMap<String, FlatVector> present) {
+    if (saved.schema() != ServerState.SCHEMA) {
+      throw new IllegalArgumentException(
+          "saved state has schema="
+              + saved.schema()
+              + " (expected "
+              + ServerState.SCHEMA
+              + "): it was written by another version of Estafette");
+    }
+    Set<String> names = new LinkedHashSet<>(saved.vectors().keySet());
+    names.removeIf(ParameterSnapshots::isKept);
+    if (!names.equals(present.keySet())) {
+      throw new IllegalArgumentException(
+          "saved state contains "
+              + names
+              + " (expected "
+              + present.keySet()
+              + "): resume with the outer optimizer that the run began with");
+    }
+    present.forEach((name, here) -> {
+      long length = vector(saved, name).length();
+      if (length != here.length()) {
+        throw new IllegalArgumentException(
+            "saved "
+                + name
+                + " has length="
+                + length
+                + " (expected "
+                + here.length()
+                + "): resume with the model that the run began with");
+      }
+    });
+  }
+}

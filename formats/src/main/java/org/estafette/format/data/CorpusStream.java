@@ -1,0 +1,446 @@
+package org.estafette.format.data;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.estafette.algorithm.data.TextSplit;
+import org.estafette.algorithm.data.UnicodeText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the documents of a file, a folder or a zip one after another, so that they need not fit in
+ * memory: whole texts, and the records of JSON and of tables. Files are decompressed on the fly.
+ */
+final class CorpusStream implements AutoCloseable {
+  /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
+  private static final int SINGLE_PASS_BYTES = 1 << 26;
+
+  private final Path path;
+  private final boolean single;
+  private final String field;
+  private final @Nullable ZipScanner zip;
+  private final List<DocumentCandidate> files;
+  private final SourceNames sources;
+  private final List<String> notices;
+  private final Map<String, StreamedDocument> largeDocuments = new HashMap<>();
+
+  private final String encoding;
+
+  /** The format of each file; null for what data.rules 2 makes of its name. */
+  private final @Nullable Function<DocumentCandidate, DataFile> formats;
+
+  /** Encoding of non-Unicode texts. Unless it is configured, the first such text decides. */
+  private @Nullable Charset fallback;
+
+  /** Names of the encodings other than Unicode that files were read in. */
+  private final Set<String> converted = new TreeSet<>();
+
+  private long maxBytes = Long.MAX_VALUE;
+  private boolean rewritten;
+  private long read;
+  private long recordsWithoutText;
+  private int binaryFiles;
+
+  /** Files of records that were read as plain text. */
+  private int readAsText;
+
+  private CorpusStream(
+      Path path,
+      boolean single,
+      String field,
+      String encoding,
+      @Nullable ZipScanner zip,
+      List<DocumentCandidate> files,
+      List<String> notices,
+      @Nullable Function<DocumentCandidate, DataFile> formats) {
+    this.encoding = encoding;
+    this.formats = formats;
+    this.path = path;
+    this.single = single;
+    this.field = field;
+    this.fallback = TextDecoder.charset(encoding);
+    this.zip = zip;
+    this.files = new ArrayList<>(files);
+    this.files.sort(Comparator.comparing(file -> file.composed().name()));
+    this.sources =
+        SourceNames.of(
+            CorpusReader.fileName(path), files.stream().map(DocumentCandidate::composed).toList());
+    this.notices = new ArrayList<>(notices);
+  }
+
+  /**
+   * Lists the files to read.
+   *
+   * @param field the record field that holds the text
+   * @param encoding of texts that are not Unicode, as for {@link TextDecoder}
+   * @param excluded absolute paths of folders that are left out
+   */
+  static CorpusStream open(Path path, String field, String encoding, Set<Path> excluded)
+      throws UnreadableDataException {
+    if (Files.isDirectory(path)) {
+      FolderScanner folder = FolderScanner.of(path, true, excluded);
+      return new CorpusStream(
+          path, false, field, encoding, null, folder.candidates(), folder.notices(), null);
+    }
+    if (Files.isRegularFile(path) && CorpusReader.isZip(path)) {
+      ZipScanner zip = ZipScanner.open(path);
+      return new CorpusStream(
+          path, false, field, encoding, zip, zip.candidates(false), List.of(), null);
+    }
+    long size = CorpusReader.size(path);
+    StreamReader.Opener stream = () -> Files.newInputStream(path);
+    DocumentCandidate file =
+        new DocumentCandidate(
+            CorpusReader.fileName(path),
+            size,
+            path.toFile().lastModified(),
+            () -> StreamReader.read(path.toString(), (int) size, stream),
+            stream);
+    return new CorpusStream(path, true, field, encoding, null, List.of(file), List.of(), null);
+  }
+
+  /** Some of the files, in the given formats. It can be read while this stream is open. */
+  CorpusStream only(List<String> names, Function<DocumentCandidate, DataFile> formats) {
+    Set<String> chosen = Set.copyOf(names);
+    List<DocumentCandidate> some = files.stream().filter(f -> chosen.contains(f.name())).toList();
+    return new CorpusStream(path, single, field, encoding, zip, some, notices, formats);
+  }
+
+  Path path() {
+    return path;
+  }
+
+  List<DocumentCandidate> files() {
+    return files;
+  }
+
+  /** Whether the path is one file, not a folder or a zip. */
+  boolean isSingle() {
+    return single;
+  }
+
+  /** Limits the bytes of text to read; files are chosen by a hash of their names. */
+  void limit(long bytes) {
+    if (size() > bytes) {
+      files.sort(Comparator.comparing(DocumentCandidate::composed, DocumentSelector.ORDER));
+      maxBytes = bytes;
+    }
+  }
+
+  /** Reads as before rules 3: all text in NFC, and the text of records with line feeds. */
+  void rewrite() {
+    rewritten = true;
+  }
+
+  /** Whether all files are plain text that {@link CorpusReader} can read. */
+  boolean isPlain() {
+    return files.stream().allMatch(file -> format(file) == DataFile.TEXT && !needsUnpacking(file));
+  }
+
+  /** {@link CorpusReader} unpacks only gzip, and only a single file. */
+  private boolean needsUnpacking(DocumentCandidate file) {
+    boolean gzip = file.name().toLowerCase(Locale.ROOT).endsWith(".gz");
+    return gzip ? !single : formats != null && DataFile.isPacked(file.name());
+  }
+
+  /** Estimated bytes of text, without reading it. */
+  long textSize() {
+    return single ? Math.max(size(), DataFile.unpackedSize(path)) : size();
+  }
+
+  /** Total size of the files, without decompressing gzip. */
+  long size() {
+    return files.stream().mapToLong(DocumentCandidate::size).sum();
+  }
+
+  /** How many of the {@link #size} bytes have been read. */
+  long read() {
+    return Math.min(read, size());
+  }
+
+  /** A fingerprint of the data: names, sizes and modification times of all files. */
+  String identity() {
+    StringBuilder all = new StringBuilder(path.toAbsolutePath().normalize().toString());
+    all.append('\n').append(maxBytes);
+    for (DocumentCandidate file : files) {
+      all.append('\n').append(file.name()).append('\t').append(file.size());
+      all.append('\t').append(file.changed());
+    }
+    return all.toString();
+  }
+
+  /** Whether there are enough documents to hold out whole ones for validation. */
+  boolean hasManyDocuments() throws UnreadableDataException {
+    if (single && format(files.getFirst()) == DataFile.TEXT) {
+      return false;
+    }
+    int[] count = {0};
+    read(document -> ++count[0] < TextSplit.MANY_DOCUMENTS);
+    return count[0] >= TextSplit.MANY_DOCUMENTS;
+  }
+
+  /** Reads all documents, from the beginning. */
+  void read(StreamedDocument.Sink sink) throws UnreadableDataException {
+    read = 0;
+    binaryFiles = 0;
+    readAsText = 0;
+    recordsWithoutText = 0;
+    long[] left = {maxBytes};
+    StreamedDocument.Sink limited =
+        document -> {
+          StreamedDocument part = document.size() > left[0] ? document.first(left[0]) : document;
+          left[0] -= part.size();
+          return sink.accept(part) && left[0] > 0;
+        };
+    for (DocumentCandidate file : files) {
+      long before = read;
+      if (file.size() > 0 && !read(file, limited)) {
+        return;
+      }
+      read = before + file.size();
+    }
+  }
+
+  /** The failure for files in which no document was found. */
+  UnreadableDataException withoutText() {
+    List<String> names = files.stream().map(DocumentCandidate::name).toList();
+    return new UnreadableDataException(
+        path.toString(),
+        "there is no text in "
+            + (single || names.isEmpty() ? "it" : SplitFiles.listed(names))
+            + " (expected text, JSON, CSV, Parquet or Arrow)");
+  }
+
+  /** Notices for the user about the last read, one sentence each. */
+  List<String> notices() {
+    List<String> all = new ArrayList<>(notices);
+    for (String charset : converted) {
+      all.add("text was converted from " + charset + "; set data.encoding if that is wrong");
+    }
+    if (binaryFiles > 0) {
+      all.add(String.format(Locale.ROOT, "skipped %,d files that are not text", binaryFiles));
+    }
+    if (readAsText > 0) {
+      all.add(
+          String.format(
+              Locale.ROOT,
+              "read %,d files of records as plain text, because they have no \"%s\" (data.field)",
+              readAsText,
+              field));
+    }
+    if (maxBytes < Long.MAX_VALUE) {
+      all.add(
+          String.format(
+              Locale.ROOT,
+              "read only %,d of %,d bytes, limited by data.max-bytes",
+              maxBytes,
+              size()));
+    }
+    if (recordsWithoutText > 0) {
+      all.add(
+          String.format(
+              Locale.ROOT, "skipped %,d records without \"%s\"", recordsWithoutText, field));
+    }
+    return all;
+  }
+
+  private boolean read(DocumentCandidate file, StreamedDocument.Sink sink)
+      throws UnreadableDataException {
+    String source = sources.of(file.composed().name());
+    boolean hasRecords = format(file) != DataFile.TEXT;
+    if (hasRecords) {
+      boolean[] found = {false};
+      try {
+        return records(
+            file,
+            source,
+            document -> {
+              found[0] = true;
+              return sink.accept(rewritten ? document.rewritten() : document);
+            });
+      } catch (UnreadableDataException e) {
+        if (found[0] || isMostlyRecords()) {
+          UnsupportedFormats.checkDownloaded(label(file), file);
+          throw e;
+        }
+        // A stray file among texts, such as test data in a source tree: read it as text.
+      }
+    }
+    StreamedDocument text = text(file, source);
+    readAsText += hasRecords && text != null ? 1 : 0;
+    return text == null || sink.accept(text);
+  }
+
+  private DataFile format(DocumentCandidate file) {
+    if (formats != null) {
+      return formats.apply(file);
+    }
+    return single ? DataFile.of(path) : DataFile.within(file.name());
+  }
+
+  /**
+   * Whether record files make up at least half the data; a file without the text field is then an
+   * error.
+   */
+  private boolean isMostlyRecords() {
+    return 2
+            * files.stream()
+                .filter(file -> format(file) != DataFile.TEXT)
+                .mapToLong(DocumentCandidate::size)
+                .sum()
+        >= size();
+  }
+
+  private boolean records(DocumentCandidate file, String source, StreamedDocument.Sink sink)
+      throws UnreadableDataException {
+    RecordTexts texts = new RecordTexts(label(file), field);
+    try (InputStream in = stream(file);
+        Records records =
+            format(file) == DataFile.PARQUET
+                ? parquet(file)
+                : format(file)
+                    .open(label(file), in, TextDecoder.charset(encoding), Set.of(field))) {
+      if (records instanceof CsvRecords csv && !csv.charset().name().startsWith("UTF-")) {
+        converted.add(csv.charset().name());
+      }
+      boolean more = texts.read(records, source, sink);
+      recordsWithoutText += texts.recordsWithoutText();
+      return more;
+    } catch (IOException e) {
+      throw UnreadableDataException.wrap(label(file), 0, e);
+    }
+  }
+
+  private Records parquet(DocumentCandidate file) throws UnreadableDataException {
+    if (zip != null) {
+      throw new UnreadableDataException(
+          label(file), "Parquet files cannot be read from a zip; extract it first");
+    }
+    long before = read;
+    return ParquetRecords.open(
+        single ? path : path.resolve(file.name()),
+        Set.of(field),
+        share -> read = before + (long) (share * file.size()));
+  }
+
+  /** The text of a file; null if it has none. */
+  private @Nullable StreamedDocument text(DocumentCandidate file, String source)
+      throws UnreadableDataException {
+    StreamedDocument known = largeDocuments.get(file.name());
+    if (known != null) {
+      return known;
+    }
+    try (InputStream in = stream(file)) {
+      byte[] content = in.readNBytes(SINGLE_PASS_BYTES);
+      int binaryAt = TextDecoder.binaryAt(content);
+      if (binaryAt >= 0) {
+        if (single) {
+          throw CorpusReader.notText(path, binaryAt);
+        }
+        binaryFiles++;
+        return null;
+      }
+      Charset charset = encoding(content);
+      if (content.length < SINGLE_PASS_BYTES) {
+        byte[] text = composedIfWanted(UnicodeText.utf8(content, charset));
+        return text.length == 0 ? null : StreamedDocument.of(source, text);
+      }
+      StreamedDocument text = scanLarge(file, source, charset);
+      largeDocuments.put(file.name(), text);
+      return text;
+    } catch (IOException e) {
+      throw UnreadableDataException.wrap(label(file), read, e);
+    }
+  }
+
+  private byte[] composedIfWanted(byte[] text) {
+    return rewritten ? UnicodeText.composed(text) : text;
+  }
+
+  private Charset encoding(byte[] text) {
+    Charset unicode = UnicodeText.encoding(text);
+    if (unicode != null) {
+      return unicode;
+    }
+    if (fallback == null) {
+      fallback = TextDecoder.detect(List.of(text));
+    }
+    converted.add(fallback.name());
+    return fallback;
+  }
+
+  private StreamedDocument scanLarge(DocumentCandidate file, String source, Charset charset)
+      throws UnreadableDataException {
+    TextKey key = new TextKey();
+    long[] size = {0};
+    long before = read;
+    pieces(
+        file,
+        charset,
+        piece -> {
+          key.add(piece);
+          size[0] += piece.length;
+          return true;
+        });
+    read = before;
+    return new StreamedDocument(
+        source, key.value(), size[0], reader -> pieces(file, charset, reader));
+  }
+
+  private void pieces(DocumentCandidate file, Charset charset, StreamedDocument.Reader reader)
+      throws UnreadableDataException {
+    try (InputStream in = stream(file)) {
+      new PieceReader(in, charset, StreamedDocument.PIECE)
+          .forEach(piece -> reader.accept(composedIfWanted(piece)));
+    } catch (IOException e) {
+      throw UnreadableDataException.wrap(label(file), read, e);
+    }
+  }
+
+  private InputStream stream(DocumentCandidate file) throws IOException {
+    return DataFile.unpacked(() -> new CountingStream(file.stream().open()), formats != null);
+  }
+
+  private String label(DocumentCandidate file) {
+    return single ? path.toString() : path + (zip == null ? "/" : "!") + file.name();
+  }
+
+  @Override
+  public void close() throws UnreadableDataException {
+    if (zip != null) {
+      zip.close();
+    }
+  }
+
+  private final class CountingStream extends FilterInputStream {
+    CountingStream(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read() throws IOException {
+      int one = super.read();
+      read += one < 0 ? 0 : 1;
+      return one;
+    }
+
+    @Override
+    public int read(byte[] to, int from, int length) throws IOException {
+      int count = super.read(to, from, length);
+      read += Math.max(0, count);
+      return count;
+    }
+  }
+}

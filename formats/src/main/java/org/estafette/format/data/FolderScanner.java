@@ -1,0 +1,121 @@
+package org.estafette.format.data;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Lists the files below a folder. */
+final class FolderScanner extends SimpleFileVisitor<Path> {
+  /** Folders with generated or third-party files. */
+  private static final Set<String> SKIPPED = Set.of("node_modules", "__pycache__", "__MACOSX");
+
+  private final Path root;
+  private final boolean links;
+  private final Set<Path> excluded;
+  private final List<DocumentCandidate> found = new ArrayList<>();
+  private final List<String> notices = new ArrayList<>();
+
+  private FolderScanner(Path root, boolean links, Set<Path> excluded) {
+    this.root = root;
+    this.links = links;
+    this.excluded = excluded;
+  }
+
+  /**
+   * Lists the files.
+   *
+   * @param links whether symbolic links are followed
+   * @param excluded absolute paths of files and folders below the root that are left out
+   */
+  static FolderScanner of(Path root, boolean links, Set<Path> excluded)
+      throws UnreadableDataException {
+    FolderScanner visitor = new FolderScanner(root, links, excluded);
+    try {
+      Files.walkFileTree(
+          root,
+          links ? Set.of(FileVisitOption.FOLLOW_LINKS) : Set.of(),
+          Integer.MAX_VALUE,
+          visitor);
+    } catch (IOException e) {
+      throw UnreadableDataException.wrap(root.toString(), 0, e);
+    }
+    return visitor;
+  }
+
+  List<DocumentCandidate> candidates() {
+    return found;
+  }
+
+  /** One notice for each broken link. */
+  List<String> notices() {
+    return notices;
+  }
+
+  /** Whether a path below the root, with slashes, is in a folder that is not read, or hidden. */
+  static boolean skips(String path) {
+    String[] names = path.split("/", -1);
+    for (int i = 0; i < names.length; i++) {
+      if (isHidden(names[i]) || (i < names.length - 1 && SKIPPED.contains(names[i]))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Override
+  public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+    boolean skip =
+        !folder.equals(root)
+            && (isHidden(name(folder)) || SKIPPED.contains(name(folder)) || isExcluded(folder));
+    return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+  }
+
+  @Override
+  public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+    if (attributes.isSymbolicLink() && links) {
+      notices.add("skipped the link " + root.relativize(file) + ": its target does not exist");
+    } else if (attributes.isRegularFile() && !isHidden(name(file)) && !isExcluded(file)) {
+      String name = root.relativize(file).toString().replace(File.separatorChar, '/');
+      int size = (int) Math.min(attributes.size(), StreamReader.MAX_BYTES);
+      StreamReader.Opener stream = () -> Files.newInputStream(file);
+      found.add(
+          new DocumentCandidate(
+              name,
+              attributes.size(),
+              attributes.lastModifiedTime().toMillis(),
+              () -> StreamReader.read(file.toString(), size, stream),
+              stream));
+    }
+    return FileVisitResult.CONTINUE;
+  }
+
+  @Override
+  public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
+    if (failure instanceof FileSystemLoopException) {
+      return FileVisitResult.CONTINUE; // A link to an ancestor folder.
+    }
+    throw UnreadableDataException.wrap(file.toString(), 0, failure);
+  }
+
+  private boolean isExcluded(Path path) {
+    return excluded.contains(path.toAbsolutePath().normalize());
+  }
+
+  private static boolean isHidden(String name) {
+    return name.startsWith(".") && !name.equals(".") && !name.equals("..");
+  }
+
+  private static String name(Path path) {
+    Path name = path.getFileName();
+    return name == null ? "" : name.toString();
+  }
+}

@@ -1,0 +1,102 @@
+package org.estafette.format.data;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The objects of JSON lines, or of an array. */
+final class JsonRecords implements Records {
+  /**
+   * Strings may have any length; Jackson's limits on names and nesting still apply. Python writes
+   * NaN for a missing number.
+   */
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxStringLength(Integer.MAX_VALUE).build())
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          .build();
+
+  /** Maximum number of field names to list in a message: some objects have thousands. */
+  private static final int MAX_NAMES = 20;
+
+  private final String file;
+  private final Set<String> wanted;
+  private final JsonParser json;
+  private final Map<String, String> texts = new HashMap<>();
+  private final List<String> fields = new ArrayList<>();
+
+  /**
+   * @param file for messages
+   */
+  JsonRecords(String file, InputStream in, Set<String> wanted) throws IOException {
+    this.file = file;
+    this.wanted = wanted;
+    this.json = JSON.createParser(in);
+  }
+
+  @Override
+  public boolean next() throws IOException {
+    try {
+      for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+        if (token == JsonToken.START_OBJECT) {
+          readObject();
+          return true;
+        } else if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
+          throw new UnreadableDataException(
+              file, position() + ": found " + token + " (expected the start of a record)");
+        }
+      }
+      return false;
+    } catch (JsonProcessingException e) {
+      throw new UnreadableDataException(
+          file, 0, position() + " is not valid JSON: " + e.getOriginalMessage(), e);
+    }
+  }
+
+  private void readObject() throws IOException {
+    texts.clear();
+    fields.clear();
+    while (json.nextToken() == JsonToken.FIELD_NAME) {
+      String name = json.currentName();
+      if (json.nextToken() == JsonToken.VALUE_STRING && wanted.contains(name)) {
+        texts.put(name, json.getText());
+      }
+      json.skipChildren();
+      if (fields.size() < MAX_NAMES) {
+        fields.add(name);
+      }
+    }
+  }
+
+  @Override
+  public @Nullable String text(String field) {
+    return texts.get(field);
+  }
+
+  @Override
+  public List<String> fields() {
+    return List.copyOf(fields);
+  }
+
+  @Override
+  public String position() {
+    return "line " + json.currentLocation().getLineNr();
+  }
+
+  @Override
+  public void close() throws IOException {
+    json.close();
+  }
+}

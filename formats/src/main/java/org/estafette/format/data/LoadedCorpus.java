@@ -1,0 +1,16 @@
+package org.estafette.format.data;
+
+import java.util.List;
+import org.estafette.algorithm.data.Corpus;
+
+/**
+ * A corpus and the notices from reading it.
+ *
+ * @param corpus the texts, in order of source and name
+ * @param notices for the user, such as omitted files with the reason, one sentence each
+ */
+record LoadedCorpus(Corpus corpus, List<String> notices) {
+  LoadedCorpus {
+    notices = List.copyOf(notices);
+  }
+}

@@ -1,0 +1,76 @@
+package org.estafette.format.data;
+
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a document of the text field of each record. */
+final class RecordTexts {
+  /** Reading fails early if this many records at the start all lack the text field. */
+  static final int MAX_WITHOUT_TEXT = 1000;
+
+  private final String file;
+  private final String field;
+  private long count;
+  private long withoutText;
+
+  /** Thrown if no record has the text field. */
+  private @Nullable UnreadableDataException missing;
+
+  /**
+   * @param file for messages
+   * @param field name of the text field
+   */
+  RecordTexts(String file, String field) {
+    this.file = file;
+    this.field = field;
+  }
+
+  long recordsWithoutText() {
+    return withoutText;
+  }
+
+  /**
+   * Reads all records.
+   *
+   * @param source of the documents
+   * @return whether more documents are wanted
+   * @throws UnreadableDataException if the file is damaged or no record has a text
+   */
+  boolean read(Records records, String source, StreamedDocument.Sink sink) throws IOException {
+    while (records.next()) {
+      count++;
+      String text = records.text(field);
+      if (text == null) {
+        skip(records);
+      } else if (!text.isEmpty() && !sink.accept(StreamedDocument.of(source, text))) {
+        return false;
+      }
+    }
+    checkTexts();
+    return true;
+  }
+
+  private void skip(Records records) throws UnreadableDataException {
+    if (missing == null) {
+      missing =
+          new UnreadableDataException(
+              file,
+              records.position()
+                  + ": there is no text in \""
+                  + field
+                  + "\" (expected one of "
+                  + records.fields()
+                  + " in data.field)");
+    }
+    if (++withoutText == MAX_WITHOUT_TEXT) {
+      checkTexts();
+    }
+  }
+
+  /** Fails if all records so far lack the text field; it is fine if only some do. */
+  private void checkTexts() throws UnreadableDataException {
+    if (missing != null && withoutText == count) {
+      throw missing;
+    }
+  }
+}

@@ -1,0 +1,350 @@
+package org.estafette.format.data;
+
+import com.google.auto.service.AutoService;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.DatasetProvider;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.TextDataset;
+import org.estafette.algorithm.data.TextOptions;
+import org.estafette.algorithm.data.TextSplit;
+import org.estafette.algorithm.data.TokenCorpus;
+import org.estafette.algorithm.data.TokenDataset;
+import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
+import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.tokenizer.TokenizerFolder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code data.kind = "text"}: text in files. A small corpus with byte tokens stays in memory;
+ * everything else goes through {@link TokenCache}.
+ */
+@AutoService(DatasetProvider.class)
+public final class TextProvider implements DatasetProvider {
+  /** A corpus with byte tokens stays in memory up to this size. */
+  private static final long IN_MEMORY = 1 << 26;
+
+  /** Bytes of the JDK's sources that are read by default. */
+  private static final long JDK_DEFAULT_BYTES = 1 << 25;
+
+  /**
+   * The rules of new runs. Increase the number when the same data yields different tokens: a run
+   * keeps the rules that it began with, and they are part of the key of its cached tokens.
+   */
+  private static final int NEWEST_RULES = 3;
+
+  private static final Option<Double> SHARE =
+      Option.number(
+          "validation",
+          TextOptions.DEFAULT_VALIDATION_FRACTION,
+          Range.between(0, 1),
+          "Path of the validation data, or the share to hold out if there are no validation"
+              + " files.");
+  private static final Option<String> VALIDATION = SHARE.orPath();
+  private static final Option<Optional<Long>> MAX_BYTES =
+      Option.bytes(
+              "max-bytes",
+              "64MiB",
+              "Limit on text read, chosen by hash; without data.path 32MiB. [bytes]")
+          .or("all");
+  private static final Option<String> ENCODING =
+      Option.text(
+          "encoding",
+          TextDecoder.AUTO,
+          "Encoding of non-Unicode files, such as windows-1252; \"auto\" detects it.");
+  private static final Option<String> FIELD =
+      Option.text(
+          "field",
+          "text",
+          "The text field of JSON and of tables; \"\" reads JSON and CSV as plain text.");
+  private static final Option<String> TOKENIZER =
+      Option.text(
+          "tokenizer",
+          "",
+          "A tokenizer.json, or the folder of a model that has one; without it each byte is a"
+              + " token.");
+  private static final Option<String> CACHE =
+      Option.text("cache", "", "Folder for tokenized text; \"\": `tokens` in run.folder.");
+  private static final Option<Integer> RULES =
+      Option.integer(
+          "rules",
+          NEWEST_RULES,
+          Range.within(1, NEWEST_RULES),
+          "Version of the rules for reading, splitting and tokenizing; a run keeps its own.");
+
+  @Override
+  public MethodInfo methodInfo() {
+    return MethodInfo.of(
+        "text",
+        "Text files, a folder or a zip of them, JSON, CSV, Parquet, Arrow, token files of nanoGPT"
+            + " and llm.c; without data.path the JDK's Java sources.",
+        VALIDATION,
+        MAX_BYTES,
+        ENCODING,
+        FIELD,
+        TOKENIZER,
+        CACHE,
+        RULES);
+  }
+
+  @Override
+  public Dataset open(DatasetRequest request) {
+    try {
+      String named = request.text("path", "");
+      Path path = named.isEmpty() ? CorpusReader.jdkSources() : Path.of(named);
+      String folder = request.get(TOKENIZER);
+      Tokenizer tokenizer = tokenizer(folder, request.get(RULES));
+      Path heldOut = validationPath(request, path);
+      if (request.get(RULES) == 1) {
+        return inMemory(request, path, request.get(MAX_BYTES).orElse(IN_MEMORY));
+      }
+      TokenSplits tokens = tokenFiles(request, path, heldOut, use(request, heldOut));
+      if (!tokens.all().isEmpty() && (!folder.isEmpty() || tokens.all().equals(List.of(path)))) {
+        return dataset(request, tokenizer, mapped(request, tokens, heldOut, tokenizer));
+      }
+      if (!tokens.all().isEmpty()) {
+        request
+            .notices()
+            .accept(
+                "skipped "
+                    + tokens.all()
+                    + ": set data.tokenizer to the tokenizer that produced them");
+      }
+      try (TextSources texts = texts(request, path, heldOut)) {
+        long byteLimit = byteLimit(request);
+        if (folder.isEmpty()
+            && texts.isPlain()
+            && Math.min(byteLimit, texts.main().textSize()) <= IN_MEMORY) {
+          return inMemory(request, path, Math.min(byteLimit, IN_MEMORY));
+        }
+        texts.notices().forEach(request.notices());
+        texts.limit(byteLimit);
+        if (request.get(RULES) < 3) {
+          texts.parts(1).forEach(part -> part.corpus().rewrite());
+        }
+        return dataset(request, tokenizer, tokenized(request, texts, heldOut, tokenizer));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static Tokenizer tokenizer(String path, int rules) {
+    if (path.isEmpty()) {
+      return new ByteTokenizer();
+    }
+    try {
+      return rules < 3
+          ? TokenizerFolder.openAsFormerly(Path.of(path))
+          : TokenizerFolder.open(Path.of(path));
+    } catch (IOException e) {
+      throw new IllegalArgumentException("data.tokenizer: " + e.getMessage(), e);
+    }
+  }
+
+  /** Whether files are recognised as {@code datasets} does it; earlier runs keep their data. */
+  private static boolean byNames(DatasetRequest request) {
+    return request.get(RULES) >= 3;
+  }
+
+  /** The path in data.validation; null if it is a share, or if all data is for validation. */
+  private static @Nullable Path validationPath(DatasetRequest request, Path data) {
+    String given = request.get(VALIDATION);
+    if (request.measuring() || SHARE.read(given) != null) {
+      return null;
+    }
+    Path path = Path.of(given);
+    String expected =
+        !Files.exists(path)
+            ? "a share such as 0.1, or a file or folder that exists"
+            : absolute(path).equals(absolute(data))
+                ? "other data than data.path"
+                : request.get(RULES) == 1 ? "a share, because data.rules = 1" : null;
+    if (expected != null) {
+      throw new IllegalArgumentException(
+          "data.validation = " + given + " (expected " + expected + ")");
+    }
+    return path;
+  }
+
+  /** What the splits of the data are needed for. */
+  private static SplitFiles.Use use(DatasetRequest request, @Nullable Path heldOut) {
+    if (request.measuring()) {
+      return SplitFiles.Use.MEASURING;
+    }
+    return heldOut == null ? SplitFiles.Use.TRAINING_AND_VALIDATION : SplitFiles.Use.TRAINING;
+  }
+
+  private static TokenSplits tokenFiles(
+      DatasetRequest request, Path path, @Nullable Path excluded, SplitFiles.Use use)
+      throws IOException {
+    return byNames(request) ? TokenSplits.at(path, excluded, use) : TokenSplits.byFormerRules(path);
+  }
+
+  private static TokenCorpus mapped(
+      DatasetRequest request, TokenSplits files, @Nullable Path heldOut, Tokenizer tokenizer)
+      throws IOException {
+    TokenSplits all = files;
+    if (heldOut != null) {
+      TokenSplits others = tokenFiles(request, heldOut, null, SplitFiles.Use.MEASURING);
+      if (others.all().isEmpty()) {
+        throw new UnreadableDataException(
+            heldOut.toString(), "it is no token file (expected one, as for training)");
+      }
+      all = files.validatedOn(heldOut, others);
+    }
+    all.notices().forEach(request.notices());
+    return TokenFiles.read(all, tokenizer, validation(request), byNames(request));
+  }
+
+  private static TextSources texts(DatasetRequest request, Path path, @Nullable Path heldOut)
+      throws UnreadableDataException {
+    TextFiles.Options options =
+        new TextFiles.Options(
+            request.get(FIELD), request.get(ENCODING), outputFolders(request), byNames(request));
+    return TextSources.open(path, heldOut, options, use(request, heldOut));
+  }
+
+  private static Path absolute(Path path) {
+    return path.toAbsolutePath().normalize();
+  }
+
+  /** Run output may be inside the data folder, as with {@code --data .}, but is not data. */
+  private static Set<Path> outputFolders(DatasetRequest request) {
+    return Stream.of(Path.of(request.folder()), cache(request))
+        .map(TextProvider::absolute)
+        .collect(Collectors.toSet());
+  }
+
+  private static Path cache(DatasetRequest request) {
+    return request.get(CACHE).isEmpty()
+        ? Path.of(request.folder()).resolve("tokens")
+        : Path.of(request.get(CACHE));
+  }
+
+  /** Without a data path, reads only part of the JDK's sources so that training starts at once. */
+  private static long byteLimit(DatasetRequest request) {
+    return request
+        .get(MAX_BYTES)
+        .orElse(isDemonstration(request) ? JDK_DEFAULT_BYTES : Long.MAX_VALUE);
+  }
+
+  private static boolean isDemonstration(DatasetRequest request) {
+    return request.text("path", "").isEmpty() && request.get(MAX_BYTES).isEmpty();
+  }
+
+  private static double validation(DatasetRequest request) {
+    return request.measuring() ? 1 : share(request);
+  }
+
+  private static double share(DatasetRequest request) {
+    return Objects.requireNonNullElse(SHARE.read(request.get(VALIDATION)), SHARE.defaultValue());
+  }
+
+  private static TokenCorpus tokenized(
+      DatasetRequest request, TextSources texts, @Nullable Path heldOut, Tokenizer tokenizer)
+      throws IOException {
+    List<byte[]> content = new ArrayList<>();
+    String settings =
+        String.join(
+            "\n",
+            String.valueOf(request.get(RULES)),
+            request.get(FIELD),
+            request.get(ENCODING),
+            String.valueOf(validation(request)),
+            texts.identity());
+    content.add(settings.getBytes(StandardCharsets.UTF_8));
+    for (Map.Entry<String, byte[]> file : new TreeMap<>(tokenizer.files()).entrySet()) {
+      content.add(file.getKey().getBytes(StandardCharsets.UTF_8));
+      content.add(file.getValue());
+    }
+    return new TokenCache(cache(request), request.notices())
+        .get(
+            TokenCache.key(content),
+            into -> {
+              try (TokenFolder tokens = new TokenFolder(into, tokenizer.vocabulary())) {
+                DocumentEncoder encoder = new DocumentEncoder(tokenizer, request.get(RULES) < 3);
+                for (TextSources.Part part : texts.parts(validation(request))) {
+                  CorpusStream corpus = part.corpus();
+                  long before = tokens.documents();
+                  CorpusTokenizer.run(
+                      corpus, encoder, part.validation(), request.progress(), tokens);
+                  corpus.notices().forEach(request.notices());
+                  if (tokens.documents() == before) {
+                    throw corpus.withoutText();
+                  }
+                }
+                checkUnchanged(request, texts, heldOut);
+                tokens.finish();
+              }
+            });
+  }
+
+  /** Fails if the data changed while it was read: the cache entry would not match its key. */
+  private static void checkUnchanged(
+      DatasetRequest request, TextSources read, @Nullable Path heldOut) throws IOException {
+    Path path = read.main().path();
+    try (TextSources now = texts(request, path, heldOut)) {
+      now.limit(byteLimit(request));
+      if (!now.identity().equals(read.identity())) {
+        throw new UnreadableDataException(
+            path.toString(), "it changed while being read; try again when it is complete");
+      }
+    }
+  }
+
+  private static Dataset dataset(DatasetRequest request, Tokenizer tokenizer, TokenCorpus corpus) {
+    return request.measuring()
+        ? TokenDataset.forValidation(corpus, tokenizer, request.sequenceLength())
+        : byNames(request)
+            ? TokenDataset.balanced(corpus, tokenizer, options(request))
+            : TokenDataset.of(corpus, tokenizer, options(request));
+  }
+
+  private static Dataset inMemory(DatasetRequest request, Path path, long maxBytes)
+      throws UnreadableDataException {
+    CorpusReader reader =
+        request.get(RULES) == 1
+            ? CorpusReader.ofFirstRelease(maxBytes, request.progress())
+            : request.get(RULES) == 2
+                ? CorpusReader.composing(
+                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request))
+                : new CorpusReader(
+                    maxBytes, request.get(ENCODING), request.progress(), outputFolders(request));
+    LoadedCorpus corpus = reader.read(path);
+    if (!isDemonstration(request)) {
+      corpus.notices().forEach(request.notices());
+    }
+    return request.measuring()
+        ? TextDataset.forValidation(corpus.corpus(), request.sequenceLength())
+        : byNames(request)
+            ? TextDataset.balanced(corpus.corpus(), options(request))
+            : TextDataset.of(corpus.corpus(), options(request));
+  }
+
+  private static TextOptions options(DatasetRequest request) {
+    return new TextOptions(
+        request.sequenceLength(),
+        request.shards(),
+        request.partition(),
+        TextSplit.AUTO,
+        share(request),
+        request.seed());
+  }
+}

@@ -1,0 +1,220 @@
+package org.estafette.format.model;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.memory.HiddenWeights;
+import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+
+/** {@code adapter_config.json} of Python's peft: which parts of a model are adapted, and how. */
+public final class AdapterConfig {
+  /** The file name. */
+  public static final String NAME = "adapter_config.json";
+
+  /** The prefix of all adapter tensor names in peft. */
+  static final String PREFIX = "base_model.model.";
+
+  static final String BASE = "base_model_name_or_path";
+
+  private static final String TARGETS = "target_modules";
+
+  /** Keys that narrow the targets. */
+  private static final List<String> FILTERS =
+      List.of("exclude_modules", "layers_to_transform", "layers_pattern");
+
+  /** Other keys that are applied, or checked one by one. */
+  private static final Set<String> READ =
+      Set.of(
+          BASE,
+          TARGETS,
+          "peft_type",
+          "task_type",
+          "bias",
+          "init_lora_weights",
+          "r",
+          "lora_alpha",
+          "rank_pattern",
+          "alpha_pattern",
+          "use_rslora",
+          "modules_to_save",
+          "ensure_weight_tying");
+
+  /**
+   * Keys that do not change what a trained adapter computes, or only together with a key that is
+   * refused. peft itself corrects fan_in_fan_out to suit each matrix.
+   */
+  private static final Set<String> WITHOUT_EFFECT =
+      Set.of(
+          "auto_mapping",
+          "peft_version",
+          "revision",
+          "inference_mode",
+          "runtime_config",
+          "lora_dropout",
+          "fan_in_fan_out",
+          "megatron_core",
+          "qalora_group_size",
+          "eva_config",
+          "loftq_config",
+          "corda_config");
+
+  private static final String MERGE =
+      "; merge such an adapter with peft's merge_and_unload(), and use the saved model";
+
+  private final ObjectNode json;
+  private final ConfigJson c;
+
+  private AdapterConfig(ObjectNode json) {
+    this.json = json;
+    this.c = new ConfigJson(json);
+  }
+
+  /**
+   * Reads the file's text.
+   *
+   * @throws IllegalArgumentException if the adapter is not supported; the message names the key
+   */
+  public static AdapterConfig parse(String text) {
+    AdapterConfig config = new AdapterConfig(ConfigJson.parse(text));
+    config.c.oneOf("task_type", "CAUSAL_LM");
+    try {
+      config.refuseUnsupported();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(e.getMessage() + MERGE, e);
+    }
+    return config;
+  }
+
+  private void refuseUnsupported() {
+    c.oneOf("peft_type", "LORA");
+    c.oneOf("bias", "none");
+    // PiSSA, OLoRA, LoftQ and others also change the base model's weights.
+    c.oneOf("init_lora_weights", "true", "false", "gaussian", "eva", "orthogonal");
+    for (String key : c.keys()) {
+      boolean known = READ.contains(key) || FILTERS.contains(key) || WITHOUT_EFFECT.contains(key);
+      if (!known && c.isSet(key)) {
+        throw c.unsupported(key, "it to be off, since it is not supported");
+      }
+    }
+  }
+
+  /**
+   * The configuration of new adapters.
+   *
+   * @param model the layout of the model that they adapt
+   * @param transposed whether its matrices are stored inputs × outputs
+   * @param names maps the names of its tensors to those in files
+   */
+  public static AdapterConfig of(
+      LoraConfig lora, Layout model, boolean transposed, UnaryOperator<String> names) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("peft_type", "LORA");
+    json.put("task_type", "CAUSAL_LM");
+    json.put("r", lora.rank());
+    json.put("lora_alpha", lora.alpha());
+    json.put("lora_dropout", 0.0);
+    json.put("bias", "none");
+    json.put("fan_in_fan_out", transposed);
+    json.put("inference_mode", true);
+    LoraLayout layout = new LoraLayout(lora, model, transposed);
+    List<String> parts = layout.parts();
+    // To peft, a short name such as c_proj means every module of that name.
+    long meant =
+        model.hidden().stream()
+            .map(h -> ModuleNames.of(h.tensor().name()))
+            .filter(module -> ModuleNames.endsWithAny(module, parts))
+            .count();
+    List<String> targets =
+        meant == layout.lowRank().size() ? parts : modules(layout.lowRank(), names);
+    targets.forEach(json.putArray(TARGETS)::add);
+    return new AdapterConfig(json);
+  }
+
+  private static List<String> modules(List<LowRank> adapters, UnaryOperator<String> names) {
+    return adapters.stream().map(l -> ModuleNames.of(names.apply(l.matrix()))).toList();
+  }
+
+  /** The same, with no other targets than these. */
+  AdapterConfig only(List<LowRank> adapters) {
+    ObjectNode narrowed = json.deepCopy().remove(FILTERS);
+    modules(adapters, Transformers.names()).forEach(narrowed.putArray(TARGETS)::add);
+    return new AdapterConfig(narrowed);
+  }
+
+  /** The rank of the matrices that rank_pattern does not name. */
+  public int rank() {
+    return c.positiveInt("r", 8);
+  }
+
+  /** The alpha of the matrices that alpha_pattern does not name. */
+  public double alpha() {
+    return c.number("lora_alpha", 8);
+  }
+
+  ConfigJson values() {
+    return c;
+  }
+
+  /**
+   * What is trained of a model.
+   *
+   * @param transposed whether its hidden matrices are stored inputs × outputs
+   * @throws IllegalArgumentException if no matrix is a target, or a pattern is malformed
+   */
+  public LoraLayout layout(Layout model, boolean transposed) {
+    ModuleNames modules = new ModuleNames(c, transposed);
+    List<TensorSpec> hidden = model.hidden().stream().map(HiddenWeights::tensor).toList();
+    List<LowRank> lowRank = new ArrayList<>();
+    List<String> inFull = new ArrayList<>();
+    for (TensorSpec tensor : model.tensors()) {
+      String module = ModuleNames.of(Transformers.names().apply(tensor.name()));
+      boolean inBlock = hidden.contains(tensor);
+      if (modules.isSaved(module)) {
+        inFull.add(tensor.name());
+      } else if (tensor.shape().size() == 2 && modules.isTarget(module, inBlock)) {
+        LowRank.Kind kind = transposed ? LowRank.Kind.TRANSPOSED : LowRank.Kind.LINEAR;
+        if (!inBlock) {
+          boolean head = tensor.name().equals(ModelArchitecture.HEAD);
+          kind = head ? LowRank.Kind.LINEAR : LowRank.Kind.EMBEDDING;
+        }
+        int rank =
+            c.section("rank_pattern").positiveInt(modules.key("rank_pattern", module), rank());
+        double alpha =
+            c.section("alpha_pattern").number(modules.key("alpha_pattern", module), alpha());
+        double scale = alpha / (c.flag("use_rslora", false) ? Math.sqrt(rank) : rank);
+        lowRank.add(new LowRank(tensor.name(), kind, rank, scale));
+      }
+    }
+    if (lowRank.isEmpty()) {
+      throw c.unsupported(TARGETS, "the name of at least one of the base model's matrices");
+    }
+    return new LoraLayout(model, lowRank, inFull);
+  }
+
+  /** The configuration on one line, without the base model's place. */
+  public String text() {
+    return json.deepCopy().without(BASE).toString();
+  }
+
+  /** The file's content, for a base model in that folder. */
+  public byte[] content(Path base) {
+    return json.deepCopy()
+        .put(BASE, base.toString())
+        .toPrettyString()
+        .getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Maps the names of adapters to those in files, given how the model's own are mapped. */
+  public static UnaryOperator<String> names(UnaryOperator<String> model) {
+    return name -> PREFIX + model.apply(name);
+  }
+}

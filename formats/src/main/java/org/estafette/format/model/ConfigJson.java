@@ -1,0 +1,155 @@
+package org.estafette.format.model;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The values of a {@code config.json}. A value that is null counts as missing, as in Python's
+ * transformers.
+ */
+final class ConfigJson {
+  private final JsonNode root;
+
+  ConfigJson(JsonNode root) {
+    this.root = root;
+  }
+
+  /**
+   * @throws IllegalArgumentException if the text is not a JSON object
+   */
+  static ObjectNode parse(String text) {
+    try {
+      if (new ObjectMapper().readTree(text) instanceof ObjectNode object) {
+        return object;
+      }
+      throw new IllegalArgumentException("it is not a JSON object");
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException("it is not valid JSON: " + e.getOriginalMessage(), e);
+    }
+  }
+
+  /** The keys, in the file's order. */
+  List<String> keys() {
+    return root.propertyStream().map(Map.Entry::getKey).toList();
+  }
+
+  /** Whether the value counts as true in Python: it is not null, false, zero or empty. */
+  boolean isSet(String key) {
+    JsonNode value = root.path(key);
+    if (value.isTextual()) {
+      return !value.asText().isEmpty();
+    }
+    return value.isContainerNode() ? !value.isEmpty() : value.asDouble() != 0;
+  }
+
+  boolean isText(String key) {
+    return root.path(key).isTextual();
+  }
+
+  boolean has(String key) {
+    return root.hasNonNull(key);
+  }
+
+  /** Whether the key is explicitly null. */
+  boolean isNull(String key) {
+    return root.path(key).isNull();
+  }
+
+  /** The section of that name; empty if there is none. */
+  ConfigJson section(String key) {
+    return new ConfigJson(root.path(key));
+  }
+
+  /** A list, or a single value, as strings; empty if the key is missing. */
+  List<String> strings(String key) {
+    if (has(key) && root.path(key).isValueNode()) {
+      return List.of(root.path(key).asText());
+    }
+    return root.path(key).valueStream().map(JsonNode::asText).toList();
+  }
+
+  int positiveInt(String key, int defaultValue) {
+    JsonNode value = root.path(key);
+    if (!has(key)) {
+      return defaultValue;
+    }
+    if (!value.isIntegralNumber() || !value.canConvertToInt() || value.intValue() < 1) {
+      throw unsupported(key, "an integer >= 1");
+    }
+    return value.intValue();
+  }
+
+  double number(String key, double defaultValue) {
+    if (!has(key)) {
+      return defaultValue;
+    }
+    if (!root.path(key).isNumber()) {
+      throw unsupported(key, "a number");
+    }
+    return root.path(key).doubleValue();
+  }
+
+  /** A required number. */
+  double number(String key) {
+    if (!has(key)) {
+      throw unsupported(key, "a number");
+    }
+    return number(key, 0);
+  }
+
+  boolean flag(String key, boolean defaultValue) {
+    if (!has(key)) {
+      return defaultValue;
+    }
+    if (!root.path(key).isBoolean()) {
+      throw unsupported(key, "true or false");
+    }
+    return root.path(key).booleanValue();
+  }
+
+  String string(String key, String defaultValue) {
+    return has(key) ? root.path(key).asText() : defaultValue;
+  }
+
+  /** Rejects any value but these. The first is the default. */
+  String oneOf(String key, String... known) {
+    String value = string(key, known[0]);
+    if (!Arrays.asList(known).contains(value)) {
+      throw unsupported(key, known.length == 1 ? known[0] : "one of " + String.join(", ", known));
+    }
+    return value;
+  }
+
+  /** Rejects any other value; the key may be missing. */
+  void expect(String key, boolean known) {
+    if (flag(key, known) != known) {
+      throw unsupported(key, String.valueOf(known));
+    }
+  }
+
+  /** Rejects any other value; the key may be missing. */
+  void expect(String key, double known) {
+    if (number(key, known) != known) {
+      throw unsupported(key, String.valueOf(known));
+    }
+  }
+
+  void expectAbsent(String key, String why) {
+    if (has(key)) {
+      throw new IllegalArgumentException(
+          String.format(Locale.ROOT, "it has %s (expected none: %s)", key, why));
+    }
+  }
+
+  IllegalArgumentException unsupported(String key, String expected) {
+    String seen = root.path(key).isMissingNode() ? "missing" : root.path(key).toString();
+    return new IllegalArgumentException(
+        String.format(Locale.ROOT, "%s=%s (expected %s)", key, seen, expected));
+  }
+}

@@ -1,0 +1,272 @@
+package org.estafette.format.model;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.estafette.algorithm.model.GptConfig;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.GitLfs;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.format.tokenizer.TokenizerFolder;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A Hugging Face model folder: {@code config.json}, weights in safetensors and the files of a
+ * tokenizer. Instead of configuration and weights it may hold adapters for a model in another
+ * folder.
+ *
+ * @param path the folder
+ * @param form the architecture, from config.json and the tensors that are there
+ * @param adapters null if the folder has a full model
+ */
+public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAdapter adapters) {
+  static final String CONFIG = "config.json";
+
+  /** A tokenizer has one of these, and the first one that is there is read. */
+  private static final List<String> VOCABULARIES =
+      List.of("tokenizer.json", "vocab.json", "tokenizer.model");
+
+  /** Constants that older releases of transformers saved, and that no release reads. */
+  private static final Pattern BUFFER =
+      Pattern.compile(".*\\.(rotary_emb\\.inv_freq|attn\\.(masked_)?bias)");
+
+  /** Whether a path is such a folder. */
+  public static boolean is(Path path) {
+    return Files.isRegularFile(path.resolve(CONFIG)) || hasAdapters(path);
+  }
+
+  /** Whether a path is the folder of an adapter. */
+  public static boolean hasAdapters(Path path) {
+    return Files.isRegularFile(path.resolve(AdapterConfig.NAME));
+  }
+
+  /** Opens a model, or an adapter whose base model is where it says. */
+  public static ModelFolder open(Path path) throws IOException {
+    return open(path, null);
+  }
+
+  /**
+   * Reads a folder's architecture and the names of its tensors.
+   *
+   * @param base where an adapter's base model is now; null if it has not moved
+   * @throws ModelFileException if it has no model, or an unsupported one, or if the base model is
+   *     not the one that was adapted; the message names the key, tensor or file
+   */
+  public static ModelFolder open(Path path, @Nullable Path base) throws IOException {
+    if (!is(path)) {
+      throw new ModelFileException(
+          path
+              + " is not a model folder (expected "
+              + CONFIG
+              + ", model.safetensors and a tokenizer's files, in Hugging Face format)");
+    }
+    Path config = path.resolve(hasAdapters(path) ? AdapterConfig.NAME : CONFIG);
+    GitLfs.refusePointer(config);
+    try {
+      String text = Files.readString(config);
+      return hasAdapters(path)
+          ? openAdapter(path, AdapterConfig.parse(text), base)
+          : openModel(path, ModelArchitecture.parse(text));
+    } catch (IllegalArgumentException e) {
+      throw new ModelFileException(config + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static ModelFolder openModel(Path path, ModelArchitecture declared) throws IOException {
+    try (WeightFiles weights = WeightFiles.open(path)) {
+      String table = declared.names(weights.names()).apply(declared.table());
+      // transformers does not tie an output matrix that has values of its own.
+      boolean ownHead =
+          declared.isTied()
+              && weights.names().contains(ModelArchitecture.HEAD)
+              && !weights.hasSameValues(ModelArchitecture.HEAD, weights, table);
+      ModelArchitecture form = ownHead ? declared.untied() : declared;
+      return new ModelFolder(path, form.storedAs(weights.get(table).dtype()), null);
+    }
+  }
+
+  private static ModelFolder openAdapter(Path path, AdapterConfig config, @Nullable Path moved)
+      throws IOException {
+    if (WeightFiles.hasFullModel(path)) {
+      throw new ModelFileException(
+          path
+              + " has both a model's weights and "
+              + AdapterConfig.NAME
+              + " (expected one of them); move the adapter to a folder of its own");
+    }
+    Path named = namedBase(path, config);
+    // Release 1e0611e0 stacked adapters; then it is the model below them that has moved.
+    boolean stacked = named != null && hasAdapters(named) && moved != null && !hasAdapters(moved);
+    Path folder = moved == null || stacked ? named : moved;
+    if (folder == null || (Files.exists(folder) && Files.isSameFile(folder, path))) {
+      throw config
+          .values()
+          .unsupported(
+              AdapterConfig.BASE,
+              "the folder of the model that was adapted; say where it is with --base DIR");
+    }
+    ModelFolder base = open(folder, stacked ? moved : null);
+    Path digests = path.resolve(FileDigests.NAME);
+    if (Files.exists(digests)) {
+      FileDigests.parse(Files.readString(digests)).checkModel(folder);
+    }
+    StoredAdapter adapter = new StoredAdapter(path, config, base);
+    return new ModelFolder(path, adapter.form(), adapter);
+  }
+
+  /** A relative path starts at the adapter or, as in peft, at the working directory. */
+  private static @Nullable Path namedBase(Path path, AdapterConfig config) {
+    String name = config.values().string(AdapterConfig.BASE, "");
+    return Stream.of(path.toAbsolutePath().resolve(name), Path.of(name).toAbsolutePath())
+        .map(Path::normalize)
+        .filter(folder -> !name.isEmpty() && is(folder))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** The architecture according to config.json alone, which may wrongly say that it is tied. */
+  public ModelArchitecture declaredForm() throws IOException {
+    if (adapters == null) {
+      return ModelArchitecture.parse(Files.readString(path.resolve(CONFIG)));
+    }
+    ModelFolder base = adapters.base();
+    return form.layout().equals(base.form.layout()) ? base.declaredForm() : form;
+  }
+
+  /** A sentence on tensors that the model has no use for; transformers skips them too. */
+  public @Nullable String unusedTensors() throws IOException {
+    if (adapters != null) {
+      return adapters.base().unusedTensors();
+    }
+    try (WeightFiles weights = WeightFiles.open(path)) {
+      Set<String> unused = new TreeSet<>(weights.names());
+      UnaryOperator<String> names = form.names(weights.names());
+      form.layout().tensors().forEach(t -> unused.remove(names.apply(t.name())));
+      unused.removeIf(
+          name -> name.equals(ModelArchitecture.HEAD) || BUFFER.matcher(name).matches());
+      return unused.isEmpty()
+          ? null
+          : path.resolve(CONFIG) + " has no use for " + some(new ArrayList<>(unused));
+    }
+  }
+
+  /** The first few of some tensors, for a message. */
+  static String some(List<String> tensors) {
+    int shown = Math.min(3, tensors.size());
+    return String.join(", ", tensors.subList(0, shown))
+        + (tensors.size() > shown ? " and " + (tensors.size() - shown) + " more" : "");
+  }
+
+  /**
+   * Reads the weights, which may be in float32, float16 or bfloat16. Adapters are merged into them.
+   *
+   * @throws ModelFileException if a tensor is missing or has another shape
+   */
+  public Float32Vector parameters() throws IOException {
+    Float32Vector parameters = Float32Vector.allocate(form.layout().length());
+    readInto(form.layout(), parameters, Set.of());
+    return parameters;
+  }
+
+  /**
+   * As {@link #parameters}, into a given vector.
+   *
+   * @param layout the model's, or that of the model with an adapter, which may be untied
+   * @param replaced tensors that this adapter replaces; they need not be read
+   */
+  public void readInto(Layout layout, Float32Vector parameters, Set<String> replaced)
+      throws IOException {
+    if (adapters != null) {
+      if (!adapters.fits(layout)) {
+        throw new ModelFileException(
+            path + " adapts a model with " + form.layout() + " (expected " + layout + ")");
+      }
+      adapters.readMerged(layout, parameters);
+      return;
+    }
+    try (WeightFiles weights = WeightFiles.open(path)) {
+      UnaryOperator<String> names = form.names(weights.names());
+      for (TensorSpec tensor : layout.tensors()) {
+        if (!replaced.contains(tensor.name())) {
+          weights.read(names.apply(tensor.name()), tensor, parameters);
+        }
+      }
+    }
+  }
+
+  /** Where the tokenizer is, if there is one: an adapter without its own uses that of its base. */
+  public Path tokenizerFolder() {
+    return adapters == null || vocabularyFile(path) != null
+        ? path
+        : adapters.base().tokenizerFolder();
+  }
+
+  private static @Nullable Path vocabularyFile(Path folder) {
+    return VOCABULARIES.stream()
+        .map(folder::resolve)
+        .filter(Files::exists)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Whether there is a tokenizer, or the model reads bytes and needs none. */
+  public boolean hasTokenizer() {
+    return vocabularyFile(tokenizerFolder()) != null || form.vocabulary() == GptConfig.BYTES;
+  }
+
+  /**
+   * Refuses a model whose tokenizer is missing or was not downloaded.
+   *
+   * @throws ModelFileException with the reason
+   */
+  public void checkTokenizer() throws IOException {
+    Path folder = tokenizerFolder();
+    if (!hasTokenizer()) {
+      throw new ModelFileException(
+          String.format(
+              Locale.ROOT,
+              "%s has no tokenizer (expected tokenizer.json, since the model has %,d tokens); save"
+                  + " the model's tokenizer into that folder",
+              folder,
+              form.vocabulary()));
+    }
+    Path vocabulary = vocabularyFile(folder);
+    if (vocabulary != null) {
+      GitLfs.refusePointer(vocabulary);
+    }
+    for (String name :
+        List.of(
+            "tokenizer_config.json",
+            "special_tokens_map.json",
+            "chat_template.jinja",
+            "generation_config.json")) {
+      GitLfs.refusePointer(folder.resolve(name));
+    }
+  }
+
+  /**
+   * The folder's tokenizer, or that of the adapted model.
+   *
+   * @throws ModelFileException as {@link #checkTokenizer}
+   */
+  public Tokenizer tokenizer() throws IOException {
+    checkTokenizer();
+    try {
+      return TokenizerFolder.open(tokenizerFolder());
+    } catch (IllegalArgumentException e) {
+      throw new ModelFileException(String.valueOf(e.getMessage()), e);
+    }
+  }
+}

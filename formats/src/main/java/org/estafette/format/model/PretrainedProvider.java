@@ -1,0 +1,59 @@
+package org.estafette.format.model;
+
+import com.google.auto.service.AutoService;
+import java.util.Locale;
+import java.util.Map;
+import org.estafette.algorithm.method.MethodInfo;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.ModelProvider;
+
+/**
+ * {@code model.kind = "pretrained"}: a model whose architecture comes from a config.json and whose
+ * initial weights come from {@code model.init}.
+ */
+@AutoService(ModelProvider.class)
+public final class PretrainedProvider implements ModelProvider {
+  /** Its name in the configuration. */
+  public static final String KIND = "pretrained";
+
+  private static final Option<String> CONFIG =
+      Option.text(
+          "pretrained.config", "", "The model's config.json; `train` copies it from model.init.");
+
+  @Override
+  public MethodInfo methodInfo() {
+    return MethodInfo.of(KIND, "A Hugging Face model folder (docs/models.md).", CONFIG);
+  }
+
+  @Override
+  public Model create(Request request) {
+    ModelArchitecture form = form(request);
+    int tokens = request.dataset().tokenizer().vocabulary();
+    int vocabulary = form.vocabulary();
+    if (tokens > vocabulary) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "the data's tokenizer has %,d tokens, but the model's vocabulary has %,d (expected"
+                  + " the model's own tokenizer: data.tokenizer)",
+              tokens,
+              vocabulary));
+    }
+    return form.create(request.device(), request.limits());
+  }
+
+  private static ModelArchitecture form(Request request) {
+    String config = request.get(CONFIG);
+    if (config.isEmpty()) {
+      throw new IllegalArgumentException(
+          "pretrained.config is empty (expected `estafette train --model DIR`, which sets it)");
+    }
+    return ModelArchitecture.parse(config);
+  }
+
+  @Override
+  public Map<String, Object> transformersConfig(Request request) {
+    return form(request).content();
+  }
+}

@@ -1,0 +1,231 @@
+package org.estafette.format.model;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.estafette.algorithm.model.lora.Adapters;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.device.Device;
+import org.estafette.device.Devices;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.safetensors.WeightFiles;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+
+/** A LoRA adapter as Python's peft saves it, matched with its base model. Every tensor is used. */
+public final class StoredAdapter {
+  private static final UnaryOperator<String> NAMES = AdapterConfig.names(Transformers.names());
+
+  private final Path path;
+  private final ModelFolder base;
+  private final AdapterConfig config;
+  private final ModelArchitecture form;
+  private final LoraLayout layout;
+
+  /**
+   * Frozen tensors that the adapter brings along, as peft does with embeddings: the name in the
+   * adapter's file for each name in the model's layout.
+   */
+  private final Map<String, String> frozen = new LinkedHashMap<>();
+
+  /**
+   * @throws IllegalArgumentException if the configuration does not suit the base model
+   * @throws ModelFileException if a tensor is missing, or has no use
+   */
+  StoredAdapter(Path path, AdapterConfig given, ModelFolder base) throws IOException {
+    this.path = path;
+    this.base = base;
+    try (WeightFiles weights = WeightFiles.open(path)) {
+      this.config = withoutMissingTargets(given, base.form(), weights.names());
+      this.form = resized(untied(base.form()), weights);
+      this.layout = config.layout(form.layout(), form.isTransposed());
+      weights.check(layout.adapters(), NAMES);
+      findFrozen(weights);
+    }
+  }
+
+  /**
+   * Release 1e0611e0 named more targets than it had trained. peft gives these a B of zero, which
+   * changes nothing, unless it is told to leave B random.
+   */
+  private static AdapterConfig withoutMissingTargets(
+      AdapterConfig config, ModelArchitecture base, Set<String> stored) {
+    List<LowRank> named = config.layout(base.untied().layout(), base.isTransposed()).lowRank();
+    List<LowRank> present =
+        named.stream()
+            .filter(l -> stored.contains(NAMES.apply(l.a())) || stored.contains(NAMES.apply(l.b())))
+            .toList();
+    boolean random = config.values().string("init_lora_weights", "").equals("false");
+    return random || present.isEmpty() || present.equals(named) ? config : config.only(present);
+  }
+
+  /** peft adapts the token table or the output matrix without changing the other. */
+  private ModelArchitecture untied(ModelArchitecture model) {
+    ModelArchitecture untied = model.untied();
+    LoraLayout all = config.layout(untied.layout(), model.isTransposed());
+    Set<String> changed = new HashSet<>(all.inFull());
+    all.lowRank().forEach(l -> changed.add(l.matrix()));
+    if (!model.isTied()
+        || !(changed.contains(model.table()) || changed.contains(ModelArchitecture.HEAD))) {
+      return model;
+    }
+    config.values().expect("ensure_weight_tying", false);
+    return untied;
+  }
+
+  /** If tokens were added, the adapter has a longer table than its base. */
+  private static ModelArchitecture resized(ModelArchitecture model, WeightFiles weights)
+      throws ModelFileException {
+    for (String name : spellings(model.table())) {
+      if (weights.names().contains(name) && weights.get(name).shape().size() == 2) {
+        return model.withVocabulary(Math.toIntExact(weights.get(name).shape().getFirst()));
+      }
+    }
+    return model;
+  }
+
+  /** The names of a tensor: of its own, below a low-rank adapter, and beside its trained copy. */
+  private static List<String> spellings(String tensor) {
+    String name = NAMES.apply(tensor);
+    int dot = name.lastIndexOf('.');
+    return List.of(
+        name,
+        name.substring(0, dot) + ".base_layer" + name.substring(dot),
+        name.substring(0, dot) + ".original_module" + name.substring(dot));
+  }
+
+  private void findFrozen(WeightFiles weights) throws ModelFileException {
+    Set<String> unused = new TreeSet<>(weights.names());
+    layout.adapters().tensors().forEach(t -> unused.remove(NAMES.apply(t.name())));
+    Set<String> adapted = new HashSet<>();
+    layout.lowRank().forEach(l -> adapted.add(l.module()));
+    List<String> inFull = layout.inFull();
+    List<String> shared = List.of(form.table(), ModelArchitecture.HEAD);
+    for (TensorSpec tensor : form.untied().layout().tensors()) {
+      String name = tensor.name();
+      int spelling = inFull.contains(name) ? 2 : adapted.contains(ModuleNames.of(name)) ? 1 : 0;
+      String saved = spellings(name).get(spelling);
+      if (unused.remove(saved)) {
+        boolean tied = base.form().isTied() && shared.contains(name);
+        (tied ? shared : List.of(name)).forEach(each -> frozen.put(each, saved));
+      }
+    }
+    for (String name : inFull) {
+      frozen.remove(name);
+      // After tokens were added, peft saves a trained table or head twice.
+      String saved = NAMES.apply(name);
+      String twice = saved.replaceFirst("\\.weight$", ".modules_to_save.weight");
+      if (unused.contains(twice) && weights.hasSameValues(twice, weights, saved)) {
+        unused.remove(twice);
+      }
+    }
+    if (form.isTied()) {
+      frozen.remove(ModelArchitecture.HEAD);
+    }
+    if (!unused.isEmpty()) {
+      throw new ModelFileException(
+          path
+              + ": no use for "
+              + ModelFolder.some(new ArrayList<>(unused))
+              + " (expected only tensors that "
+              + AdapterConfig.NAME
+              + " calls for, in a model like "
+              + base.path()
+              + ")");
+    }
+  }
+
+  /** The model that it adapts. */
+  public ModelFolder base() {
+    return base;
+  }
+
+  /** Its configuration, whose targets all have tensors. */
+  public AdapterConfig config() {
+    return config;
+  }
+
+  /** The architecture of the adapted model, which may be untied or have more tokens. */
+  ModelArchitecture form() {
+    return form;
+  }
+
+  /**
+   * The trained tensors.
+   *
+   * @throws ModelFileException if they are not those of the layout
+   */
+  public Float32Vector parameters(Layout expected) throws IOException {
+    Float32Vector trained = Float32Vector.allocate(expected.length());
+    try (WeightFiles weights = WeightFiles.open(path)) {
+      weights.readInto(expected, trained, NAMES);
+    }
+    return trained;
+  }
+
+  /** Whether it applies unchanged to a variant of its model, such as the tied one. */
+  boolean fits(Layout model) {
+    return config.layout(model, form.isTransposed()).adapters().equals(layout.adapters())
+        && model.tensors().stream().map(TensorSpec::name).toList().containsAll(frozen.keySet());
+  }
+
+  /**
+   * Reads the base model, and merges the adapter into it.
+   *
+   * @param model a layout that it {@link #fits}
+   */
+  void readMerged(Layout model, Float32Vector parameters) throws IOException {
+    Set<String> replaced = new HashSet<>(layout.inFull());
+    replaced.addAll(frozen.keySet());
+    base.readInto(model, parameters, replaced);
+    try (WeightFiles weights = WeightFiles.open(path)) {
+      for (Map.Entry<String, String> e : frozen.entrySet()) {
+        weights.read(e.getValue(), model.get(e.getKey()), parameters);
+      }
+    }
+    try (Device cpu = Devices.open("cpu")) {
+      Adapters.merge(
+          cpu,
+          config.layout(model, form.isTransposed()),
+          parameters(layout.adapters()),
+          parameters);
+    }
+  }
+
+  /**
+   * Refuses an adapter that is not described by its base and its trained tensors alone, since
+   * checkpoints hold nothing else.
+   */
+  public void checkTrainable() throws IOException {
+    String remedy = "; to train a new adapter on top, merge this one with `checkpoint export`";
+    if (base.adapters() != null) {
+      throw new ModelFileException(
+          path + " adapts another adapter, " + base.path() + " (expected a model)" + remedy);
+    }
+    try (WeightFiles own = WeightFiles.open(path);
+        WeightFiles original = WeightFiles.open(base.path())) {
+      UnaryOperator<String> names = base.form().names(original.names());
+      for (Map.Entry<String, String> e : frozen.entrySet()) {
+        if (!own.hasSameValues(e.getValue(), original, names.apply(e.getKey()))) {
+          throw new ModelFileException(
+              path
+                  + ": the frozen tensor "
+                  + e.getValue()
+                  + " differs from that in "
+                  + base.path()
+                  + " (expected the same, or its module in modules_to_save)"
+                  + remedy);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,245 @@
+package org.estafette.format.safetensors;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.zip.CRC32C;
+import org.estafette.format.GitLfs;
+import org.estafette.format.ModelFileException;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A memory-mapped safetensors file. Opening it validates the whole header: types, shapes and
+ * offsets, and that the tensors cover the data without gaps or overlaps.
+ */
+public final class SafetensorsFile implements AutoCloseable {
+  private static final ValueLayout.OfFloat FLOAT =
+      ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final ValueLayout.OfDouble DOUBLE =
+      ValueLayout.JAVA_DOUBLE_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final ValueLayout.OfShort SHORT =
+      ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final ValueLayout.OfLong LONG =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private final Path path;
+  private final Arena arena;
+  private final MemorySegment bytes;
+  private final Map<String, StoredTensor> tensors;
+
+  private SafetensorsFile(
+      Path path, Arena arena, MemorySegment bytes, Map<String, StoredTensor> tensors) {
+    this.path = path;
+    this.arena = arena;
+    this.bytes = bytes;
+    this.tensors = tensors;
+  }
+
+  /**
+   * Maps a file and validates its header.
+   *
+   * @throws ModelFileException if the file violates the format; the message names the file, the
+   *     tensor and the offset
+   */
+  public static SafetensorsFile open(Path path) throws IOException {
+    GitLfs.refusePointer(path);
+    Arena arena = Arena.ofShared();
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      long size = channel.size();
+      if (size < SafetensorsHeader.LENGTH_BYTES + 2) {
+        throw new ModelFileException(
+            path
+                + ", offset "
+                + size
+                + ": unexpected end of file (expected a header of at least 10 bytes)");
+      }
+      MemorySegment bytes = channel.map(FileChannel.MapMode.READ_ONLY, 0, size, arena);
+      int length = SafetensorsHeader.checkLength(path.toString(), bytes.get(LONG, 0), size);
+      byte[] json =
+          bytes.asSlice(SafetensorsHeader.LENGTH_BYTES, length).toArray(ValueLayout.JAVA_BYTE);
+      return new SafetensorsFile(
+          path, arena, bytes, SafetensorsHeader.parse(path.toString(), json, size));
+    } catch (IOException | RuntimeException e) {
+      arena.close();
+      throw e;
+    }
+  }
+
+  /** The tensors, ordered by offset. */
+  public List<StoredTensor> tensors() {
+    return List.copyOf(tensors.values());
+  }
+
+  /** The tensor with that name; null if there is none. */
+  public @Nullable StoredTensor find(String name) {
+    return tensors.get(name);
+  }
+
+  /**
+   * The tensor with that name.
+   *
+   * @throws ModelFileException if there is none
+   */
+  public StoredTensor get(String name) throws ModelFileException {
+    StoredTensor tensor = find(name);
+    if (tensor == null) {
+      throw new ModelFileException(
+          path + ": no tensor " + name + " (expected one of " + tensors.keySet() + ")");
+    }
+    return tensor;
+  }
+
+  static void checkLength(Layout layout, FlatVector vector) {
+    if (vector.length() != layout.length()) {
+      throw new IllegalArgumentException(
+          "vector: length="
+              + vector.length()
+              + " (expected "
+              + layout.length()
+              + ", "
+              + layout
+              + ")");
+    }
+  }
+
+  /**
+   * Fills a vector with the tensors of its layout, converting floating-point numbers to the
+   * vector's precision. Padding is not changed. All tensors are checked before the first one is
+   * read.
+   *
+   * @param names maps tensor names of the layout to those in the file
+   * @throws ModelFileException if a tensor is missing, or is not a float tensor of the expected
+   *     shape
+   */
+  public void readInto(Layout layout, FlatVector vector, UnaryOperator<String> names)
+      throws ModelFileException {
+    checkLength(layout, vector);
+    for (TensorSpec spec : layout.tensors()) {
+      check(get(names.apply(spec.name())), spec);
+    }
+    for (TensorSpec spec : layout.tensors()) {
+      read(get(names.apply(spec.name())), spec, vector);
+    }
+  }
+
+  /** Refuses a tensor that cannot be read as {@code spec}. */
+  void check(StoredTensor tensor, TensorSpec spec) throws ModelFileException {
+    boolean fits = tensor.shape().equals(spec.shape().stream().map(Integer::longValue).toList());
+    if (!fits || !tensor.dtype().isFloating()) {
+      throw new ModelFileException(
+          where(tensor)
+              + ": "
+              + tensor.dtype()
+              + " of shape "
+              + tensor.shape()
+              + " (expected F32, F16, BF16 or F64 of shape "
+              + spec.shape()
+              + ")");
+    }
+  }
+
+  /** Reads a tensor that has passed {@link #check}. */
+  void read(StoredTensor tensor, TensorSpec spec, FlatVector vector) {
+    MemorySegment from = segment(tensor);
+    boolean native32 =
+        tensor.dtype() == Dtype.F32 && ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
+    if (native32 && vector instanceof Float32Vector to) {
+      to.view(spec).segment().copyFrom(from);
+      return;
+    }
+    for (long i = 0; i < spec.size(); i++) {
+      vector.set(spec.offset() + i, element(tensor, from, i));
+    }
+  }
+
+  private static double element(StoredTensor tensor, MemorySegment from, long i) {
+    return switch (tensor.dtype()) {
+      case F32 -> from.getAtIndex(FLOAT, i);
+      case F16 -> Float.float16ToFloat(from.getAtIndex(SHORT, i));
+      case BF16 -> Dtype.ofBfloat16(from.getAtIndex(SHORT, i));
+      default -> from.getAtIndex(DOUBLE, i);
+    };
+  }
+
+  /** Whether two tensors are floating-point numbers of the same shape and values. */
+  boolean hasSameValues(StoredTensor tensor, SafetensorsFile file, StoredTensor other) {
+    if (!tensor.shape().equals(other.shape())
+        || !tensor.dtype().isFloating()
+        || !other.dtype().isFloating()) {
+      return false;
+    }
+    MemorySegment ours = segment(tensor);
+    MemorySegment theirs = file.segment(other);
+    if (tensor.dtype() == other.dtype()) {
+      return ours.mismatch(theirs) < 0;
+    }
+    for (long i = 0; i < tensor.size(); i++) {
+      if (element(tensor, ours, i) != element(other, theirs, i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** CRC32C of a tensor's bytes. */
+  public int checksum(StoredTensor tensor) {
+    return crc32c(segment(tensor));
+  }
+
+  public static int crc32c(MemorySegment from) {
+    CRC32C crc = new CRC32C();
+    int chunk = 1 << 24;
+    for (long done = 0; done < from.byteSize(); done += chunk) {
+      ByteBuffer piece = from.asSlice(done, Math.min(chunk, from.byteSize() - done)).asByteBuffer();
+      crc.update(piece);
+    }
+    return (int) crc.getValue();
+  }
+
+  /** Index of the first NaN or infinity in a float tensor; −1 if there is none. */
+  public long firstNonFinite(StoredTensor tensor) {
+    if (!tensor.dtype().isFloating()) {
+      return -1;
+    }
+    MemorySegment from = segment(tensor);
+    if (tensor.dtype() == Dtype.F32
+        && from.address() % Float.BYTES == 0
+        && Float32Vector.wrap(from).isFinite()) {
+      // The usual case, checked with vector instructions.
+      return -1;
+    }
+    for (long i = 0; i < tensor.size(); i++) {
+      if (!Double.isFinite(element(tensor, from, i))) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  MemorySegment segment(StoredTensor tensor) {
+    return bytes.asSlice(tensor.offset(), tensor.bytes());
+  }
+
+  private String where(StoredTensor tensor) {
+    return path + ", tensor " + tensor.name() + ", offset " + tensor.offset();
+  }
+
+  /** Unmaps the file. */
+  @Override
+  public void close() {
+    arena.close();
+  }
+}

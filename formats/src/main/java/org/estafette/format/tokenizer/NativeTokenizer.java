@@ -1,0 +1,115 @@
+package org.estafette.format.tokenizer;
+
+import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
+import java.lang.ref.Cleaner;
+import java.lang.ref.Reference;
+import java.util.Locale;
+import org.estafette.kernel.BundledLibraries;
+
+/**
+ * Calls Hugging Face's {@code tokenizers} through the native methods of DJL's binding. DJL's Java
+ * layer is bypassed: it looks for a GPU variant on the network and converts results that are not
+ * needed here.
+ */
+final class NativeTokenizer {
+  /** Includes the Maven artifact's version, so that an upgrade is extracted again. */
+  private static final String FOLDER = "tokenizers-0.40.0";
+
+  private static final Cleaner CLEANER = Cleaner.create();
+
+  private static boolean loaded;
+
+  private final long handle;
+
+  private NativeTokenizer(long handle) {
+    this.handle = handle;
+  }
+
+  /**
+   * @param json content of a {@code tokenizer.json}
+   * @throws IllegalArgumentException if the library does not understand it
+   */
+  static NativeTokenizer of(String json) {
+    load();
+    long handle;
+    try {
+      handle = TokenizersLibrary.LIB.createTokenizerFromString(json);
+    } catch (RuntimeException e) {
+      throw new IllegalArgumentException("tokenizer.json cannot be used: " + e.getMessage(), e);
+    }
+    NativeTokenizer tokenizer = new NativeTokenizer(handle);
+    CLEANER.register(tokenizer, () -> TokenizersLibrary.LIB.deleteTokenizer(handle));
+    // Some files still carry the truncation and padding settings used in training.
+    TokenizersLibrary.LIB.disableTruncation(handle);
+    TokenizersLibrary.LIB.disablePadding(handle);
+    return tokenizer;
+  }
+
+  /**
+   * The tokens of a text.
+   *
+   * @param addSpecialTokens whether to add the special tokens that the file puts around a text
+   */
+  int[] encode(String text, boolean addSpecialTokens) {
+    long encoding = TokenizersLibrary.LIB.encode(handle, wellFormed(text), addSpecialTokens);
+    try {
+      long[] wide = TokenizersLibrary.LIB.getTokenIds(encoding);
+      int[] tokens = new int[wide.length];
+      for (int i = 0; i < tokens.length; i++) {
+        tokens[i] = (int) wide[i];
+      }
+      return tokens;
+    } finally {
+      TokenizersLibrary.LIB.deleteEncoding(encoding);
+      Reference.reachabilityFence(this);
+    }
+  }
+
+  /** The text of tokens, without special tokens. */
+  String decode(int... tokens) {
+    long[] wide = new long[tokens.length];
+    for (int i = 0; i < wide.length; i++) {
+      wide[i] = tokens[i];
+    }
+    String text = TokenizersLibrary.LIB.decode(handle, wide, true);
+    Reference.reachabilityFence(this);
+    return text;
+  }
+
+  /** Half a surrogate pair would make the library misread the whole text. */
+  private static String wellFormed(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (Character.isSurrogate(c)) {
+        if (i + 1 < text.length() && Character.isSurrogatePair(c, text.charAt(i + 1))) {
+          i++;
+        } else {
+          return wellFormed(text.substring(0, i) + '\uFFFD' + text.substring(i + 1));
+        }
+      }
+    }
+    return text;
+  }
+
+  private static synchronized void load() {
+    if (loaded) {
+      return;
+    }
+    String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
+    String arch = System.getProperty("os.arch", "").replace("amd64", "x86_64");
+    if (system.contains("linux")) {
+      BundledLibraries.load(FOLDER, "native/lib/linux-" + arch + "/cpu/libtokenizers.so");
+    } else if (system.contains("mac")) {
+      BundledLibraries.load(FOLDER, "native/lib/osx-" + arch + "/cpu/libtokenizers.dylib");
+    } else {
+      String windows = "native/lib/win-" + arch + "/cpu/";
+      BundledLibraries.load(
+          FOLDER,
+          windows + "libwinpthread-1.dll",
+          windows + "libgcc_s_seh-1.dll",
+          windows + "libstdc++-6.dll",
+          windows + "tokenizers.dll");
+    }
+    loaded = true;
+  }
+}

@@ -1,0 +1,99 @@
+package org.estafette.format.tokenizer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The class with which transformers opens a tokenizer. Most of its classes take only the vocabulary
+ * from {@code tokenizer.json}, and split text in their own way.
+ */
+enum TokenizerClass {
+  /** Follows {@code tokenizer.json}; also stands in for the classes of other model families. */
+  GENERIC("PreTrainedTokenizerFast", Map.of()),
+  LLAMA("LlamaTokenizer", Map.of("bos_token", "<s>", "eos_token", "</s>", "unk_token", "<unk>")),
+  GPT2(
+      "GPT2Tokenizer",
+      Map.of("bos_token", Gpt2Files.END, "eos_token", Gpt2Files.END, "unk_token", Gpt2Files.END)),
+  QWEN2(
+      "Qwen2Tokenizer",
+      Map.of("eos_token", Gpt2Files.END, "unk_token", Gpt2Files.END, "pad_token", Gpt2Files.END));
+
+  private static final String KEY = "tokenizer_class";
+
+  private final String written;
+
+  @SuppressWarnings("ImmutableEnumChecker") // made by Map.of
+  private final Map<String, String> defaultTokens;
+
+  TokenizerClass(String written, Map<String, String> defaultTokens) {
+    this.written = written;
+    this.defaultTokens = defaultTokens;
+  }
+
+  /** The special tokens that the files need not name. */
+  Map<String, String> defaultTokens() {
+    return defaultTokens;
+  }
+
+  /** The class that a tokenizer's own files name. */
+  static TokenizerClass of(Map<String, byte[]> files) {
+    return named(new TokenizerSettings(files).text(KEY), files);
+  }
+
+  /**
+   * The files, with the class in {@code tokenizer_config.json} that transformers chooses beside
+   * this model. They then give the same tokens in the folder of any other model or adapter.
+   *
+   * @param model the config.json beside the files; missing if there is none
+   */
+  static Map<String, byte[]> pinned(Map<String, byte[]> files, JsonNode model) {
+    TokenizerSettings settings = new TokenizerSettings(files);
+    String own = settings.text(KEY);
+    String declared = own.isEmpty() ? model.path(KEY).asText("") : own;
+    String type = model.path("model_type").asText("");
+    TokenizerClass chosen;
+    if (type.equals("mistral") && files.containsKey(TokenizerJson.NAME)) {
+      chosen = GENERIC;
+    } else if ((type.equals("qwen2") || (type.equals("qwen3") && declared.isEmpty()))
+        && isByteLevel(files)) {
+      chosen = QWEN2;
+    } else if (!declared.isEmpty()) {
+      chosen = named(declared, files);
+    } else {
+      chosen = type.equals("gpt2") || !files.containsKey(TokenizerJson.NAME) ? GPT2 : GENERIC;
+    }
+    boolean unreadable = !files.containsKey(TokenizerJson.NAME) && !files.containsKey("vocab.json");
+    if (unreadable || (!own.isEmpty() && chosen == named(own, files))) {
+      return files;
+    }
+    ObjectNode config = JsonNodeFactory.instance.objectNode();
+    settings.config().properties().forEach(e -> config.set(e.getKey(), e.getValue()));
+    config.put(KEY, chosen.written);
+    if (!config.has("model_input_names")) {
+      // Otherwise transformers 4 adds token types, which language models refuse.
+      config.putArray("model_input_names").add("input_ids").add("attention_mask");
+    }
+    Map<String, byte[]> all = new TreeMap<>(files);
+    all.put(TokenizerSettings.CONFIG, config.toPrettyString().getBytes(StandardCharsets.UTF_8));
+    return all;
+  }
+
+  /** A class that does not fit the vocabulary would drop every space, so it is not followed. */
+  private static TokenizerClass named(String name, Map<String, byte[]> files) {
+    for (TokenizerClass one : values()) {
+      if (one != GENERIC && name.matches(one.written + "(Fast)?")) {
+        return isByteLevel(files) == (one == LLAMA) ? GENERIC : one;
+      }
+    }
+    return GENERIC;
+  }
+
+  private static boolean isByteLevel(Map<String, byte[]> files) {
+    byte[] json = files.get(TokenizerJson.NAME);
+    return json == null || new String(json, StandardCharsets.ISO_8859_1).contains("\"ByteLevel\"");
+  }
+}

@@ -1,0 +1,111 @@
+package org.estafette.format.tokenizer;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.algorithm.tokenizer.TokenizerProvider;
+import org.estafette.algorithm.tokenizer.Tokenizers;
+
+/** Reads the tokenizer of a model's folder. */
+public final class TokenizerFolder {
+  /** The files of all supported tokenizer formats. */
+  private static final List<String> FILES =
+      List.of(
+          "tokenizer.json",
+          "tokenizer_config.json",
+          "special_tokens_map.json",
+          "added_tokens.json",
+          "vocab.json",
+          "merges.txt",
+          "tokenizer.model",
+          "chat_template.jinja",
+          "generation_config.json");
+
+  private static final String MODEL = "config.json";
+
+  /** The largest tokenizers have 40 MB. */
+  private static final long MAX_FILE_BYTES = 1L << 28;
+
+  private TokenizerFolder() {}
+
+  /**
+   * Opens a folder's tokenizer, or the byte tokenizer if it has no tokenizer files.
+   *
+   * @param path a folder, or a {@code tokenizer.json} of any name
+   * @throws IOException if a file cannot be read
+   * @throws IllegalArgumentException if the files hold no supported tokenizer
+   */
+  public static Tokenizer open(Path path) throws IOException {
+    return open(path, false);
+  }
+
+  /**
+   * As {@link #open}, for runs that must keep the tokens they began with: it follows {@code
+   * tokenizer.json} and {@code add_bos_token} as they are written, and has no EOS token if there is
+   * a BOS token and {@code add_eos_token} is false.
+   */
+  public static Tokenizer openAsFormerly(Path path) throws IOException {
+    return open(path, true);
+  }
+
+  private static Tokenizer open(Path path, boolean former) throws IOException {
+    if (!Files.exists(path)) {
+      throw new FileNotFoundException(
+          path + ": there is no such file or folder (expected a tokenizer.json, or its folder)");
+    }
+    try {
+      Map<String, byte[]> files = read(path);
+      TokenizerProvider format = Tokenizers.format(files.keySet());
+      if (!(format instanceof HuggingFaceProvider huggingFace)) {
+        return format.open(files);
+      }
+      return former
+          ? huggingFace.openAsFormerly(files)
+          : huggingFace.open(TokenizerClass.pinned(files, modelConfig(path)));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static JsonNode modelConfig(Path folder) throws IOException {
+    Path file = folder.resolve(MODEL);
+    return new TokenizerSettings(
+            Files.isRegularFile(file) ? Map.of(MODEL, content(file)) : Map.of())
+        .json(MODEL);
+  }
+
+  private static Map<String, byte[]> read(Path path) throws IOException {
+    Map<String, byte[]> files = new TreeMap<>();
+    if (Files.isRegularFile(path)) {
+      files.put("tokenizer.json", content(path));
+      return files;
+    }
+    for (String name : FILES) {
+      Path file = path.resolve(name);
+      if (Files.isRegularFile(file)) {
+        files.put(name, content(file));
+      }
+    }
+    return files;
+  }
+
+  private static byte[] content(Path file) throws IOException {
+    long size = Files.size(file);
+    if (size > MAX_FILE_BYTES) {
+      throw new IOException(
+          file
+              + " has "
+              + size
+              + " bytes (expected at most "
+              + MAX_FILE_BYTES
+              + " in a tokenizer's file)");
+    }
+    return Files.readAllBytes(file);
+  }
+}

@@ -1,0 +1,14 @@
+package org.estafette.format.tokenizer.jinja;
+
+/** A part of a template that writes something or changes variables. */
+@FunctionalInterface
+interface Statement {
+  /** Control flow after a statement. */
+  enum Flow {
+    NEXT,
+    CONTINUE,
+    BREAK
+  }
+
+  Flow run(Scope scope, StringBuilder out);
+}

@@ -1,0 +1,106 @@
+package org.estafette.format.model;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.estafette.format.safetensors.SafetensorsWriter;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.TensorSpec;
+
+/** Writes small models and adapters, named as transformers and peft name them. */
+public final class TinyFolders {
+  public static final String TABLE = "model.embed_tokens.weight";
+  public static final String HEAD = "lm_head.weight";
+
+  /** With the vocabulary of stories260K. */
+  private static final String LLAMA =
+      "'model_type': 'llama', 'vocab_size': 512, 'hidden_size': 8, 'intermediate_size': 12,"
+          + " 'num_hidden_layers': 2, 'num_attention_heads': 2, 'max_position_embeddings': 32";
+
+  private TinyFolders() {}
+
+  /** A config.json for a Llama, with further keys in single quotes; later ones win. */
+  public static String config(String more) {
+    return ("{" + LLAMA + (more.isEmpty() ? "" : ", " + more) + "}").replace('\'', '"');
+  }
+
+  /** A Llama with a tokenizer. */
+  public static Path model(Path folder, String more) throws IOException {
+    Files.createDirectories(folder);
+    Files.writeString(folder.resolve("config.json"), config(more));
+    for (String name : new String[] {"tokenizer.json", "tokenizer_config.json"}) {
+      Files.copy(PretrainedModelsTest.folder("stories260K").resolve(name), folder.resolve(name));
+    }
+    weights(folder, more, UnaryOperator.identity(), 0);
+    return folder;
+  }
+
+  /** Replaces the weights by those of such a configuration. */
+  public static void weights(Path folder, String more, UnaryOperator<String> names, int seed)
+      throws IOException {
+    Layout layout = ModelArchitecture.parse(config(more)).layout();
+    Float32Vector values = Float32Vector.allocate(layout.length());
+    for (TensorSpec tensor : layout.tensors()) {
+      for (long i = 0; i < tensor.size(); i++) {
+        values.set(tensor.offset() + i, 0.5 * Math.sin(seed + tensor.offset() + 1.7 * i * i));
+      }
+    }
+    write(folder.resolve("model.safetensors"), layout, values, names);
+  }
+
+  /**
+   * An adapter of rank 2 and alpha 6 for the model in {@code ../base}. All its values are 0.25.
+   *
+   * @param tensors shapes by name
+   */
+  public static Path adapter(Path folder, String more, Map<String, int[]> tensors)
+      throws IOException {
+    Files.createDirectories(folder);
+    String config =
+        "{'peft_type': 'LORA', 'base_model_name_or_path': '../base', 'r': 2, 'lora_alpha': 6, "
+            + more
+            + "}";
+    Files.writeString(folder.resolve("adapter_config.json"), config.replace('\'', '"'));
+    Layout.Builder builder = Layout.builder();
+    new TreeMap<>(tensors).forEach(builder::add);
+    Layout layout = builder.build();
+    Float32Vector values = Float32Vector.allocate(layout.length());
+    values.fill(0.25);
+    write(
+        folder.resolve("adapter_model.safetensors"), layout, values, n -> "base_model.model." + n);
+    return folder;
+  }
+
+  /** A and B of that rank for the queries of these layers. */
+  public static Map<String, int[]> queries(int rank, int... layers) {
+    Map<String, int[]> tensors = new TreeMap<>();
+    for (int layer : layers) {
+      String module = "model.layers." + layer + ".self_attn.q_proj";
+      tensors.put(module + ".lora_A.weight", new int[] {rank, 8});
+      tensors.put(module + ".lora_B.weight", new int[] {8, rank});
+    }
+    return tensors;
+  }
+
+  private static void write(
+      Path file, Layout layout, Float32Vector values, UnaryOperator<String> names)
+      throws IOException {
+    Files.deleteIfExists(file);
+    try (FileChannel out =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      new SafetensorsWriter()
+          .add(layout, values, names)
+          .writeTo(bytes -> {
+            while (bytes.hasRemaining()) {
+              out.write(bytes);
+            }
+          });
+    }
+  }
+}
