@@ -7,8 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from launcher import Estafette
+from launcher import ROOT, Estafette
 from machines import Network
+
+
+@pytest.fixture(autouse=True)
+def short_lived_jvms(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Spares the optimising compiler all but the kernels, which halves the cost of a short run."""
+    flags = "-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile="
+    monkeypatch.setenv("ESTAFETTE_OPTS", flags + str(ROOT / "dev/test-jit.json"))
 
 
 @pytest.fixture

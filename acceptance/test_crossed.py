@@ -90,7 +90,8 @@ class Scenario:
     def _files(self, model_option: str) -> list[str]:
         if self.row["model"] == "pytorch":
             return []
-        return ["--data", "text.txt"] + ([] if self.row["model"] == "own" else [model_option, "base"])
+        model = [] if self.row["model"] == "own" else [model_option, "base"]
+        return ["--data", "text.txt", *model]
 
     def options(self) -> list[str]:
         """Those that describe the run, and are not repeated when it is resumed."""
@@ -241,7 +242,10 @@ def losses(kind: str, checkpoint: Path) -> tuple[float, float]:
         ids = torch.tensor(tokenizer("\n".join(texts)).input_ids[:640]).view(-1, 32)
         base = load(samples.STORIES)
         before = base(ids, labels=ids).loss.item()
-        trained = peft.PeftModel.from_pretrained(base, checkpoint) if kind == "lora" else load(checkpoint)
+        if kind == "lora":
+            trained = peft.PeftModel.from_pretrained(base, checkpoint)
+        else:
+            trained = load(checkpoint)
         return before, trained(ids, labels=ids).loss.item()
 
 

@@ -18,8 +18,9 @@ NAME = "HuggingFaceTB/SmolLM2-135M-Instruct"
 
 
 def test_adapters_trained_in_processes_improve_the_model_in_peft(
-    estafette: Estafette, tmp_path: Path
+    estafette: Estafette, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    monkeypatch.delenv("ESTAFETTE_OPTS")  # This run has exactly the flags that users get.
     base = huggingface_hub.snapshot_download(
         NAME, allow_patterns=["*.json", "merges.txt", "model.safetensors"], ignore_patterns="*/*"
     )

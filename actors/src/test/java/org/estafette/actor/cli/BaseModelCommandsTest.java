@@ -132,7 +132,7 @@ final class BaseModelCommandsTest {
         ConfigReader.parse(sent, Map.of("model.init", RunOptions.absolute(own)), key -> {});
     assertThatThrownBy(() -> open(node))
         .hasMessageContaining(own.resolve("config.json") + " has SHA-256");
-    Path tokenizer = dir.resolve("base/tokenizer.json");
+    Path tokenizer = own.resolve("tokenizer.json"); // It has moved with the model.
     Files.writeString(tokenizer, Files.readString(tokenizer) + "\n");
     assertThatThrownBy(() -> open(node)).hasMessageContaining(tokenizer + " has SHA-256");
   }

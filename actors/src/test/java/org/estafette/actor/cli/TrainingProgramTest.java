@@ -168,6 +168,7 @@ final class TrainingProgramTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldDealEachBatchOnceThoughAProcessIsReplacedAndReportsNoLoss() throws Exception {
     List<String> program =
         numpyScript(
@@ -181,9 +182,18 @@ final class TrainingProgramTest {
                     model["slope"] += 0.01
                     worker.step()
             """);
+    // With overlap, the round that is on its way dies with the process and is trained again.
     InProcessCli.Result train =
         call(
-            program, "train", "--plain", "--out", run().toString(), "--set", "local-steps.count=1");
+            program,
+            "train",
+            "--plain",
+            "--out",
+            run().toString(),
+            "--set",
+            "local-steps.count=1",
+            "--set",
+            "exchange.overlap=false");
     assertThat(train.status()).as(train.err()).isZero();
     assertThat(Files.readAllLines(dir.resolve("seen"))).hasSize(202).doesNotHaveDuplicates();
     Summary summary = Summary.read(run().resolve("summary.json"));
@@ -193,6 +203,7 @@ final class TrainingProgramTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldWarnOfIdenticalLossesAndGiveScriptsTheFinalModel() throws Exception {
     List<String> program =
         numpyScript(
@@ -222,6 +233,7 @@ final class TrainingProgramTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldSaveAndResumeAnAdapterWithTheScriptsFiles() throws Exception {
     List<String> program =
         numpyScript(
