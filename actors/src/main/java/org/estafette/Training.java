@@ -16,8 +16,8 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.JvmFlags;
 import org.estafette.actor.session.OpenedRun;
@@ -31,7 +31,7 @@ public final class Training implements AutoCloseable {
   private static final String CALLER = "the program that started it";
 
   private final TrainingConfig config;
-  private final RunFactory factory;
+  private final TrainingParts parts;
   private final RunFolder folder;
   private final RecordedRun record;
   private final Coordinator coordinator;
@@ -41,16 +41,16 @@ public final class Training implements AutoCloseable {
   private volatile @Nullable RuntimeException listenerFailure;
 
   private Training(
-      TrainingConfig config, RunFactory factory, RunFolder folder, @Nullable Resumption resumed)
+      TrainingConfig config, TrainingParts parts, RunFolder folder, @Nullable Resumption resumed)
       throws IOException {
     this.config = config;
-    this.factory = factory;
+    this.parts = parts;
     this.folder = folder;
-    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     this.record =
-        RecordedRun.open(folder, factory, checkpoints, resumed, this::onMetric, config::report);
+        RecordedRun.open(folder, parts, checkpoints, resumed, this::onMetric, config::report);
     try {
-      this.coordinator = Coordinator.start(record.plan(factory.config().workers().count(), 0));
+      this.coordinator = Coordinator.start(record.plan(parts.config().workers().count(), 0));
     } catch (RuntimeException e) {
       listeners.shutdown();
       record.close();
@@ -65,17 +65,17 @@ public final class Training implements AutoCloseable {
           "this JVM lacks some of the flags that make training fast; see docs/library.md");
     }
     OpenedRun run = config.open();
-    RunFactory factory = RunFactory.open(run.config(), ReadProgress.NONE, config::report);
+    TrainingParts parts = TrainingParts.open(run.config(), ReadProgress.NONE, config::report);
     try {
-      factory.checkMemory(run.config().workers().count(), true);
+      parts.memory().check(run.config().workers().count(), true);
       RunFolder folder = run.begin();
       try {
         Resumption resumed =
             config.resumes()
                 ? Resumption.read(
-                    folder, RecordedRun.checkpoints(folder, factory), factory, config::report)
+                    folder, RecordedRun.checkpoints(folder, parts), parts.budget(), config::report)
                 : null;
-        Training training = new Training(config, factory, folder, resumed);
+        Training training = new Training(config, parts, folder, resumed);
         training.begin();
         return training;
       } catch (IOException | RuntimeException e) {
@@ -83,7 +83,7 @@ public final class Training implements AutoCloseable {
         throw e;
       }
     } catch (IOException | RuntimeException e) {
-      factory.close();
+      parts.close();
       throw e;
     }
   }
@@ -113,7 +113,7 @@ public final class Training implements AutoCloseable {
 
   /** Waits for the run to end, and releases its resources before the result is published. */
   private TrainingResult awaitAndRelease() throws Exception {
-    try (factory;
+    try (parts;
         record) {
       RunResult ended;
       try (coordinator) {

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -21,9 +21,9 @@ final class ParametersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    try (RunFactory factory =
-        RunFactory.open(ConfigReader.read(file, Map.of()), ReadProgress.NONE, notice -> {})) {
-      command.commandLine().getOut().println(factory.layout().length());
+    try (TrainingParts parts =
+        TrainingParts.open(ConfigReader.read(file, Map.of()), ReadProgress.NONE, notice -> {})) {
+      command.commandLine().getOut().println(parts.model().layout().length());
     }
     return 0;
   }

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ final class SignCodecTest {
 
   @TempDir Path dir;
 
-  private RunFactory factory(String... more) throws Exception {
+  private TrainingParts parts(String... more) throws Exception {
     Path text = Files.writeString(dir.resolve("text"), "the quick brown fox\n".repeat(3000));
     Map<String, String> settings =
         new HashMap<>(
@@ -63,27 +63,27 @@ final class SignCodecTest {
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }
-    return RunFactory.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {});
+    return TrainingParts.open(ConfigReader.read(null, settings), ReadProgress.NONE, notice -> {});
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void shouldTrainInACluster(boolean answers) throws Exception {
-    try (RunFactory factory =
-        factory("history.record", "true", "exchange.answers", Boolean.toString(answers))) {
+    try (TrainingParts parts =
+        parts("history.record", "true", "exchange.answers", Boolean.toString(answers))) {
       RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
       Path folder = Files.createDirectories(dir.resolve("run"));
       try (Coordinator coordinator =
           Coordinator.start(
               new Coordinator.Plan(
                   System.nanoTime(),
-                  factory,
+                  parts,
                   monitor,
-                  new StateCheckpoints(folder.resolve("checkpoints"), 3, "toy", factory),
+                  parts.checkpoints(folder.resolve("checkpoints"), 3, "toy"),
                   null,
                   2,
                   0,
-                  new RunContext("toy", "test", hocon -> {}).at(folder)))) {
+                  new Origin("toy", "test", hocon -> {}).at(folder)))) {
         assertThat(coordinator.result().get(60, TimeUnit.SECONDS).finished()).isTrue();
       }
       assertThat(monitor.now().trainLoss()).isLessThan(2);
@@ -95,23 +95,23 @@ final class SignCodecTest {
 
   @Test
   void shouldTrainInVirtualTimeAndResumeBitForBit() throws Exception {
-    try (RunFactory factory =
-        factory(
+    try (TrainingParts parts =
+        parts(
             "simulation.bandwidth", "50000", "staleness.max", "0", "workers.speeds", "[1, 0.4]")) {
-      Float32Vector whole = Float32Vector.allocate(factory.layout().length());
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
+      Float32Vector whole = Float32Vector.allocate(parts.model().layout().length());
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}))) {
         run.start();
         run.run(() -> false, at -> {});
         whole.copyFrom(run.server().parameters());
       }
-      StateCheckpoints checkpoints = new StateCheckpoints(dir.resolve("ck"), 2, "toy", factory);
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
+      StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("ck"), 2, "toy");
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}))) {
         run.start();
         run.run(() -> run.server().version() >= 7, at -> {});
         run.runToRest();
         checkpoints.write(run.state());
       }
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}))) {
         CheckpointStore.Search found = checkpoints.latest();
         run.restore(checkpoints.readSimulation(found.checkpoint(), run::lease));
         run.run(() -> false, at -> {});
@@ -126,15 +126,15 @@ final class SignCodecTest {
     double[] ended = new double[2];
     for (int i = 0; i < 2; i++) {
       // So slow that little else counts.
-      try (RunFactory factory =
-              factory(
+      try (TrainingParts parts =
+              parts(
                   "exchange.codec",
                   i == 0 ? "none" : "sign",
                   "exchange.answers",
                   "true",
                   "simulation.bandwidth",
                   "500");
-          SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
+          SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}))) {
         assertThat(run.cannotResume()).as("what workers have is saved, too").isFalse();
         run.start();
         run.run(() -> false, at -> {});

@@ -9,7 +9,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.ConfiguredMailbox;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,20 +23,20 @@ final class ToyMethodsTest {
           + " inner.rate=0.02 evaluation.every=1 tuning=off";
 
   /** Opens a run with settings of the form "key=value key=value". */
-  private static RunFactory open(String settings) throws Exception {
+  private static TrainingParts open(String settings) throws Exception {
     Map<String, String> values = new LinkedHashMap<>();
     for (String setting : (TASK + " " + settings).strip().split(" ")) {
       String[] pair = setting.split("=", 2);
       values.put(pair[0], pair[1]);
     }
-    return RunFactory.open(ConfigReader.read(null, values), ReadProgress.NONE, notice -> {});
+    return TrainingParts.open(ConfigReader.read(null, values), ReadProgress.NONE, notice -> {});
   }
 
   private static double finalLoss(String settings) throws Exception {
-    try (RunFactory factory = open(settings)) {
-      factory.checkMailbox();
-      RunMonitor monitor = new RunMonitor(factory.config().tokens(), metric -> {});
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+    try (TrainingParts parts = open(settings)) {
+      ConfiguredMailbox.check(parts.config());
+      RunMonitor monitor = new RunMonitor(parts.config().tokens(), metric -> {});
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
         run.run(() -> false, at -> {});
       }

@@ -10,8 +10,9 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
@@ -106,25 +107,25 @@ final class EvaluateCommand implements Callable<Integer> {
     if (data != null && !other) {
       System.err.println(data + " is the run's own data: measuring only its validation part");
     }
-    try (RunFactory factory = open(config, other)) {
-      Float32Vector parameters = StateCheckpoints.parameters(checkpoint, factory);
+    try (TrainingParts parts = open(config, other)) {
+      Float32Vector parameters = StateCheckpoints.parameters(checkpoint, parts.model());
       measure(
-          factory,
+          parts.trainers(),
           limit(other),
           parameters,
-          StateCheckpoints.average(checkpoint, factory).orElse(null),
+          StateCheckpoints.average(checkpoint, parts.model()).orElse(null),
           checkpoint.path());
       if (gradients) {
-        if (factory.dataset() instanceof CountedValidation c && c.validationSamples() == 0) {
+        if (parts.dataset() instanceof CountedValidation c && c.validationSamples() == 0) {
           throw new ConfigException(
               "--gradients with a text shorter than model.context (expected a full sequence)");
         }
         long used =
-            Math.min(limit(false), factory.dataset().validationBatches(config.model().stepBatch()));
+            Math.min(limit(false), parts.dataset().validationBatches(config.model().stepBatch()));
         GradientAdvice.print(
             json ? System.err : System.out,
             config,
-            factory.gradients(parameters, Math.max(2, used)));
+            parts.trainers().gradients(parameters, Math.max(2, used)));
       }
     }
     return ExitStatus.OK.code();
@@ -168,8 +169,8 @@ final class EvaluateCommand implements Callable<Integer> {
     settings.put("model.recompute", "true");
     RunConfig config = ConfigReader.read(null, settings(settings));
     model.checkTokenizer(config);
-    try (RunFactory factory = open(config, true)) {
-      measure(factory, limit(true), factory.initialParameters(), null, path);
+    try (TrainingParts parts = open(config, true)) {
+      measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
     }
     return ExitStatus.OK.code();
   }
@@ -189,9 +190,9 @@ final class EvaluateCommand implements Callable<Integer> {
     return settings;
   }
 
-  private static RunFactory open(RunConfig config, boolean validationOnly)
+  private static TrainingParts open(RunConfig config, boolean validationOnly)
       throws UnreadableDataException {
-    return RunFactory.open(
+    return TrainingParts.open(
         config, validationOnly, new ReadProgressPrinter(System.err, false), System.err::println);
   }
 
@@ -199,12 +200,12 @@ final class EvaluateCommand implements Callable<Integer> {
    * @param average the running mean of the parameters; null if there is none
    */
   private void measure(
-      RunFactory factory,
+      ConfiguredTrainers trainers,
       long limit,
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
-    try (DeviceTrainer trainer = factory.newTrainer()) {
+    try (DeviceTrainer trainer = trainers.newTrainer()) {
       trainer.load(parameters);
       Measurement measured = trainer.measure(limit);
       double ofAverage = Double.NaN;
@@ -212,7 +213,7 @@ final class EvaluateCommand implements Callable<Integer> {
         trainer.load(average);
         ofAverage = trainer.measure(limit).score().loss();
       }
-      Dataset dataset = factory.dataset();
+      Dataset dataset = trainers.dataset();
       boolean text = dataset.newBatch(1) instanceof Batch.Tokens;
       EvaluationReport report =
           new EvaluationReport(

@@ -9,7 +9,7 @@ import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingOverview;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
@@ -41,19 +41,19 @@ final class ProgressPrinter {
   }
 
   /** Prints the run's data, model, methods and folder. */
-  static void header(ProgressDisplay display, RunFolder folder, RunFactory factory) {
-    header(display, factory);
+  static void header(ProgressDisplay display, RunFolder folder, TrainingOverview overview) {
+    header(display, overview);
     display.message("  run       " + folder.path());
   }
 
   /** Prints data, model and methods, and why tuning chose them. */
-  static void header(ProgressDisplay display, RunFactory factory) {
-    factory
-        .describe()
+  static void header(ProgressDisplay display, TrainingOverview overview) {
+    overview
+        .facts()
         .forEach(
             (name, fact) -> display.message(String.format(Locale.ROOT, "  %-9s %s", name, fact)));
     String label = "  chosen    ";
-    for (String choice : factory.choices()) {
+    for (String choice : overview.choices()) {
       display.message(label + choice);
       label = " ".repeat(label.length());
     }

@@ -16,8 +16,8 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.algorithm.data.ReadProgress;
@@ -65,16 +65,16 @@ record ServerHostProcess(
     String hocon = Files.readString(folder.config());
     RunConfig config = ConfigReader.recorded(folder.config(), overrides);
     List<String> notices = new CopyOnWriteArrayList<>();
-    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, notices::add)) {
-      StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
-      Takeover takeover = new Takeover(folder, factory, hocon, checkpoints, plain, out);
+    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notices::add)) {
+      StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
+      Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, out);
       RunResult ended;
       Summary summary;
       try (takeover;
           ServerHost host =
               ServerHost.start(
                   new ServerHost.Plan(
-                      id, factory, checkpoints, join, port, driver, roles, takeover))) {
+                      id, parts, checkpoints, join, port, driver, roles, takeover))) {
         interrupts.accept(() -> host.stop("interrupted"));
         standBy(host, takeover, watch);
         if (host.takenOver().state() != CompletableFuture.State.SUCCESS) {
@@ -82,7 +82,7 @@ record ServerHostProcess(
           boolean interrupted = host.result().get().reason().equals("interrupted");
           return (interrupted ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
         }
-        ended = serve(host, folder, factory, takeover, notices);
+        ended = serve(host, folder, parts, takeover, notices);
         summary = takeover.record().finish(ended.checkpoint());
       }
       SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
@@ -116,7 +116,7 @@ record ServerHostProcess(
   private RunResult serve(
       ServerHost host,
       RunFolder folder,
-      RunFactory factory,
+      TrainingParts parts,
       Takeover takeover,
       List<String> notices)
       throws Exception {
@@ -124,10 +124,10 @@ record ServerHostProcess(
     boolean managed = false;
     try {
       String url = host.manage(here, takeover.display()::message);
-      managed = TrainCommand.writeManagement(folder, factory.config(), url, here.view());
+      managed = TrainCommand.writeManagement(folder, parts.config(), url, here.view());
       if (here.epoch() == 1) {
         notices.forEach(line -> takeover.display().message("  " + line));
-        ProgressPrinter.header(takeover.display(), folder, factory);
+        ProgressPrinter.header(takeover.display(), folder, parts.overview());
         ProgressPrinter.addresses(takeover.display(), join, url);
       } else if (join.isEmpty()) {
         takeover.display().message("  join      estafette node --join " + host.address());

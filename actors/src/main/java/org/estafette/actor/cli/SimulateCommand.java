@@ -14,8 +14,9 @@ import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.ConfiguredMailbox;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
@@ -45,15 +46,15 @@ final class SimulateCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     PrintStream out = options.json ? System.err : System.out;
     OpenedRun run = FolderChoice.open(options);
-    try (RunFactory factory =
-        RunFactory.open(
+    try (TrainingParts parts =
+        TrainingParts.open(
             run.config(),
             new ReadProgressPrinter(out, options.plain),
             line -> out.println("  " + line))) {
-      factory.checkMailbox();
+      ConfiguredMailbox.check(parts.config());
       RunFolder folder = run.begin();
       try {
-        return simulate(folder, run.config(), factory, out);
+        return simulate(folder, run.config(), parts, out);
       } catch (Exception e) {
         run.rollBack(folder);
         throw e;
@@ -61,20 +62,20 @@ final class SimulateCommand implements Callable<Integer> {
     }
   }
 
-  private int simulate(RunFolder folder, RunConfig config, RunFactory factory, PrintStream out)
+  private int simulate(RunFolder folder, RunConfig config, TrainingParts parts, PrintStream out)
       throws Exception {
-    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     AtomicBoolean interrupted = new AtomicBoolean();
     InterruptHandler.onFirst(() -> interrupted.set(true));
     try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
         RecordedRun record =
             RecordedRun.simulated(
                 folder,
-                factory,
+                parts,
                 checkpoints,
                 metric -> ProgressPrinter.showFault(display, metric),
                 display::message);
-        SimulatedRun run = new SimulatedRun(factory, record.monitor())) {
+        SimulatedRun run = new SimulatedRun(parts, record.monitor())) {
       RunMonitor monitor = record.monitor();
       if (options.resume) {
         if (config.withoutServer()) {
@@ -92,7 +93,7 @@ final class SimulateCommand implements Callable<Integer> {
       } else {
         run.start();
       }
-      ProgressPrinter.header(display, factory);
+      ProgressPrinter.header(display, parts.overview());
       display.message("  run       " + folder.path() + " (seconds are virtual)");
       var shown = new ProgressPrinter.LastShownValidation();
       long[] savedAt = {System.nanoTime()};

@@ -12,8 +12,8 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.ServerHost;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Takeover implements ServerHost.Successor, AutoCloseable {
   private final RunFolder folder;
-  private final RunFactory factory;
+  private final TrainingParts parts;
   private final String hocon;
   private final StateCheckpoints checkpoints;
   private final boolean plain;
@@ -40,13 +40,13 @@ final class Takeover implements ServerHost.Successor, AutoCloseable {
    */
   Takeover(
       RunFolder folder,
-      RunFactory factory,
+      TrainingParts parts,
       String hocon,
       StateCheckpoints checkpoints,
       boolean plain,
       PrintStream out) {
     this.folder = folder;
-    this.factory = factory;
+    this.parts = parts;
     this.hocon = hocon;
     this.checkpoints = checkpoints;
     this.plain = plain;
@@ -93,12 +93,12 @@ final class Takeover implements ServerHost.Successor, AutoCloseable {
         from == null
             ? null
             : new Resumption(from, checkpoints.read(from), checkpoints.counters(from));
-    ProgressDisplay shown = ProgressDisplay.of(out, plain, factory.config().tokens());
+    ProgressDisplay shown = ProgressDisplay.of(out, plain, parts.config().tokens());
     display = shown;
     RecordedRun run =
         RecordedRun.open(
             folder,
-            factory,
+            parts,
             checkpoints,
             resumed,
             metric -> ProgressPrinter.show(shown, metric),
@@ -115,7 +115,7 @@ final class Takeover implements ServerHost.Successor, AutoCloseable {
     return new ServerHost.TakeoverState(
         run.monitor(),
         resumed == null ? null : resumed.state(),
-        run.context(),
+        run.origin(),
         epoch > 1 ? LastPositionReader.read(folder.metrics()) : ResumePosition.START);
   }
 

@@ -19,8 +19,9 @@ import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.StepBudget;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.OpenedRun;
@@ -166,11 +167,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           options.json,
           out);
     }
-    try (RunFactory factory = open(config, null, out)) {
-      factory.checkMemory(nodesOnly ? 0 : config.workers().count(), true);
+    try (TrainingParts parts = open(config, null, out)) {
+      parts.memory().check(nodesOnly ? 0 : config.workers().count(), true);
       RunFolder folder = run.begin();
       try {
-        return train(folder, config, factory, out);
+        return train(folder, config, parts, out);
       } catch (Exception e) {
         run.rollBack(folder);
         throw e;
@@ -178,9 +179,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
   }
 
-  private RunFactory open(RunConfig config, @Nullable Processes processes, PrintStream out)
+  private TrainingParts open(RunConfig config, @Nullable Processes processes, PrintStream out)
       throws UnreadableDataException {
-    return RunFactory.open(
+    return TrainingParts.open(
         config,
         new ReadProgressPrinter(out, options.plain),
         line -> out.println("  " + line),
@@ -199,8 +200,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       if (here) {
         config = model(trainers, config, folder, out);
       }
-      try (RunFactory factory = open(config, here ? trainers : null, out)) {
-        return train(folder, config, factory, out);
+      try (TrainingParts parts = open(config, here ? trainers : null, out)) {
+        return train(folder, config, parts, out);
       }
     } catch (Exception e) {
       run.rollBack(folder);
@@ -230,10 +231,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return TrainingProgram.fetchModel(trainers, config, folder);
   }
 
-  private int train(RunFolder folder, RunConfig config, RunFactory factory, PrintStream out)
+  private int train(RunFolder folder, RunConfig config, TrainingParts parts, PrintStream out)
       throws Exception {
-    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, factory);
-    Resumption resumed = options.resume ? resume(folder, checkpoints, factory, out) : null;
+    StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
+    Resumption resumed = options.resume ? resume(folder, checkpoints, parts.budget(), out) : null;
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
@@ -241,12 +242,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         RecordedRun run =
             RecordedRun.open(
                 folder,
-                factory,
+                parts,
                 checkpoints,
                 resumed,
                 metric -> ProgressPrinter.show(display, metric),
                 display::message)) {
-      ProgressPrinter.header(display, folder, factory); // Before the start, which takes seconds.
+      // Before the start, which takes seconds.
+      ProgressPrinter.header(display, folder, parts.overview());
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
       boolean managed = false;
@@ -262,7 +264,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         coordinator.processes(children::kill);
         InterruptHandler.onFirst(() -> {
           children.stopRestarting(); // Ctrl+C in a terminal reaches the child processes, too.
-          factory.stopLaunching();
+          parts.stopLaunching();
           coordinator.stop("interrupted");
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
@@ -329,10 +331,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   private static Resumption resume(
-      RunFolder folder, StateCheckpoints checkpoints, RunFactory factory, PrintStream out)
+      RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, PrintStream out)
       throws IOException {
     Resumption resumed =
-        Resumption.read(folder, checkpoints, factory, line -> out.println("  " + line));
+        Resumption.read(folder, checkpoints, budget, line -> out.println("  " + line));
     StoredCheckpoint from = resumed.from();
     out.println("  resumed from " + from.path() + ", version " + from.version());
     return resumed;

@@ -15,15 +15,15 @@ import org.estafette.actor.chaos.ProcessKiller;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
@@ -55,27 +55,27 @@ public final class Coordinator implements AutoCloseable {
    * What to run.
    *
    * @param run number of the run
-   * @param factory creates the parts of the run
+   * @param parts of the run
    * @param monitor tracks its progress
    * @param checkpoints of the run
    * @param resume state to resume from; null for a new run
    * @param localWorkers workers in this JVM
    * @param moreWorkers workers expected from other JVMs
-   * @param runContext name and folder of the run
+   * @param origin name and folder of the run
    */
   public record Plan(
       long run,
-      RunFactory factory,
+      TrainingParts parts,
       RunMonitor monitor,
       StateCheckpoints checkpoints,
       @Nullable ServerState resume,
       int localWorkers,
       int moreWorkers,
-      RunContext runContext) {
+      Origin origin) {
     /** A run that writes no configuration. */
     public Plan(
         long run,
-        RunFactory factory,
+        TrainingParts parts,
         RunMonitor monitor,
         StateCheckpoints checkpoints,
         @Nullable ServerState resume,
@@ -83,24 +83,24 @@ public final class Coordinator implements AutoCloseable {
         int moreWorkers) {
       this(
           run,
-          factory,
+          parts,
           monitor,
           checkpoints,
           resume,
           localWorkers,
           moreWorkers,
-          RunContext.none(factory.config().name()));
+          Origin.none(parts.config().name()));
     }
   }
 
   private Coordinator(Plan plan, RunHost host) {
     this.run = plan.run();
     this.host = host;
-    RunConfig config = plan.factory().config();
+    RunConfig config = plan.parts().config();
     this.hasSeeds = !config.cluster().join().isEmpty();
     this.startSeconds = plan.monitor().now().seconds();
     this.hosted =
-        host.open(plan.monitor(), plan.runContext(), plan.localWorkers() + plan.moreWorkers());
+        host.open(plan.monitor(), plan.origin(), plan.localWorkers() + plan.moreWorkers());
     this.system =
         NodeActorSystem.start(
             guardian(plan),
@@ -115,7 +115,7 @@ public final class Coordinator implements AutoCloseable {
               system,
               config,
               new WorkerNode.Parts(
-                  plan.run(), plan.factory(), host.port, threads, plan.localWorkers()),
+                  plan.run(), plan.parts(), host.port, threads, plan.localWorkers()),
               hosted.live(),
               hosted.control());
     } catch (RuntimeException e) {
@@ -133,7 +133,7 @@ public final class Coordinator implements AutoCloseable {
    * @throws ConfigException if the mailbox's policy cannot be used, or there are too many workers
    */
   public static Coordinator start(Plan plan) {
-    RunConfig config = plan.factory().config();
+    RunConfig config = plan.parts().config();
     if (config.withoutServer()
         && config.workers().count() > WorkerMessage.LiveWorkers.MAX_WORKERS) {
       throw new ConfigException(
@@ -147,12 +147,11 @@ public final class Coordinator implements AutoCloseable {
     }
     int expected =
         WorkerSpawner.expectedUpdates(
-            plan.factory(), plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
+            config, plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
     String name = "run-" + Long.toHexString(plan.run());
-    RunHost host =
-        new RunHost(plan.run(), plan.factory(), plan.checkpoints(), name, null, expected);
+    RunHost host = new RunHost(plan.run(), plan.parts(), plan.checkpoints(), name, null, expected);
     try {
-      host.port.history().begin(config, plan.run(), "run", plan.runContext().historyFolder());
+      host.port.history().begin(config, plan.run(), "run", plan.origin().historyFolder());
       return new Coordinator(plan, host);
     } catch (RuntimeException e) {
       host.port.close();
@@ -172,7 +171,7 @@ public final class Coordinator implements AutoCloseable {
           if (hasSeeds) {
             context.spawn(
                 ClusterBootstrap.create(
-                    plan.factory().config(), begin, host.result::completeExceptionally),
+                    plan.parts().config(), begin, host.result::completeExceptionally),
                 "bootstrap");
           } else {
             NodeActorSystem.formCluster(context.getSystem());
@@ -196,7 +195,7 @@ public final class Coordinator implements AutoCloseable {
     host.startServices(context, hosted, new ResumePosition(startSeconds, 0));
     for (int i = 0; i < plan.localWorkers(); i++) {
       WorkerSpawner.spawn(
-          context, new WorkerSetup("local-" + i, i, run, plan.factory(), host.port, threads));
+          context, new WorkerSetup("local-" + i, i, run, plan.parts(), host.port, threads));
     }
     begun.complete(null);
     return watchWorkers(plan, plan.localWorkers(), false);
@@ -212,7 +211,7 @@ public final class Coordinator implements AutoCloseable {
               if (running == 1 && plan.moreWorkers() == 0) {
                 // A user's training process may simply have run out of data.
                 stop(
-                    plan.factory().trainsInProcesses() && !failed
+                    plan.parts().trainers().trainsInProcesses() && !failed
                         ? RunActor.FINISHED
                         : "all workers have ended; see the log for why");
               }

@@ -263,7 +263,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
               key,
               plan.firstIndex() + i,
               m.parts().run(),
-              m.parts().factory(),
+              m.parts().training(),
               m.parts().port(),
               owner.threads());
       workers.add(WorkerSpawner.spawn(getContext(), worker));

@@ -3,14 +3,13 @@ package org.estafette.actor.cluster;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.LiveRun;
-import org.estafette.actor.monitor.RunIdentity;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.ConfiguredServers;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.server.RunResult;
 
 /** Creates the live status of a run, at the node that has the run's actor. */
@@ -25,29 +24,29 @@ public final class LiveRunFactory {
    */
   public static LiveRun begin(
       long run,
-      RunFactory factory,
+      RunConfig config,
       RunMonitor monitor,
-      RunContext runContext,
+      Origin origin,
       int workers,
       PausableClock clock,
       CompletableFuture<RunResult> result) {
     LiveRun live =
         new LiveRun(
-            identity(run, factory, runContext, workers),
+            identity(run, config, origin, workers),
             monitor::now,
             clock,
-            ConfigReader.render(factory.config()),
+            ConfigReader.render(config),
             () ->
-                runContext.folder() == null
+                origin.folder() == null
                     ? PreviousRun.NONE
-                    : PreviousRun.of(new RunFolder(runContext.folder())));
-    live.replay(runContext.past());
-    if (!factory.config().guard().outliers()) {
+                    : PreviousRun.of(new RunFolder(origin.folder())));
+    live.replay(origin.past());
+    if (!config.guard().outliers()) {
       // Outliers are no longer detected, so nothing else would clear the marks.
       live.clearOutlierMarks();
     }
-    if (runContext.resumed() != null) {
-      live.checkpoint(runContext.resumed());
+    if (origin.resumed() != null) {
+      live.checkpoint(origin.resumed());
     }
     monitor.follow(live);
     result.whenComplete((ending, failure) -> {
@@ -58,21 +57,17 @@ public final class LiveRunFactory {
     return live;
   }
 
-  private static RunIdentity identity(
-      long run, RunFactory factory, RunContext runContext, int workers) {
-    RunConfig config = factory.config();
+  private static LiveRun.Identity identity(long run, RunConfig config, Origin origin, int workers) {
     boolean star = !config.withoutServer();
-    return new RunIdentity(
+    return new LiveRun.Identity(
         run,
-        runContext.name(),
-        runContext.release(),
+        origin.name(),
+        origin.release(),
         config.strategy(),
         star ? "server" : config.topology().kind(),
         config.ownGraph().isPresent(),
         workers,
-        factory.gain(),
-        runContext.folder() == null
-            ? null
-            : runContext.folder().toAbsolutePath().normalize().toString());
+        ConfiguredServers.gain(config),
+        origin.folder() == null ? null : origin.folder().toAbsolutePath().normalize().toString());
   }
 }

@@ -39,7 +39,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
           new Check("channel", false, waits),
           new Check("model", false, waits));
     }
-    Map<String, String> facts = open.factory().describe();
+    Map<String, String> facts = open.training().overview().facts();
     return List.of(
         joined(),
         new Check("device", true, facts.getOrDefault("device", "open")),

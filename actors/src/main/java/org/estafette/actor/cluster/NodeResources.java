@@ -8,7 +8,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
@@ -49,15 +49,15 @@ final class NodeResources {
               + plan.join()
               + " -- python3 train.py)");
     }
-    RunFactory factory;
+    TrainingParts parts;
     try {
-      factory = RunFactory.open(config, ReadProgress.NONE, plan.notices(), processes);
+      parts = TrainingParts.open(config, ReadProgress.NONE, plan.notices(), processes);
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage() + "; on this node, give its location with --data PATH");
     }
     try {
-      factory.checkMemory(plan.workers(), false);
+      parts.memory().check(plan.workers(), false);
       String name = "node-" + plan.key();
       var channel =
           run.server().onThisMachine()
@@ -68,8 +68,8 @@ final class NodeResources {
               channel,
               own.channel().advertise(),
               config.faults().enabled() ? new NodeFaults(name) : null,
-              factory.payloads(),
-              WorkerSpawner.expectedUpdates(factory, plan.workers(), 0),
+              parts.codecs().payloads(),
+              WorkerSpawner.expectedUpdates(config, plan.workers(), 0),
               why -> lost.accept("the tensor channel ended: " + why));
       try {
         port.history().begin(config, run.run(), plan.key(), null);
@@ -77,9 +77,9 @@ final class NodeResources {
         port.close();
         throw e;
       }
-      return new WorkerNode.Parts(run.run(), factory, port, threads, plan.workers());
+      return new WorkerNode.Parts(run.run(), parts, port, threads, plan.workers());
     } catch (RuntimeException e) {
-      factory.close();
+      parts.close();
       throw e;
     }
   }

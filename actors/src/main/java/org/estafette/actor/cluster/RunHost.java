@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.chaos.FaultInjection;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.manage.Management;
 import org.estafette.actor.monitor.FaultStatus;
@@ -24,14 +24,14 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.run.ConfiguredMailbox;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.FaultHooks;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
-import org.estafette.actor.server.RunSetup;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.server.ServerState;
@@ -50,17 +50,13 @@ final class RunHost {
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
   private final long run;
-  private final RunFactory factory;
+  private final TrainingParts parts;
   private final StateCheckpoints checkpoints;
   private final CompletableFuture<ActorRef<ServerMessage>> actor = new CompletableFuture<>();
 
   /** The live state of a run that is hosted on this node. */
   record Hosted(
-      RunMonitor monitor,
-      RunContext runContext,
-      PausableClock clock,
-      LiveRun live,
-      RunControl control) {}
+      RunMonitor monitor, Origin origin, PausableClock clock, LiveRun live, RunControl control) {}
 
   /**
    * Checks the settings and opens the tensor port, which the caller must close.
@@ -71,16 +67,16 @@ final class RunHost {
    */
   RunHost(
       long run,
-      RunFactory factory,
+      TrainingParts parts,
       StateCheckpoints checkpoints,
       String name,
       @Nullable Path driver,
       int capacity) {
     this.run = run;
-    this.factory = factory;
+    this.parts = parts;
     this.checkpoints = checkpoints;
-    RunConfig config = factory.config();
-    factory.checkMailbox(); // Akka would only log an error in a user's class.
+    RunConfig config = parts.config();
+    ConfiguredMailbox.check(config); // Akka would only log an error in a user's class.
     Management.check(config.management(), config.security());
     this.faults = FaultInjection.of(config);
     this.port =
@@ -90,7 +86,7 @@ final class RunHost {
                 : ChannelSettings.sharing(config, run, name, driver),
             config.channel().advertise(),
             faults == null ? null : faults.activeFaults(),
-            factory.payloads(),
+            parts.codecs().payloads(),
             capacity,
             why ->
                 result.completeExceptionally(
@@ -98,14 +94,15 @@ final class RunHost {
   }
 
   /** Starts the run's clock and live status. */
-  Hosted open(RunMonitor monitor, RunContext runContext, int workers) {
+  Hosted open(RunMonitor monitor, Origin origin, int workers) {
     if (faults != null) {
       checkpoints.diskFull(faults.activeFaults()::diskFull);
     }
     PausableClock clock = new PausableClock(monitor.now().seconds());
-    LiveRun live = LiveRunFactory.begin(run, factory, monitor, runContext, workers, clock, result);
+    LiveRun live =
+        LiveRunFactory.begin(run, parts.config(), monitor, origin, workers, clock, result);
     return new Hosted(
-        monitor, runContext, clock, live, new ActorRunControl(this::tell, result, faults, clock));
+        monitor, origin, clock, live, new ActorRunControl(this::tell, result, faults, clock));
   }
 
   /**
@@ -136,9 +133,13 @@ final class RunHost {
 
   Behavior<ServerMessage> runActor(Hosted hosted, @Nullable ServerState resume, long epoch) {
     return RunActor.create(
-        new RunSetup(
+        new RunActor.Setup(
             run,
-            factory,
+            parts.config(),
+            parts.model(),
+            parts.budget(),
+            parts.servers(),
+            parts.trainers(),
             port,
             hosted.monitor(),
             checkpoints,
@@ -146,7 +147,7 @@ final class RunHost {
             hosted.live(),
             hosted.clock(),
             faults == null ? FaultHooks.NONE : faults,
-            hosted.runContext(),
+            hosted.origin(),
             epoch,
             result));
   }
@@ -158,14 +159,15 @@ final class RunHost {
    */
   void startSingleton(
       ActorSystem<?> system, Behavior<ServerMessage> behavior, Duration removalMargin) {
-    MailboxRegistry.get(system.classicSystem()).choose(factory::newMailbox);
+    MailboxRegistry.get(system.classicSystem())
+        .choose(() -> ConfiguredMailbox.create(parts.config()));
     SingletonActor<ServerMessage> singleton =
         SingletonActor.of(behavior, "server")
             .withSettings(
                 ClusterSingletonSettings.create(system)
                     .withRole(FailoverNotice.SERVER)
                     .withRemovalMargin(removalMargin));
-    if (!factory.config().withoutServer()) {
+    if (!parts.config().withoutServer()) {
       singleton = singleton.withProps(MailboxSelector.fromConfig("estafette-update-mailbox"));
     }
     actor.complete(ClusterSingleton.get(system).init(singleton));
@@ -178,8 +180,7 @@ final class RunHost {
       faults.begin(guardian, hosted.clock(), position, port, lastFault + 1);
     }
     RunDescription description =
-        RunDescription.of(
-            run, factory.config(), port.endpoint(), port.keys(), guardian.getSystem());
+        RunDescription.of(run, parts.config(), port.endpoint(), port.keys(), guardian.getSystem());
     guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
     FailoverNotice.announce(guardian, result);
   }

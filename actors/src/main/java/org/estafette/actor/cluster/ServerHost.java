@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.ServerMessage;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
@@ -64,7 +64,7 @@ public final class ServerHost implements AutoCloseable {
    */
   public record Plan(
       long run,
-      RunFactory factory,
+      TrainingParts parts,
       StateCheckpoints checkpoints,
       String join,
       int port,
@@ -91,14 +91,11 @@ public final class ServerHost implements AutoCloseable {
    *
    * @param monitor of the run, with the counts of its earlier part
    * @param resume state of the newest checkpoint; null if there is none
-   * @param runContext name and folder of the run
+   * @param origin name and folder of the run
    * @param position the previous server's last position
    */
   public record TakeoverState(
-      RunMonitor monitor,
-      @Nullable ServerState resume,
-      RunContext runContext,
-      ResumePosition position) {}
+      RunMonitor monitor, @Nullable ServerState resume, Origin origin, ResumePosition position) {}
 
   /**
    * The server runs at this node.
@@ -114,7 +111,7 @@ public final class ServerHost implements AutoCloseable {
   private ServerHost(Plan plan, RunHost host) {
     this.plan = plan;
     this.host = host;
-    RunConfig config = plan.factory().config();
+    RunConfig config = plan.parts().config();
     List<String> roles = new ArrayList<>(plan.roles());
     roles.add(FailoverNotice.SERVER);
     Behavior<Void> guardian = Behaviors.<Object>setup(this::guardian).narrow();
@@ -129,11 +126,11 @@ public final class ServerHost implements AutoCloseable {
    * @throws org.estafette.channel.ChannelException if the tensor channel cannot be opened
    */
   public static ServerHost start(Plan plan) {
-    RunConfig config = plan.factory().config();
+    RunConfig config = plan.parts().config();
     String name = "server-" + Long.toHexString(plan.run()) + "-" + ProcessHandle.current().pid();
-    int expected = WorkerSpawner.expectedUpdates(plan.factory(), 0, config.workers().count());
+    int expected = WorkerSpawner.expectedUpdates(config, 0, config.workers().count());
     RunHost host =
-        new RunHost(plan.run(), plan.factory(), plan.checkpoints(), name, plan.driver(), expected);
+        new RunHost(plan.run(), plan.parts(), plan.checkpoints(), name, plan.driver(), expected);
     try {
       Path history = plan.checkpoints().folder().toAbsolutePath().resolveSibling("history");
       host.port.history().begin(config, plan.run(), "server", history);
@@ -195,7 +192,7 @@ public final class ServerHost implements AutoCloseable {
       long epoch = host.claimEpoch(at);
       TakeoverState from = plan.successor().succeed(epoch);
       RunHost.Hosted hosted =
-          host.open(from.monitor(), from.runContext(), plan.factory().config().workers().count());
+          host.open(from.monitor(), from.origin(), plan.parts().config().workers().count());
       guardian.tell(new Started(hosted, from.position()));
       takenOver.complete(new TakenOver(epoch, from.monitor(), hosted.live(), hosted.control()));
       return host.runActor(hosted, from.resume(), epoch);
@@ -232,8 +229,8 @@ public final class ServerHost implements AutoCloseable {
       NodeManagement own =
           NodeManagement.ofRun(
               system,
-              plan.factory().config(),
-              new WorkerNode.Parts(plan.run(), plan.factory(), host.port, new TrainingThreads(), 0),
+              plan.parts().config(),
+              new WorkerNode.Parts(plan.run(), plan.parts(), host.port, new TrainingThreads(), 0),
               run.view(),
               run.control());
       management = own;

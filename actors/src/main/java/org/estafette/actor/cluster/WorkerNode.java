@@ -21,7 +21,7 @@ import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.process.Processes;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +37,7 @@ public final class WorkerNode implements AutoCloseable {
    * @param workers number of workers
    */
   record Parts(
-      long run, RunFactory factory, TensorPort port, TrainingThreads threads, int workers) {}
+      long run, TrainingParts training, TensorPort port, TrainingThreads threads, int workers) {}
 
   private final ActorSystem<Void> system;
   private final CompletableFuture<Void> result = new CompletableFuture<>();
@@ -214,7 +214,7 @@ public final class WorkerNode implements AutoCloseable {
       system.log().warn("a training thread did not end in 20 s");
     }
     p.port().close();
-    p.factory().close();
+    p.training().close();
   }
 
   /** Whether it is started again when it ends. */

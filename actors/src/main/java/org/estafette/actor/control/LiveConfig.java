@@ -19,13 +19,13 @@ import org.estafette.actor.record.Metric;
  * thread.
  */
 public final class LiveConfig {
-  private final RunContext runContext;
+  private final Origin origin;
   private final EventLog log;
   private RunConfig config;
 
-  public LiveConfig(RunConfig config, RunContext runContext, EventLog log) {
+  public LiveConfig(RunConfig config, Origin origin, EventLog log) {
     this.config = config;
-    this.runContext = runContext;
+    this.origin = origin;
     this.log = log;
   }
 
@@ -79,7 +79,7 @@ public final class LiveConfig {
     }
     String text = ConfigReader.render(changed);
     try {
-      runContext.configWriter().write(text);
+      origin.configWriter().write(text);
     } catch (IOException e) {
       return new Reply.Failed("the configuration could not be saved, so nothing was changed: " + e);
     }

@@ -18,13 +18,37 @@ import org.jspecify.annotations.Nullable;
  * however long the run; each line costs only a few additions. Fed by one thread, read by any.
  */
 public final class LiveRun implements RunView, Consumer<Metric> {
+  /**
+   * The facts about a run that do not change.
+   *
+   * @param run its number
+   * @param name of its folder
+   * @param release version of Estafette
+   * @param strategy a short name such as "async delayed-nesterov dylu"
+   * @param topology "server" for a run with a server, else the name of the graph
+   * @param directed whether the graph's links are directed
+   * @param workers configured number of workers
+   * @param gain G = K·w·lr/(1−β) of the outer step
+   * @param folder of the run, an absolute path; null if it has none
+   */
+  public record Identity(
+      long run,
+      String name,
+      String release,
+      String strategy,
+      String topology,
+      boolean directed,
+      int workers,
+      double gain,
+      @Nullable String folder) {}
+
   private static final int EVENTS = 4096;
   private static final int POINTS = 2048;
   private static final int PUSHES = 4096;
   private static final int LINES = 1000;
   private static final int FAULTS = 1000;
 
-  private final RunIdentity identity;
+  private final Identity identity;
   private final Supplier<RunMonitor.Snapshot> now;
   private final DoubleSupplier clock;
   private final EventSubscribers subscribers = new EventSubscribers(EVENTS);
@@ -70,7 +94,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
    * @param previousLoader reads the previous run; called once, on first use
    */
   public LiveRun(
-      RunIdentity identity,
+      Identity identity,
       Supplier<RunMonitor.Snapshot> now,
       DoubleSupplier clock,
       String config,

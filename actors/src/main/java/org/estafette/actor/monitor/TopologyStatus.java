@@ -31,7 +31,7 @@ public record TopologyStatus(
 
   /** Derives the current topology from the workers' reports. */
   static TopologyStatus of(
-      RunIdentity identity,
+      LiveRun.Identity identity,
       long epoch,
       String server,
       Map<String, WorkerStatistics> workers,

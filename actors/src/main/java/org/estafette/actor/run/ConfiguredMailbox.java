@@ -9,13 +9,18 @@ import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 
 /** Creates the mailbox that a configuration names: a registered policy, or a user's class. */
-final class ConfiguredMailbox {
+public final class ConfiguredMailbox {
   /** The key of a mailbox's section that names a class. */
   private static final String POLICY = "policy";
 
   private ConfiguredMailbox() {}
 
-  static UpdateQueue create(RunConfig config) {
+  /**
+   * A mailbox with the configured policy; by default the one that fits the strategy.
+   *
+   * @throws ConfigException if its class cannot be used, or an option is wrong
+   */
+  public static UpdateQueue create(RunConfig config) {
     String name = name(config);
     Map<String, String> section = config.mailbox().section(name);
     int period = ConfiguredMethods.mailboxPeriod(config);
@@ -36,8 +41,13 @@ final class ConfiguredMailbox {
             options);
   }
 
-  /** Checks that the mailbox can be created, and suits the strategy and method. */
-  static void check(RunConfig config) {
+  /**
+   * Creates the mailbox once, so that mistakes are reported before anything is started.
+   *
+   * @throws ConfigException if its class cannot be used, expects other messages, or would drop
+   *     messages that the method needs
+   */
+  public static void check(RunConfig config) {
     ConfiguredPeers.checkMailbox(config, create(config));
     String name = name(config);
     if (!config.mailbox().section(name).containsKey(POLICY)

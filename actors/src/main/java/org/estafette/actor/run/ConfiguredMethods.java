@@ -310,7 +310,7 @@ final class ConfiguredMethods {
    * @throws ConfigException if one of them cannot be used
    */
   static void check(RunConfig config) {
-    RunPrivacy.check(config);
+    ConfiguredPrivacy.check(config);
     if (stages(config, 1, Precision.FLOAT32).isPresent()) {
       checkStages(config);
     }

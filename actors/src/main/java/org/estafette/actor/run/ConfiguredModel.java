@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The configured model: its tensors and initial values, and their names in Python's transformers.
  */
-final class ConfiguredModel {
+public final class ConfiguredModel {
   private final RunConfig config;
   private final Dataset dataset;
 
@@ -43,6 +43,7 @@ final class ConfiguredModel {
 
   private final boolean languageModel;
   private final @Nullable FrozenModel frozen;
+  private final Consumer<String> notices;
   private volatile boolean recompute;
 
   /**
@@ -52,6 +53,7 @@ final class ConfiguredModel {
     this.config = config;
     this.dataset = dataset;
     this.device = device;
+    this.notices = notices;
     this.recompute = config.model().recompute().orElse(false);
     if (!config.model().adapter().isEmpty() && config.model().init().isEmpty()) {
       throw new IllegalArgumentException(
@@ -106,7 +108,8 @@ final class ConfiguredModel {
         config.model().kind(), provider -> provider.create(request(on, provider, recomputing)));
   }
 
-  Layout layout() {
+  /** The tensors of the model. */
+  public Layout layout() {
     return layout;
   }
 
@@ -149,6 +152,8 @@ final class ConfiguredModel {
   /** Enables activation recomputation for all models created from now on. */
   void recompute() {
     recompute = true;
+    notices.accept(
+        "memory    is short: activations are recomputed in the backward pass (model.recompute)");
   }
 
   /** The content of config.json; empty if transformers does not support the model. */
@@ -186,8 +191,21 @@ final class ConfiguredModel {
     return new SavedModel(AdapterConfig.names(names), Map.of(), files, true);
   }
 
-  /** See {@link RunFactory#initialParameters}. */
-  Float32Vector initialParameters() {
+  /**
+   * Whether every node can make the {@link #initialParameters}. Otherwise only the coordinator can.
+   */
+  public boolean seeded() {
+    return !config.model().external()
+        && config.model().adapter().isEmpty()
+        && (config.model().init().isEmpty() || config.model().lora().isPresent());
+  }
+
+  /**
+   * The model's initial parameters: from {@code model.init}, or determined by the seed.
+   *
+   * @throws java.io.UncheckedIOException if the file cannot be read, or holds a different model
+   */
+  public Float32Vector initialParameters() {
     RunConfig.ModelChoice m = config.model();
     if (frozen == null && !m.init().isEmpty()) {
       return InitialModel.read(m, layout, names(transformersConfig()), Set.of());

@@ -23,7 +23,7 @@ import org.estafette.topology.RelayTree;
 import org.estafette.topology.advice.GraphRequirements;
 
 /** Creates the parts of a worker without a server from the configuration. */
-final class ConfiguredPeers {
+public final class ConfiguredPeers {
   private static final double RETRY_SECONDS = 3;
 
   private ConfiguredPeers() {}
@@ -69,8 +69,18 @@ final class ConfiguredPeers {
         config.schedule().perShard() ? 1 : config.workers().count());
   }
 
-  /** Chooses how many local steps each worker takes. */
-  static PeerPaces paces(RunConfig config) {
+  /** Whether workers without a server proceed without waiting for each other. */
+  public static boolean asynchronous(RunConfig config) {
+    return plan(config, 0).pace() == PeerPlan.Pace.ASYNCHRONOUS;
+  }
+
+  /** The largest number of neighbours of a worker, while no worker is missing. */
+  public static int maxNeighbours(RunConfig config) {
+    return ConfiguredGraph.graph(config).maxDegree();
+  }
+
+  /** Chooses how many local steps each worker without a server takes. */
+  public static PeerPaces paces(RunConfig config) {
     return new PeerPaces(ConfiguredMethods.localSteps(config), !config.schedule().perShard());
   }
 

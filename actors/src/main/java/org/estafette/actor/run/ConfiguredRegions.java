@@ -4,6 +4,7 @@ import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.outer.StalenessPolicy;
@@ -17,6 +18,7 @@ import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
@@ -25,23 +27,29 @@ import org.jspecify.annotations.Nullable;
  * A regional server applies the {@code outer} settings to its workers' pushes.
  */
 public final class ConfiguredRegions {
-  private final RunFactory factory;
   private final RunConfig config;
+  private final Dataset dataset;
+  private final Layout layout;
+  private final StepBudget budget;
+  private final ConfiguredCodecs codecs;
   private final RunConfig.Simulation.Regions regions;
 
-  /**
-   * The servers of a run.
-   *
-   * @throws ConfigException if the configuration cannot be used with regions
-   */
-  public ConfiguredRegions(RunFactory factory) {
-    this.factory = factory;
-    this.config = factory.config();
+  ConfiguredRegions(
+      RunConfig config,
+      Dataset dataset,
+      Layout layout,
+      StepBudget budget,
+      ConfiguredCodecs codecs) {
+    this.config = config;
+    this.dataset = dataset;
+    this.layout = layout;
+    this.budget = budget;
+    this.codecs = codecs;
     this.regions = config.simulation().regions();
-    if (factory.dataset().shards() < regions.count()) {
+    if (dataset.shards() < regions.count()) {
       throw new ConfigException(
           "estafette.shards.count = "
-              + factory.dataset().shards()
+              + dataset.shards()
               + " with simulation.regions.count = "
               + regions.count()
               + " (expected at least one shard per region)");
@@ -58,16 +66,16 @@ public final class ConfiguredRegions {
             1,
             new StalenessPolicy.Constant(),
             0,
-            new RegionServer.Steps(factory.budget(), regions.count(), minSteps),
+            new RegionServer.Steps(budget.steps(), regions.count(), minSteps),
             GraceWindow.NONE,
             new ShardChoice.Own(),
             sizes,
-            factory.budget(),
+            budget.steps(),
             ServerPlan.ScheduleScope.RUN,
             config.seed());
     Rules.DelayedNesterov rule =
         new Rules.DelayedNesterov(regions.rate(), regions.momentum(), regions.count(), 0);
-    return factory.encoding(
+    return codecs.encoding(
         new ParameterServer(
             plan, parameters, new LinearOuter(rule, parameters.length(), Precision.FLOAT32)));
   }
@@ -81,15 +89,15 @@ public final class ConfiguredRegions {
    */
   public ServerWorker region(long run, int region, double timeout, @Nullable PushEncoder encoder) {
     int[] shards =
-        IntStream.range(0, factory.dataset().shards())
+        IntStream.range(0, dataset.shards())
             .filter(shard -> shard % regions.count() == region)
             .toArray();
-    long[] sizes = IntStream.of(shards).mapToLong(factory.dataset()::shardTokens).toArray();
+    long[] sizes = IntStream.of(shards).mapToLong(dataset::shardTokens).toArray();
     ParameterServer workers =
         new ParameterServer(
             ConfiguredMethods.plan(config, run, Long.MAX_VALUE, sizes),
-            Float32Vector.allocate(factory.layout().length()),
-            ConfiguredMethods.outer(config, factory.layout().length(), Precision.FLOAT32));
+            Float32Vector.allocate(layout.length()),
+            ConfiguredMethods.outer(config, layout.length(), Precision.FLOAT32));
     LocalSgdWorker worker = new LocalSgdWorker(run, timeout, Double.NaN);
     return new RegionServer(
         encoder == null ? worker : new EncodingWorker(worker, encoder),

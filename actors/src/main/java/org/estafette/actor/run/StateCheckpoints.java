@@ -66,19 +66,13 @@ public final class StateCheckpoints {
       List<WorkerRecord> workers,
       @Nullable GuardState guard) {}
 
-  /**
-   * The checkpoints of a run folder.
-   *
-   * @param folder {@code checkpoints/}
-   * @param keep number of checkpoints to keep
-   */
-  public StateCheckpoints(Path folder, int keep, String run, RunFactory factory)
+  StateCheckpoints(Path folder, int keep, String run, ConfiguredModel model, PrivacyBudget privacy)
       throws IOException {
     this.store = new CheckpointStore(folder, keep);
-    this.layout = factory.layout();
-    this.model = factory.savedModel();
+    this.layout = model.layout();
+    this.model = model.saved();
     this.run = run;
-    this.privacy = factory.privacyBudget();
+    this.privacy = privacy;
     this.scriptFiles = ScriptFiles.beside(folder);
   }
 
@@ -292,23 +286,23 @@ public final class StateCheckpoints {
         s.guard() == null ? GuardState.NONE : s.guard());
   }
 
-  /** The model parameters in a checkpoint, for the model that {@code factory} makes. */
-  public static Float32Vector parameters(StoredCheckpoint checkpoint, RunFactory factory)
+  /** The model parameters in a checkpoint of that model. */
+  public static Float32Vector parameters(StoredCheckpoint checkpoint, ConfiguredModel model)
       throws IOException {
-    Float32Vector vector = Float32Vector.allocate(factory.layout().length());
+    Float32Vector vector = Float32Vector.allocate(model.layout().length());
     checkpoint.readModel(
-        factory.layout(), vector, ScriptFiles.namesIn(checkpoint, factory.savedNames()));
+        model.layout(), vector, ScriptFiles.namesIn(checkpoint, model.saved().names()));
     return vector;
   }
 
   /** The running mean of the parameters in a checkpoint; empty if the run kept none. */
-  public static Optional<Float32Vector> average(StoredCheckpoint checkpoint, RunFactory factory)
+  public static Optional<Float32Vector> average(StoredCheckpoint checkpoint, ConfiguredModel model)
       throws IOException {
     if (!vectorNames(checkpoint).contains(AveragingOuter.AVERAGE)) {
       return Optional.empty();
     }
-    Float32Vector vector = Float32Vector.allocate(factory.layout().length());
-    checkpoint.readVector(AveragingOuter.AVERAGE, factory.layout(), vector);
+    Float32Vector vector = Float32Vector.allocate(model.layout().length());
+    checkpoint.readVector(AveragingOuter.AVERAGE, model.layout(), vector);
     return Optional.of(vector);
   }
 

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointScheduler {
   private final ActorContext<ServerMessage> context;
   private final TimerScheduler<ServerMessage> timers;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final LiveConfig config;
   private final Executor io;
   private final List<CompletableFuture<Reply>> requests = new ArrayList<>();
@@ -43,7 +43,7 @@ final class CheckpointScheduler {
   CheckpointScheduler(
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
-      RunSetup setup,
+      RunActor.Setup setup,
       LiveConfig config,
       Executor io) {
     this.context = context;

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.DeviceTrainer;
@@ -22,13 +22,15 @@ final class Evaluator implements ModelEvaluator {
   private static final double SAMPLING_SHARE = 0.02;
 
   private final TimeShare sampling = new TimeShare(SAMPLING_SHARE, System::nanoTime);
-  private final RunFactory factory;
+  private final ConfiguredTrainers trainers;
+  private final long seed;
   private final Executor executor;
   private @Nullable DeviceTrainer trainer;
   private boolean closed;
 
-  Evaluator(RunFactory factory, Executor executor) {
-    this.factory = factory;
+  Evaluator(ConfiguredTrainers trainers, long seed, Executor executor) {
+    this.trainers = trainers;
+    this.seed = seed;
     this.executor = executor;
   }
 
@@ -51,7 +53,7 @@ final class Evaluator implements ModelEvaluator {
     }
     DeviceTrainer t = trainer;
     if (t == null) {
-      t = factory.newTrainer();
+      t = trainers.newTrainer();
       trainer = t;
     }
     t.load(parameters);
@@ -63,7 +65,7 @@ final class Evaluator implements ModelEvaluator {
   private @Nullable String sample(DeviceTrainer t, int tokens) {
     sampling.start();
     try {
-      return TextSampler.write(t, factory.dataset().tokenizer(), tokens, factory.config().seed());
+      return TextSampler.write(t, trainers.dataset().tokenizer(), tokens, seed);
     } catch (RuntimeException e) {
       LOG.warn("could not generate a text sample", e);
       return null;

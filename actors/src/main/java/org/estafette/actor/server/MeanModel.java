@@ -17,6 +17,7 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.ConfiguredPeers;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
@@ -43,7 +44,7 @@ final class MeanModel implements ModelSource {
 
   private final ActorContext<ServerMessage> context;
   private final PausableTimers<ServerMessage> pausable;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final RunConfig config;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
@@ -74,17 +75,17 @@ final class MeanModel implements ModelSource {
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
       PausableTimers<ServerMessage> pausable,
-      RunSetup setup,
+      RunActor.Setup setup,
       WorkerRegistry workers) {
     this.context = context;
     this.pausable = pausable;
     this.setup = setup;
-    this.config = setup.factory().config();
+    this.config = setup.config();
     this.monitor = setup.monitor();
     this.workers = workers;
     this.peers = new PeerGroup(context, timers, pausable, setup, workers);
-    this.paces = setup.factory().newPaces();
-    this.budget = setup.factory().budget();
+    this.paces = ConfiguredPeers.paces(setup.config());
+    this.budget = setup.budget().steps();
     ServerState resume = setup.resume();
     if (resume != null) {
       Lease parameters = setup.port().lease();
@@ -92,9 +93,9 @@ final class MeanModel implements ModelSource {
           .vector()
           .copyFrom(Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS)));
       setMean(parameters);
-    } else if (!setup.factory().seeded()) {
+    } else if (!setup.model().seeded()) {
       Lease parameters = setup.port().lease();
-      parameters.vector().copyFrom(setup.factory().initialParameters());
+      parameters.vector().copyFrom(setup.model().initialParameters());
       setMean(parameters); // Workers cannot derive them from the seed.
     }
   }
@@ -255,7 +256,8 @@ final class MeanModel implements ModelSource {
    */
   private void gather(boolean last, boolean idle) {
     boolean stopped = last && !ending.equals(RunActor.FINISHED);
-    boolean now = idle || stopped || pausable.paused() || setup.factory().asynchronousPeers();
+    boolean now =
+        idle || stopped || pausable.paused() || ConfiguredPeers.asynchronous(setup.config());
     ParameterCollection c = new ParameterCollection(++lastRequestId, !now, workers.all());
     collection = c;
     long newest = rounds.values().stream().mapToLong(Long::longValue).max().orElse(0);
@@ -290,7 +292,7 @@ final class MeanModel implements ModelSource {
     pausable.cancel(GATHER);
     if (!ending.isEmpty()) {
       lastRound = -1;
-      if (!setup.factory().validatedByWorkers()) {
+      if (!setup.config().model().external()) {
         workers.dismiss(ending);
       }
       if (ending.equals(RunActor.FINISHED)) {
@@ -315,7 +317,7 @@ final class MeanModel implements ModelSource {
     RunMonitor.Snapshot now = monitor.now();
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
     vectors.put(ServerState.PARAMETERS, parameters.vector());
-    long[] progress = new long[setup.factory().dataset().shards()];
+    long[] progress = new long[setup.trainers().dataset().shards()];
     Arrays.fill(progress, now.localSteps() / config.workers().count());
     List<WorkerRecord> records =
         workers.incarnations().entrySet().stream()
@@ -359,14 +361,14 @@ final class MeanModel implements ModelSource {
   @Override
   public long tokens() {
     RunMonitor.Snapshot now = monitor.now();
-    return setup.factory().measuresTokens()
+    return setup.budget().measuresTokens()
         ? now.tokens()
-        : Math.max(now.tokens(), now.localSteps() * setup.factory().tokensPerStep());
+        : Math.max(now.tokens(), now.localSteps() * setup.budget().tokensPerStep());
   }
 
   @Override
   public void budget(long tokens) {
-    budget = setup.factory().steps(tokens);
+    budget = setup.budget().steps(tokens);
   }
 
   @Override

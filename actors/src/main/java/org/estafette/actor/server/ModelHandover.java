@@ -29,12 +29,12 @@ final class ModelHandover {
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final Set<RegisteredWorker> unconfirmed = new HashSet<>();
   private long sequence;
   private @Nullable Cancellable timeout;
 
-  ModelHandover(ActorContext<ServerMessage> context, RunSetup setup) {
+  ModelHandover(ActorContext<ServerMessage> context, RunActor.Setup setup) {
     this.context = context;
     this.setup = setup;
   }
@@ -47,7 +47,7 @@ final class ModelHandover {
     }
     long id = ++sequence;
     ActorRef<ServerMessage> self = context.getSelf();
-    Duration limit = setup.factory().config().workers().timeout().multipliedBy(TIMEOUTS);
+    Duration limit = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
     timeout = context.scheduleOnce(limit, self, new ServerMessage.HandoverOverdue(id));
     try (Lease copy = setup.port().lease()) {
       copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));

@@ -37,7 +37,7 @@ final class PeerGroup {
   private final ActorContext<ServerMessage> context;
   private final TimerScheduler<ServerMessage> timers;
   private final PausableTimers<ServerMessage> pausable;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final RunConfig config;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
@@ -52,13 +52,13 @@ final class PeerGroup {
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
       PausableTimers<ServerMessage> pausable,
-      RunSetup setup,
+      RunActor.Setup setup,
       WorkerRegistry workers) {
     this.context = context;
     this.timers = timers;
     this.pausable = pausable;
     this.setup = setup;
-    this.config = setup.factory().config();
+    this.config = setup.config();
     this.monitor = setup.monitor();
     this.workers = workers;
     ServerState resume = setup.resume();

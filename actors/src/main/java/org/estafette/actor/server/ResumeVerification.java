@@ -19,7 +19,7 @@ final class ResumeVerification {
    *
    * @throws UncheckedIOException if they differ: this server must not start
    */
-  static void check(RunSetup setup, Server server) {
+  static void check(RunActor.Setup setup, Server server) {
     ServerState from = setup.resume();
     if (from == null) {
       String anew = setup.epoch() == 1 ? "" : " anew: there is no checkpoint";

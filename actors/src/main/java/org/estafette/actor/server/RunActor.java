@@ -9,21 +9,33 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.PauseController;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.fault.CrashInjection;
+import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.ConfiguredModel;
+import org.estafette.actor.run.ConfiguredServers;
+import org.estafette.actor.run.ConfiguredTrainers;
+import org.estafette.actor.run.PausableClock;
 import org.estafette.actor.run.ProcessUsage;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.StepBudget;
+import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.transport.UpdateSink;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
@@ -38,13 +50,61 @@ import org.jspecify.annotations.Nullable;
  * an earlier instance are refused.
  */
 public final class RunActor extends AbstractBehavior<ServerMessage> {
+  /**
+   * What the actor needs.
+   *
+   * @param run number of the run
+   * @param config as it was when the run started
+   * @param model its tensors and initial values
+   * @param budget the run's length in local steps
+   * @param servers makes the server, if the run has one
+   * @param trainers makes the trainer that validates
+   * @param port for tensors
+   * @param monitor tracks the run's progress
+   * @param checkpoints of the run
+   * @param resume state to resume from; null for a new run
+   * @param live status of the run, for display
+   * @param clock the run's clock
+   * @param faults the fault injection of the run
+   * @param origin name and folder of the run
+   * @param epoch claimed for this actor; writes and messages of earlier ones are refused
+   * @param result completed when the run has ended and its last checkpoint is written
+   */
+  public record Setup(
+      long run,
+      RunConfig config,
+      ConfiguredModel model,
+      StepBudget budget,
+      ConfiguredServers servers,
+      ConfiguredTrainers trainers,
+      TensorPort port,
+      RunMonitor monitor,
+      StateCheckpoints checkpoints,
+      @Nullable ServerState resume,
+      LiveRun live,
+      PausableClock clock,
+      FaultHooks faults,
+      Origin origin,
+      long epoch,
+      CompletableFuture<RunResult> result) {
+    /** Records events of the run. */
+    EventLog log() {
+      return new EventLog(monitor, live, clock);
+    }
+
+    /** Fails the run if the actor's constructor throws. */
+    void fail(RuntimeException e) {
+      result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
+    }
+  }
+
   /** The reason given when a run has used up its token budget. */
   public static final String FINISHED = "finished";
 
   /** Prefix of the reason given for a run that was stopped by a command. */
   public static final String STOPPED_BY = "stopped by ";
 
-  private final RunSetup setup;
+  private final Setup setup;
   private final RunMonitor monitor;
   private final EventLog log;
   private final LiveConfig config;
@@ -68,7 +128,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private boolean savedLast;
   private boolean over;
 
-  public static Behavior<ServerMessage> create(RunSetup setup) {
+  public static Behavior<ServerMessage> create(Setup setup) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(timers -> {
           try {
@@ -81,16 +141,16 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   }
 
   private RunActor(
-      ActorContext<ServerMessage> context, TimerScheduler<ServerMessage> timers, RunSetup setup) {
+      ActorContext<ServerMessage> context, TimerScheduler<ServerMessage> timers, Setup setup) {
     super(context);
     context.setLoggerName(RunActor.class); // Its parts write to the same log.
     this.setup = setup;
     this.monitor = setup.monitor();
     this.log = setup.log();
-    this.config = new LiveConfig(setup.factory().config(), setup.runContext(), log);
+    this.config = new LiveConfig(setup.config(), setup.origin(), log);
     PausableTimers<ServerMessage> pausable = new PausableTimers<>(timers, setup.clock());
     this.pauses = new PauseController(timers, pausable, log);
-    boolean withoutServer = setup.factory().config().withoutServer();
+    boolean withoutServer = setup.config().withoutServer();
     ServerState resume = setup.resume();
     if (resume != null) {
       monitor.resume(resume.tokens(), resume.localSteps(), resume.version());
@@ -100,8 +160,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             resume == null ? List.of() : resume.workers(),
             // No other node takes over a run without a server: the checkpoint has all incarnations.
             withoutServer ? 1 : setup.epoch());
-    this.nodes =
-        new MemberMonitor(context, log, setup.factory().config().cluster().quickDetection());
+    this.nodes = new MemberMonitor(context, log, setup.config().cluster().quickDetection());
     this.model =
         withoutServer
             ? new MeanModel(context, timers, pausable, setup, workers)
@@ -112,13 +171,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .dispatchers()
             .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
     this.workerEvaluator =
-        setup.factory().validatedByWorkers() ? new WorkerEvaluator(context, setup, workers) : null;
+        setup.config().model().external() ? new WorkerEvaluator(context, setup, workers) : null;
     this.validations =
         new ValidationScheduler(
             context,
             setup,
             config,
-            workerEvaluator == null ? new Evaluator(setup.factory(), io) : workerEvaluator);
+            workerEvaluator == null
+                ? new Evaluator(setup.trainers(), setup.config().seed(), io)
+                : workerEvaluator);
     this.checkpoints = new CheckpointScheduler(context, timers, setup, config, io);
     this.scripts = new ScriptEndings(context, setup, workers, model, validations, this::excuse);
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
@@ -222,14 +283,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    */
   private boolean tokensUsedUp() {
     RunMonitor.Snapshot now = monitor.now();
-    if (!setup.factory().measuresTokens() || now.localSteps() == 0) {
+    if (!setup.budget().measuresTokens() || now.localSteps() == 0) {
       return false;
     }
     if (now.tokens() >= now.budgetTokens()) {
       return true;
     }
-    setup.factory().measured(now.localSteps(), now.tokens());
-    long steps = setup.factory().steps(now.budgetTokens());
+    setup.budget().measured(now.localSteps(), now.tokens());
+    long steps = setup.budget().steps(now.budgetTokens());
     if (steps != measuredBudget) {
       measuredBudget = steps;
       model.budget(now.budgetTokens());
@@ -335,7 +396,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     if (worker != null && worker.incarnation() == m.incarnation()) {
       String node = nodes.node(worker);
       monitor.trained(worker.id(), node, m.learningRate(), m.gradientNorm());
-      ProcessUsage.Reading own = setup.factory().usage().now();
+      ProcessUsage.Reading own = setup.trainers().usage().now();
       monitor.resourceUsage(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
       monitor.resourceUsage(node, m.memoryBytes(), m.processors(), m.gpus());
     }
@@ -345,7 +406,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     return RunDescription.of(
         setup.run(),
         // The initial configuration, so that late joiners use the same learning-rate schedule.
-        setup.factory().config(),
+        setup.config(),
         setup.port().endpoint(),
         setup.port().keys(),
         getContext().getSystem());

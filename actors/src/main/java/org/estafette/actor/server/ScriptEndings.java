@@ -23,7 +23,7 @@ final class ScriptEndings {
   private static final int TIMEOUTS = 5;
 
   private final ActorContext<ServerMessage> context;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final WorkerRegistry workers;
   private final WaitingWorkers waiting;
   private final ModelSource model;
@@ -40,7 +40,7 @@ final class ScriptEndings {
    */
   ScriptEndings(
       ActorContext<ServerMessage> context,
-      RunSetup setup,
+      RunActor.Setup setup,
       WorkerRegistry workers,
       ModelSource model,
       ValidationScheduler validations,
@@ -114,12 +114,12 @@ final class ScriptEndings {
   }
 
   private boolean awaitsOthers() {
-    int missing = waiting.missing(setup.factory().config().workers().count());
+    int missing = waiting.missing(setup.config().workers().count());
     if (missing == 0 || patienceOver) {
       return false;
     }
     if (patience == null) {
-      Duration limit = setup.factory().config().workers().timeout().multipliedBy(TIMEOUTS);
+      Duration limit = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
       patience = context.scheduleOnce(limit, context.getSelf(), new ServerMessage.WorkersOverdue());
       context
           .getLog()

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class ServerDriver implements ModelSource {
   private final ActorContext<ServerMessage> context;
   private final PausableTimers<ServerMessage> timers;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final WorkerRegistry workers;
   private final Server server;
   private final Effects effects = new ServerEffects();
@@ -50,7 +50,7 @@ final class ServerDriver implements ModelSource {
   ServerDriver(
       ActorContext<ServerMessage> context,
       PausableTimers<ServerMessage> timers,
-      RunSetup setup,
+      RunActor.Setup setup,
       WorkerRegistry workers) {
     this.context = context;
     this.timers = timers;
@@ -58,21 +58,21 @@ final class ServerDriver implements ModelSource {
     this.workers = workers;
     ServerState resume = setup.resume();
     if (resume != null) {
-      setup.factory().measured(resume.localSteps(), resume.tokens());
+      setup.budget().measured(resume.localSteps(), resume.tokens());
     }
     this.server =
         setup
-            .factory()
+            .servers()
             .newServer(
                 setup.run(),
                 resume == null
-                    ? setup.factory().initialParameters()
-                    : Float32Vector.allocate(setup.factory().layout().length()));
+                    ? setup.model().initialParameters()
+                    : Float32Vector.allocate(setup.model().layout().length()));
     if (resume != null) {
       // A finished run continues if its budget has been raised.
-      boolean finished = resume.finished() && resume.localSteps() >= setup.factory().budget();
+      boolean finished = resume.finished() && resume.localSteps() >= setup.budget().steps();
       try {
-        int shards = setup.factory().dataset().shards();
+        int shards = setup.trainers().dataset().shards();
         server.restore(resume.finished(finished).withShards(shards));
       } catch (IllegalArgumentException e) {
         throw new UncheckedIOException(new CheckpointException(String.valueOf(e.getMessage())));
@@ -213,18 +213,18 @@ final class ServerDriver implements ModelSource {
   @Override
   public long tokens() {
     ServerState s = server.state();
-    return setup.factory().measuresTokens()
+    return setup.budget().measuresTokens()
         ? s.tokens()
-        : Math.max(s.tokens(), s.localSteps() * setup.factory().tokensPerStep());
+        : Math.max(s.tokens(), s.localSteps() * setup.budget().tokensPerStep());
   }
 
   @Override
   public void budget(long tokens) {
     long done = setup.monitor().now().localSteps();
     server.budget(
-        setup.factory().measuresTokens()
-            ? Math.max(done + 1, setup.factory().steps(tokens))
-            : setup.factory().steps(tokens));
+        setup.budget().measuresTokens()
+            ? Math.max(done + 1, setup.budget().steps(tokens))
+            : setup.budget().steps(tokens));
     peersChanged(); // Assigns work to workers that were idle.
   }
 
@@ -273,7 +273,7 @@ final class ServerDriver implements ModelSource {
 
   @Override
   public void end(String reason) {
-    if (!setup.factory().validatedByWorkers()) {
+    if (!setup.config().model().external()) {
       workers.dismiss(reason);
     }
     ended = true;

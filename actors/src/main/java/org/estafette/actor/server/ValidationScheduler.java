@@ -13,7 +13,7 @@ import org.estafette.memory.Lease;
  */
 final class ValidationScheduler implements AutoCloseable {
   private final ActorContext<ServerMessage> context;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final LiveConfig config;
   private final ModelEvaluator evaluator;
   private boolean due;
@@ -22,7 +22,7 @@ final class ValidationScheduler implements AutoCloseable {
 
   ValidationScheduler(
       ActorContext<ServerMessage> context,
-      RunSetup setup,
+      RunActor.Setup setup,
       LiveConfig config,
       ModelEvaluator evaluator) {
     this.context = context;

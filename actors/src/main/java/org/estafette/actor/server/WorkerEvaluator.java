@@ -32,7 +32,7 @@ final class WorkerEvaluator implements ModelEvaluator {
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
-  private final RunSetup setup;
+  private final RunActor.Setup setup;
   private final WorkerRegistry workers;
   private final Set<RegisteredWorker> withoutData = new HashSet<>();
 
@@ -49,7 +49,8 @@ final class WorkerEvaluator implements ModelEvaluator {
       CompletableFuture<@Nullable Validation> result,
       Cancellable timeout) {}
 
-  WorkerEvaluator(ActorContext<ServerMessage> context, RunSetup setup, WorkerRegistry workers) {
+  WorkerEvaluator(
+      ActorContext<ServerMessage> context, RunActor.Setup setup, WorkerRegistry workers) {
     this.context = context;
     this.setup = setup;
     this.workers = workers;
@@ -77,7 +78,7 @@ final class WorkerEvaluator implements ModelEvaluator {
     }
     long id = ++sent;
     lastRequests.put(worker.id(), id);
-    Duration timeout = setup.factory().config().workers().timeout().multipliedBy(TIMEOUTS);
+    Duration timeout = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
     ServerMessage.Evaluated none =
         ServerMessage.Evaluated.failed(
             worker.id().slot(), worker.incarnation(), id, "no answer within " + timeout);

@@ -13,9 +13,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.PrivacyBudget;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.SavedPrivacy;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.StepBudget;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
 import org.estafette.algorithm.privacy.PrivateMean;
@@ -36,17 +36,21 @@ final class PrivateRun {
   }
 
   /**
-   * Gives the factory's servers the account of the run in a folder, new or not.
+   * Continues the account of the run in a folder, new or not, in {@code budget}.
    *
    * @param simulated whether the run is a simulation. That repeats the rounds since its checkpoint
    *     bit for bit, which reveals nothing new, so it keeps no ledger
    * @param notices receives what users should know about the guarantee
    */
   static void start(
-      RunFolder folder, RunFactory factory, boolean simulated, Consumer<String> notices)
+      RunFolder folder,
+      RunConfig config,
+      PrivacyBudget budget,
+      StepBudget steps,
+      boolean simulated,
+      Consumer<String> notices)
       throws IOException {
-    PrivacyBudget budget = factory.privacyBudget();
-    noteInitialModel(factory.config(), notices);
+    noteInitialModel(config, notices);
     if (!budget.limited()) {
       return;
     }
@@ -62,7 +66,7 @@ final class PrivateRun {
     }
     StoredCheckpoint newest = history.newest();
     if (newest != null && newest.attributes().get("tokens") instanceof Number tokens) {
-      factory.measured(history.stepsDone(), tokens.longValue());
+      steps.measured(history.stepsDone(), tokens.longValue());
     }
     budget.resume(account, history.version(), history.stepsDone());
     describe(budget, history.version(), notices);

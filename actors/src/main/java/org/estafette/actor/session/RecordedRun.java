@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.Metric;
@@ -15,14 +15,15 @@ import org.estafette.actor.record.Report;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.tensorboard.TensorBoard;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.ConfiguredServers;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.jspecify.annotations.Nullable;
 
 /** Records a run in its folder: metrics while it runs, summary and report at the end. */
 public final class RecordedRun implements AutoCloseable {
   private final RunFolder folder;
-  private final RunFactory factory;
+  private final TrainingParts parts;
   private final StateCheckpoints checkpoints;
   private final @Nullable Resumption resumed;
   private final MetricsLog metrics;
@@ -31,7 +32,7 @@ public final class RecordedRun implements AutoCloseable {
 
   private RecordedRun(
       RunFolder folder,
-      RunFactory factory,
+      TrainingParts parts,
       StateCheckpoints checkpoints,
       @Nullable Resumption resumed,
       boolean fenced,
@@ -39,14 +40,14 @@ public final class RecordedRun implements AutoCloseable {
       Consumer<String> messages)
       throws IOException {
     this.folder = folder;
-    this.factory = factory;
+    this.parts = parts;
     this.checkpoints = checkpoints;
     this.resumed = resumed;
     this.metrics = MetricsLog.open(folder.metrics());
     try {
       this.board =
           TensorBoard.open(
-              factory.config().tensorboard(),
+              parts.config().tensorboard(),
               folder,
               () -> System.currentTimeMillis() / 1e3,
               why -> messages.accept("  " + why));
@@ -57,13 +58,19 @@ public final class RecordedRun implements AutoCloseable {
           });
       this.monitor =
           new RunMonitor(
-              factory.config().tokens(),
+              parts.config().tokens(),
               fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
-      if (factory.measuresTokens()) { // The scripts choose their batches themselves.
+      if (parts.budget().measuresTokens()) { // The scripts choose their batches themselves.
         monitor.follow(new IdenticalLosses(messages));
       }
-      PrivateRun.start(folder, factory, !fenced, line -> messages.accept("  " + line));
-      monitor.reportPrivacy(factory.privacyBudget().epsilon());
+      PrivateRun.start(
+          folder,
+          parts.config(),
+          parts.privacy(),
+          parts.budget(),
+          !fenced,
+          line -> messages.accept("  " + line));
+      monitor.reportPrivacy(parts.privacy().epsilon());
       if (resumed != null && resumed.counters() != null) {
         monitor.restoreCounters(resumed.counters());
       }
@@ -83,31 +90,31 @@ public final class RecordedRun implements AutoCloseable {
    */
   public static RecordedRun open(
       RunFolder folder,
-      RunFactory factory,
+      TrainingParts parts,
       StateCheckpoints checkpoints,
       @Nullable Resumption resumed,
       Consumer<Metric> listener,
       Consumer<String> messages)
       throws IOException {
-    return new RecordedRun(folder, factory, checkpoints, resumed, true, listener, messages);
+    return new RecordedRun(folder, parts, checkpoints, resumed, true, listener, messages);
   }
 
   /** Like {@link #open}, for a simulation: no other server can take over, so nothing is fenced. */
   public static RecordedRun simulated(
       RunFolder folder,
-      RunFactory factory,
+      TrainingParts parts,
       StateCheckpoints checkpoints,
       Consumer<Metric> listener,
       Consumer<String> messages)
       throws IOException {
-    return new RecordedRun(folder, factory, checkpoints, null, false, listener, messages);
+    return new RecordedRun(folder, parts, checkpoints, null, false, listener, messages);
   }
 
   /** The store for the checkpoints of a run. */
-  public static StateCheckpoints checkpoints(RunFolder folder, RunFactory factory)
+  public static StateCheckpoints checkpoints(RunFolder folder, TrainingParts parts)
       throws IOException {
-    int keep = factory.config().checkpoint().keep();
-    return new StateCheckpoints(folder.checkpoints(), keep, folder.name(), factory);
+    int keep = parts.config().checkpoint().keep();
+    return parts.checkpoints(folder.checkpoints(), keep, folder.name());
   }
 
   /** The monitor whose metrics are recorded. */
@@ -124,22 +131,22 @@ public final class RecordedRun implements AutoCloseable {
   public Coordinator.Plan plan(int here, int elsewhere) {
     return new Coordinator.Plan(
         System.currentTimeMillis(),
-        factory,
+        parts,
         monitor,
         checkpoints,
         resumed == null ? null : resumed.state(),
         here,
         elsewhere,
-        context());
+        origin());
   }
 
   /** The run's name and origin, with what was recorded before it was resumed. */
-  public RunContext context() {
-    RunContext context =
+  public Origin origin() {
+    Origin origin =
         resumed == null
-            ? new RunContext(folder.name(), SoftwareVersions.own(), folder::writeConfig)
-            : resumed.context(folder);
-    return context.at(folder.path());
+            ? new Origin(folder.name(), SoftwareVersions.own(), folder::writeConfig)
+            : resumed.origin(folder);
+    return origin.at(folder.path());
   }
 
   /**
@@ -149,7 +156,7 @@ public final class RecordedRun implements AutoCloseable {
    */
   public Summary finish(@Nullable Path checkpoint) throws IOException {
     metrics.sync();
-    RunConfig config = factory.config();
+    RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();
     Summary summary =
         new Summary(
@@ -164,7 +171,7 @@ public final class RecordedRun implements AutoCloseable {
             end.validationAccuracy(),
             end.pushes(),
             end.staleness(),
-            factory.gain(),
+            ConfiguredServers.gain(config),
             checkpoint == null ? null : relative(folder, checkpoint),
             config.seed(),
             end.version(),
@@ -183,7 +190,7 @@ public final class RecordedRun implements AutoCloseable {
 
   private @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
     RunConfig.Privacy limits = config.privacy();
-    long rounds = factory.privacyBudget().account().rounds();
+    long rounds = parts.privacy().account().rounds();
     return end.epsilon() == null
         ? null
         : new PrivacySpent(end.epsilon(), limits.delta(), limits.epsilon(), rounds);

@@ -6,12 +6,12 @@ import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.StepBudget;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
@@ -32,17 +32,17 @@ public record Resumption(
    * @throws ConfigException if the run has nothing left to do
    */
   public static Resumption read(
-      RunFolder folder, StateCheckpoints checkpoints, RunFactory factory, Consumer<String> notices)
+      RunFolder folder, StateCheckpoints checkpoints, StepBudget budget, Consumer<String> notices)
       throws IOException {
     StoredCheckpoint from = newest(folder, checkpoints, notices);
     ServerState state = checkpoints.read(from);
-    factory.measured(state.localSteps(), state.tokens());
-    if (state.finished() && state.localSteps() >= factory.budget()) {
+    budget.measured(state.localSteps(), state.tokens());
+    if (state.finished() && state.localSteps() >= budget.steps()) {
       throw new ConfigException(
           "the run in "
               + folder.path()
               + " has finished its "
-              + factory.config().tokens()
+              + budget.tokens()
               + " tokens; train it further with --tokens N --resume");
     }
     return new Resumption(from, state, checkpoints.counters(from));
@@ -72,9 +72,9 @@ public record Resumption(
   }
 
   /** The run's name and origin, with what was recorded up to the checkpoint. */
-  RunContext context(RunFolder folder) {
+  Origin origin(RunFolder folder) {
     double seconds = counters == null ? 0 : counters.seconds();
-    return new RunContext(
+    return new Origin(
         folder.name(),
         SoftwareVersions.own(),
         to -> {

@@ -203,11 +203,11 @@ final class PeerActor extends TrainingActor {
 
   private Float32Vector initialParameters() {
     if (resumed == null) {
-      return setup.factory().seeded()
-          ? setup.factory().initialParameters()
-          : Float32Vector.allocate(setup.factory().layout().length()); // Filled by a neighbour.
+      return setup.model().seeded()
+          ? setup.model().initialParameters()
+          : Float32Vector.allocate(setup.model().layout().length()); // Filled by a neighbour.
     }
-    Float32Vector parameters = Float32Vector.allocate(setup.factory().layout().length());
+    Float32Vector parameters = Float32Vector.allocate(setup.model().layout().length());
     parameters.copyFrom(resumed.vector());
     resumed.close();
     resumed = null;
@@ -277,7 +277,7 @@ final class PeerActor extends TrainingActor {
     hasParameters = true; // A worker that trains has valid parameters.
     return new TrainOrder(
         order.steps(),
-        Math.floorMod(order.shard(), setup.factory().dataset().shards()),
+        Math.floorMod(order.shard(), setup.trainers().dataset().shards()),
         order.shardStep() + a.stepsBefore(),
         order.scheduleStep() + positionBefore(a),
         order.scheduleStride());
@@ -285,7 +285,7 @@ final class PeerActor extends TrainingActor {
 
   /** Where in the learning-rate schedule the resumed part ended. */
   private double positionBefore(WorkerMessage.PeerRegistered a) {
-    RunConfig config = setup.factory().config();
+    RunConfig config = setup.config();
     return a.stepsBefore() * (config.schedule().perShard() ? 1.0 : config.workers().count());
   }
 

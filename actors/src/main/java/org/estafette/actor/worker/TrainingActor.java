@@ -110,7 +110,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.thread =
         new TrainingThread(
             "estafette-" + setup.key(),
-            () -> setup.factory().newLocalTrainer(setup.index(), encoder),
+            () -> setup.trainers().newLocalTrainer(setup.index(), encoder),
             setup.port()::lease,
             faults,
             inbox(context.getSelf()));
@@ -133,8 +133,8 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
     stopEvaluating();
     self = id;
     faults.self(id);
-    thread.speed(setup.factory().config().workers().speed(id.slot()));
-    if (setup.factory().trainsInProcesses()) {
+    thread.speed(setup.config().workers().speed(id.slot()));
+    if (setup.trainers().trainsInProcesses()) {
       setup.port().register(TensorPort.evaluatorOf(id), evaluations);
     }
   }
@@ -301,7 +301,7 @@ abstract class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private void tellTelemetry(TrainedRound round) {
     if (telemetry && self != null && round.steps() > 0 && now() >= telemetryDue) {
       telemetryDue = now() + TELEMETRY_EVERY;
-      ProcessUsage.Reading usage = setup.factory().usage().now();
+      ProcessUsage.Reading usage = setup.trainers().usage().now();
       server.tell(
           new ServerMessage.Telemetry(
               self.slot(),

@@ -157,7 +157,7 @@ final class WorkerActor extends TrainingActor {
   }
 
   private double timeout() {
-    return setup.factory().config().workers().timeout().toNanos() / 1e9;
+    return setup.config().workers().timeout().toNanos() / 1e9;
   }
 
   /** A round in progress is finished and pushed, and its answer awaited, before leaving. */

@@ -1,6 +1,10 @@
 package org.estafette.actor.worker;
 
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredModel;
+import org.estafette.actor.run.ConfiguredTrainers;
+import org.estafette.actor.run.ConfiguredWorkers;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.TensorPort;
 
 /**
@@ -9,7 +13,10 @@ import org.estafette.actor.transport.TensorPort;
  * @param key identifies the worker across restarts: a replacement with the same key gets its slot
  * @param index of the worker in the configuration, which determines its device
  * @param run number of the run
- * @param factory creates the participant and the trainer
+ * @param config of the run
+ * @param model its tensors and initial values
+ * @param trainers makes the trainer
+ * @param factory makes the participant and its encoder
  * @param port for tensors
  * @param threads keeps track of the training thread, which may outlive the actor by a step
  */
@@ -17,6 +24,29 @@ public record WorkerSetup(
     String key,
     int index,
     long run,
-    RunFactory factory,
+    RunConfig config,
+    ConfiguredModel model,
+    ConfiguredTrainers trainers,
+    ConfiguredWorkers factory,
     TensorPort port,
-    TrainingThreads threads) {}
+    TrainingThreads threads) {
+  /** Takes from a node's parts those that a worker needs. */
+  public WorkerSetup(
+      String key,
+      int index,
+      long run,
+      TrainingParts parts,
+      TensorPort port,
+      TrainingThreads threads) {
+    this(
+        key,
+        index,
+        run,
+        parts.config(),
+        parts.model(),
+        parts.trainers(),
+        parts.workers(),
+        port,
+        threads);
+  }
+}

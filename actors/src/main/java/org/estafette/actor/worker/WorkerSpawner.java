@@ -7,7 +7,8 @@ import akka.actor.typed.javadsl.Adapter;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.ConfiguredMailbox;
+import org.estafette.actor.run.ConfiguredPeers;
 
 /** Starts a node's workers: with or without a server, as the strategy requires. */
 public final class WorkerSpawner {
@@ -20,12 +21,12 @@ public final class WorkerSpawner {
    * whose process is lost.
    */
   public static ActorRef<WorkerMessage> spawn(ActorContext<?> context, WorkerSetup setup) {
-    if (setup.factory().config().withoutServer()) {
+    if (setup.config().withoutServer()) {
       MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
-          .choose(setup.factory()::newMailbox);
+          .choose(() -> ConfiguredMailbox.create(setup.config()));
     }
     ActorRef<WorkerMessage> worker =
-        setup.port().activeFaults() == null && !setup.factory().trainsInProcesses()
+        setup.port().activeFaults() == null && !setup.trainers().trainsInProcesses()
             ? start(context, setup, setup.key())
             : context.spawn(WorkerRestarter.create(setup), setup.key());
     context.watch(worker);
@@ -33,7 +34,7 @@ public final class WorkerSpawner {
   }
 
   static ActorRef<WorkerMessage> start(ActorContext<?> context, WorkerSetup setup, String name) {
-    return setup.factory().config().withoutServer()
+    return setup.config().withoutServer()
         ? context.spawn(
             PeerActor.create(setup), name, MailboxSelector.fromConfig("estafette-update-mailbox"))
         : context.spawn(WorkerActor.create(setup), name);
@@ -46,12 +47,12 @@ public final class WorkerSpawner {
    * @param local workers of the node
    * @param served workers of the run if its actor is at this node; otherwise 0
    */
-  public static int expectedUpdates(RunFactory factory, int local, int served) {
-    RunConfig config = factory.config();
+  public static int expectedUpdates(RunConfig config, int local, int served) {
     if (config.withoutServer()) {
       // A worker keeps the newest message of each neighbour and part while those of the next
       // exchanges arrive. With fewer vectors, it could block the message that it is waiting for.
-      long neighbours = Math.min(config.workers().count(), factory.maxNeighbours() + 2);
+      long neighbours =
+          Math.min(config.workers().count(), ConfiguredPeers.maxNeighbours(config) + 2);
       return (int) Math.min(Integer.MAX_VALUE, PER_NEIGHBOUR * neighbours * local + served + 2L);
     }
     if (served > 0 && config.synchronous()) {

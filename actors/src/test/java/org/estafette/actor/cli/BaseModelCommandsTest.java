@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.WeightFiles;
@@ -138,7 +138,7 @@ final class BaseModelCommandsTest {
   }
 
   private static void open(RunConfig config) throws Exception {
-    RunFactory.open(config, new ReadProgressPrinter(System.err, true), notice -> {}).close();
+    TrainingParts.open(config, new ReadProgressPrinter(System.err, true), notice -> {}).close();
   }
 
   @Test

@@ -13,9 +13,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,10 +126,10 @@ final class ExamplesTest {
       "workers.speeds", "[1, 0.4]",
       "tokens", "3200"
     };
-    try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), settings)) {
-      StateCheckpoints checkpoints = new StateCheckpoints(dir.resolve("el"), 2, "tiny", factory);
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
+      StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("el"), 2, "tiny");
       if (interrupted) {
-        try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(3200, m -> {}))) {
+        try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, m -> {}))) {
           run.start();
           run.run(() -> run.server().version() >= 7, at -> {});
           run.runToRest();
@@ -137,7 +137,7 @@ final class ExamplesTest {
           checkpoints.write(run.state());
         }
       }
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(3200, m -> {}))) {
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, m -> {}))) {
         if (interrupted) {
           run.restore(
               checkpoints.readSimulation(

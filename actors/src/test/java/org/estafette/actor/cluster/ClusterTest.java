@@ -26,9 +26,9 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -66,23 +66,23 @@ final class ClusterTest {
   }
 
   private Coordinator.Plan plan(
-      RunFactory factory, @Nullable ServerState resume, int local, int more) throws Exception {
-    StateCheckpoints checkpoints = checkpoints(factory);
+      TrainingParts parts, @Nullable ServerState resume, int local, int more) throws Exception {
+    StateCheckpoints checkpoints = checkpoints(parts);
     if (resume != null) {
       checkpoints.latest(); // As the resume command does.
     }
     return new Coordinator.Plan(
         run,
-        factory,
-        new RunMonitor(factory.config().tokens(), metrics::add),
+        parts,
+        new RunMonitor(parts.config().tokens(), metrics::add),
         checkpoints,
         resume,
         local,
         more);
   }
 
-  private StateCheckpoints checkpoints(RunFactory factory) throws Exception {
-    return new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
+  private StateCheckpoints checkpoints(TrainingParts parts) throws Exception {
+    return parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny");
   }
 
   private static RunResult end(Coordinator coordinator) throws Exception {
@@ -122,22 +122,22 @@ final class ClusterTest {
 
   @Test
   void shouldTrainToTheEndWithTwoWorkersAndReleaseAllLeases() throws Exception {
-    try (RunFactory factory = TinyRuns.factory(text)) {
-      Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0));
+    try (TrainingParts parts = TinyRuns.parts(text)) {
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0));
       RunResult ended;
       try (coordinator) {
         ended = end(coordinator);
       }
       assertWholeRun(ended, coordinator.now());
       assertThat(coordinator.port().leased()).as("leased vectors").isZero();
-      assertRestoresEveryVector(factory, verified(ended));
+      assertRestoresEveryVector(parts, verified(ended));
     }
   }
 
   @Test
   void shouldNotWaitForAWorkerWhoseMessageOutlivedIt() throws Exception {
-    try (RunFactory factory = TinyRuns.factory(text, "tokens", "100000000");
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 1, 1))) {
+    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "100000000");
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 1))) {
       // From a worker that is no longer registered.
       coordinator.tell(new ServerMessage.PullRequest(run, 1, 1, 1, 1, 0, 1, 0, null));
       await()
@@ -165,9 +165,8 @@ final class ClusterTest {
 
   @Test
   void shouldTrainInSynchronousRounds() throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(text, "strategy", "sync", "outer.rule", "nesterov")) {
-      Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0));
+    try (TrainingParts parts = TinyRuns.parts(text, "strategy", "sync", "outer.rule", "nesterov")) {
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0));
       RunResult ended;
       try (coordinator) {
         ended = end(coordinator);
@@ -191,9 +190,9 @@ final class ClusterTest {
   }
 
   private void shouldTakePushesOfANodeAt(String host) throws Exception {
-    try (RunFactory factory =
-            TinyRuns.factory(text, "tokens", "100000000", "cluster.host", '"' + host + '"');
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 1, 1))) {
+    try (TrainingParts parts =
+            TinyRuns.parts(text, "tokens", "100000000", "cluster.host", '"' + host + '"');
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 2);
       WorkerNode.Plan joining =
           new WorkerNode.Plan(
@@ -223,14 +222,14 @@ final class ClusterTest {
 
   @Test
   void shouldContinueWithoutAWorkerWhoseTrainerThrows() throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(
+    try (TrainingParts parts =
+        TinyRuns.parts(
             text,
             "model.kind",
             FailingModel.class.getName(),
             "model.options.name",
             "\"estafette-local-1\"")) {
-      Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0));
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0));
       RunResult ended;
       try (coordinator) {
         ended = end(coordinator);
@@ -242,14 +241,14 @@ final class ClusterTest {
 
   @Test
   void shouldEndWithItsLastWorker() throws Exception {
-    try (RunFactory factory =
-            TinyRuns.factory(
+    try (TrainingParts parts =
+            TinyRuns.parts(
                 text,
                 "model.kind",
                 FailingModel.class.getName(),
                 "model.options.name",
                 "\"estafette-local-\"");
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0))) {
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0))) {
       assertThat(end(coordinator).reason()).contains("all workers have ended");
     }
   }
@@ -257,8 +256,8 @@ final class ClusterTest {
   @Test
   void shouldCheckpointWhenStoppedAndContinueFromThere() throws Exception {
     Path checkpoint;
-    try (RunFactory factory = TinyRuns.factory(text, "tokens", "100000000");
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0))) {
+    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "100000000");
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 10);
       coordinator.stop("interrupted");
       RunResult ended = end(coordinator);
@@ -268,12 +267,12 @@ final class ClusterTest {
     }
     run++;
     metrics.clear();
-    try (RunFactory factory = TinyRuns.factory(text, "tokens", "100000000")) {
-      StateCheckpoints store = checkpoints(factory);
+    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "100000000")) {
+      StateCheckpoints store = checkpoints(parts);
       ServerState saved = store.read(CheckpointStore.open(checkpoint));
       assertThat(saved.epoch()).isEqualTo(1);
       assertThat(saved.vectors().keySet()).contains(ServerState.PARAMETERS, "momentum", "buffer");
-      try (Coordinator coordinator = Coordinator.start(plan(factory, saved, 0, 1))) {
+      try (Coordinator coordinator = Coordinator.start(plan(parts, saved, 0, 1))) {
         // Nobody trains: what would be written again is what was read.
         await()
             .atMost(Duration.ofSeconds(10))
@@ -284,7 +283,7 @@ final class ClusterTest {
       }
       run++;
       ServerState again;
-      try (Coordinator coordinator = Coordinator.start(plan(factory, saved, 2, 0))) {
+      try (Coordinator coordinator = Coordinator.start(plan(parts, saved, 2, 0))) {
         await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 2);
         coordinator.stop("interrupted");
         again = store.read(CheckpointStore.open(verified(end(coordinator))));
@@ -297,9 +296,9 @@ final class ClusterTest {
     }
   }
 
-  private void assertRestoresEveryVector(RunFactory factory, Path checkpoint) throws Exception {
-    ServerState saved = checkpoints(factory).read(CheckpointStore.open(checkpoint));
-    try (var server = factory.newServer(run, factory.initialParameters())) {
+  private void assertRestoresEveryVector(TrainingParts parts, Path checkpoint) throws Exception {
+    ServerState saved = checkpoints(parts).read(CheckpointStore.open(checkpoint));
+    try (var server = parts.servers().newServer(run, parts.model().initialParameters())) {
       server.restore(saved);
       saved
           .vectors()
@@ -322,13 +321,13 @@ final class ClusterTest {
   @Test
   void shouldContinueWithAFinishedRunThatIsGivenMore() throws Exception {
     ServerState saved;
-    try (RunFactory factory = TinyRuns.factory(text, "tokens", "1280");
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 2, 0))) {
-      saved = checkpoints(factory).read(CheckpointStore.open(verified(end(coordinator))));
+    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "1280");
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0))) {
+      saved = checkpoints(parts).read(CheckpointStore.open(verified(end(coordinator))));
     }
     run++;
-    try (RunFactory factory = TinyRuns.factory(text, "tokens", "2560");
-        Coordinator coordinator = Coordinator.start(plan(factory, saved, 2, 0))) {
+    try (TrainingParts parts = TinyRuns.parts(text, "tokens", "2560");
+        Coordinator coordinator = Coordinator.start(plan(parts, saved, 2, 0))) {
       assertThat(end(coordinator).reason()).isEqualTo("finished");
       assertThat(coordinator.now().tokens()).isEqualTo(2560);
     }
@@ -337,12 +336,12 @@ final class ClusterTest {
   @Test
   void shouldReportThatASavedStateDoesNotFitInsteadOfWaiting() throws Exception {
     ServerState saved;
-    try (RunFactory factory = TinyRuns.factory(text, "outer.rule", "sgd");
-        var server = factory.newServer(run, factory.initialParameters())) {
+    try (TrainingParts parts = TinyRuns.parts(text, "outer.rule", "sgd");
+        var server = parts.servers().newServer(run, parts.model().initialParameters())) {
       saved = server.state();
     }
-    try (RunFactory factory = TinyRuns.factory(text);
-        Coordinator coordinator = Coordinator.start(plan(factory, saved, 1, 0))) {
+    try (TrainingParts parts = TinyRuns.parts(text);
+        Coordinator coordinator = Coordinator.start(plan(parts, saved, 1, 0))) {
       assertThatThrownBy(() -> end(coordinator))
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(CheckpointException.class)
@@ -353,9 +352,9 @@ final class ClusterTest {
   @Test
   void shouldReportThatThePortIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        RunFactory factory =
-            TinyRuns.factory(text, "cluster.port", Integer.toString(taken.getLocalPort()))) {
-      assertThatThrownBy(() -> Coordinator.start(plan(factory, null, 1, 0)))
+        TrainingParts parts =
+            TinyRuns.parts(text, "cluster.port", Integer.toString(taken.getLocalPort()))) {
+      assertThatThrownBy(() -> Coordinator.start(plan(parts, null, 1, 0)))
           .isInstanceOf(PortInUseException.class)
           .hasMessageContaining("port " + taken.getLocalPort() + " on 127.0.0.1 is in use");
     }
@@ -363,9 +362,9 @@ final class ClusterTest {
 
   @Test
   void shouldRefuseAMailboxPolicyOfTheWrongType() throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(text, "mailbox", "mine", "mailboxes.mine.policy", "java.lang.String")) {
-      assertThatThrownBy(() -> Coordinator.start(plan(factory, null, 1, 0)))
+    try (TrainingParts parts =
+        TinyRuns.parts(text, "mailbox", "mine", "mailboxes.mine.policy", "java.lang.String")) {
+      assertThatThrownBy(() -> Coordinator.start(plan(parts, null, 1, 0)))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("estafette.mailboxes.mine.policy")
           .hasMessageContaining("java.lang.String does not implement");

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunState;
@@ -25,9 +25,9 @@ import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -65,7 +65,7 @@ final class ControlTest {
     CountingModel.release(counter); // A step that waits would outlive its run.
   }
 
-  private RunFactory factory(String... more) throws Exception {
+  private TrainingParts parts(String... more) throws Exception {
     String[] common = {
       "model.kind",
       CountingModel.class.getName(),
@@ -78,25 +78,25 @@ final class ControlTest {
       "evaluation.sample",
       "0",
     };
-    return TinyRuns.factory(
+    return TinyRuns.parts(
         text, Stream.concat(Stream.of(common), Stream.of(more)).toArray(String[]::new));
   }
 
-  private Coordinator start(RunFactory factory, int workers) throws Exception {
+  private Coordinator start(TrainingParts parts, int workers) throws Exception {
     return Coordinator.start(
         new Coordinator.Plan(
             run,
-            factory,
-            new RunMonitor(factory.config().tokens(), metrics::add),
-            checkpoints(factory),
+            parts,
+            new RunMonitor(parts.config().tokens(), metrics::add),
+            checkpoints(parts),
             null,
             workers,
             0,
-            new RunContext("tiny-1", "test", savedConfigs::add)));
+            new Origin("tiny-1", "test", savedConfigs::add)));
   }
 
-  private StateCheckpoints checkpoints(RunFactory factory) throws Exception {
-    return new StateCheckpoints(dir.resolve("checkpoints-" + run), 3, "tiny", factory);
+  private StateCheckpoints checkpoints(TrainingParts parts) throws Exception {
+    return parts.checkpoints(dir.resolve("checkpoints-" + run), 3, "tiny");
   }
 
   private static Reply outcome(CompletionStage<Reply> asked) throws Exception {
@@ -177,8 +177,8 @@ final class ControlTest {
   })
   void shouldTakeNoStepsWhilePausedAndLoseNothing(String strategy, String key, String value)
       throws Exception {
-    try (RunFactory factory =
-        factory(
+    try (TrainingParts parts =
+        parts(
             "strategy",
             strategy,
             key,
@@ -191,7 +191,7 @@ final class ControlTest {
             "false",
             "workers.timeout",
             "1s")) {
-      Coordinator coordinator = start(factory, 3);
+      Coordinator coordinator = start(parts, 3);
       RunResult ended;
       try (coordinator) {
         awaitPushes(4);
@@ -251,8 +251,8 @@ final class ControlTest {
       run++;
       counter = UUID.randomUUID().toString();
       metrics.clear();
-      try (RunFactory factory = factory(settings);
-          Coordinator coordinator = start(factory, 2)) {
+      try (TrainingParts parts = parts(settings);
+          Coordinator coordinator = start(parts, 2)) {
         if (i == 0) {
           CountingModel.release(counter);
         } else {
@@ -261,7 +261,7 @@ final class ControlTest {
           outcome(coordinator.control().resume("ada"));
         }
         ServerState last =
-            checkpoints(factory).read(CheckpointStore.open(end(coordinator).checkpoint()));
+            checkpoints(parts).read(CheckpointStore.open(end(coordinator).checkpoint()));
         ends[i] = last.vectors().get(ServerState.PARAMETERS);
       }
     }
@@ -273,8 +273,8 @@ final class ControlTest {
 
   @Test
   void shouldTellAWorkerThatJoinsWhilePaused() throws Exception {
-    try (RunFactory factory = factory("tokens", "100000000");
-        Coordinator coordinator = start(factory, 1)) {
+    try (TrainingParts parts = parts("tokens", "100000000");
+        Coordinator coordinator = start(parts, 1)) {
       pause(coordinator);
       try (WorkerNode node =
           WorkerNode.start(
@@ -319,8 +319,8 @@ final class ControlTest {
   @ParameterizedTest
   @CsvSource({"async", "gossip"})
   void shouldStopWhilePaused(String strategy) throws Exception {
-    try (RunFactory factory = factory("strategy", strategy, "tokens", "100000000")) {
-      Coordinator coordinator = start(factory, 2);
+    try (TrainingParts parts = parts("strategy", strategy, "tokens", "100000000")) {
+      Coordinator coordinator = start(parts, 2);
       try (coordinator) {
         pause(coordinator);
         outcome(coordinator.control().stop("ada"));
@@ -335,8 +335,8 @@ final class ControlTest {
   @Test
   void shouldNotLoseAStopThatComesBeforeTheServer() throws Exception {
     CountingModel.release(counter);
-    try (RunFactory factory = factory("tokens", "100000000");
-        Coordinator coordinator = start(factory, 1)) {
+    try (TrainingParts parts = parts("tokens", "100000000");
+        Coordinator coordinator = start(parts, 1)) {
       coordinator.stop("at once");
       assertThat(end(coordinator).reason()).isEqualTo("at once");
     }
@@ -346,8 +346,8 @@ final class ControlTest {
   @CsvSource({"async", "sync", "gossip"})
   void shouldChangeAllKeysOrNone(String strategy) throws Exception {
     String[] settings = {"strategy", strategy, "tokens", "100000000"};
-    try (RunFactory factory = factory(settings);
-        Coordinator coordinator = start(factory, 2)) {
+    try (TrainingParts parts = parts(settings);
+        Coordinator coordinator = start(parts, 2)) {
       awaitPushes(4);
       Reply unknown =
           outcome(
@@ -389,8 +389,8 @@ final class ControlTest {
   @Test
   void shouldGiveMoreToWorkersThatHadNothingLeftToDo() throws Exception {
     // The second worker is in its round while the first has nothing left.
-    try (RunFactory factory =
-        factory(
+    try (TrainingParts parts =
+        parts(
             "model.options.holds",
             "estafette-local-1",
             "model.options.hold-from",
@@ -399,7 +399,7 @@ final class ControlTest {
             "640",
             "local-steps.dynamic",
             "false")) {
-      try (Coordinator coordinator = start(factory, 2)) {
+      try (Coordinator coordinator = start(parts, 2)) {
         awaitPushes(3); // 20 steps in rounds of 5, one of which is held.
         Reply longer = outcome(coordinator.control().change(Map.of("tokens", "6400"), "ada"));
         assertThat(longer).isInstanceOf(Reply.Done.class);
@@ -414,10 +414,10 @@ final class ControlTest {
 
   @Test
   void shouldReportWhyAWorkerIsGone() throws Exception {
-    try (RunFactory factory =
-        factory("model.options.fails", "estafette-local-1", "tokens", "12800")) {
+    try (TrainingParts parts =
+        parts("model.options.fails", "estafette-local-1", "tokens", "12800")) {
       CountingModel.release(counter);
-      try (Coordinator coordinator = start(factory, 2)) {
+      try (Coordinator coordinator = start(parts, 2)) {
         assertThat(end(coordinator).finished()).isTrue();
         List<WorkerStatus.Restart> ends =
             coordinator.view().workers().stream().flatMap(w -> w.restarts().stream()).toList();
@@ -436,17 +436,17 @@ final class ControlTest {
 
   @Test
   void shouldContinueCountingWhereItsCheckpointWasTaken() throws Exception {
-    try (RunFactory factory = factory("tokens", "12800")) {
+    try (TrainingParts parts = parts("tokens", "12800")) {
       StoredCheckpoint saved;
-      try (Coordinator coordinator = start(factory, 2)) {
+      try (Coordinator coordinator = start(parts, 2)) {
         awaitPushes(8);
         CompletionStage<Reply> stop = coordinator.control().stop("ada");
         CountingModel.release(counter);
         outcome(stop);
         saved = CheckpointStore.open(end(coordinator).checkpoint());
       }
-      StateCheckpoints store = checkpoints(factory);
-      RunMonitor monitor = new RunMonitor(factory.config().tokens(), metrics::add);
+      StateCheckpoints store = checkpoints(parts);
+      RunMonitor monitor = new RunMonitor(parts.config().tokens(), metrics::add);
       monitor.restoreCounters(java.util.Objects.requireNonNull(store.counters(saved)));
       double before = monitor.now().seconds();
       assertThat(before).isPositive();
@@ -455,13 +455,13 @@ final class ControlTest {
           Coordinator.start(
               new Coordinator.Plan(
                   run,
-                  factory,
+                  parts,
                   monitor,
                   store,
                   store.read(saved),
                   2,
                   0,
-                  new RunContext(
+                  new Origin(
                       "tiny-1",
                       "test",
                       List.copyOf(metrics)::forEach,

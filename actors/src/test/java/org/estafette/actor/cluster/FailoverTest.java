@@ -20,13 +20,13 @@ import org.agrona.IoUtil;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.ChannelSettings;
@@ -50,15 +50,15 @@ final class FailoverTest {
     return dir.resolve("checkpoints");
   }
 
-  private RunFactory factory(String... more) throws Exception {
-    return TinyRuns.factory(TinyRuns.text(dir), more);
+  private TrainingParts parts(String... more) throws Exception {
+    return TinyRuns.parts(TinyRuns.text(dir), more);
   }
 
-  private Coordinator.Plan plan(RunFactory factory, StateCheckpoints checkpoints) {
+  private Coordinator.Plan plan(TrainingParts parts, StateCheckpoints checkpoints) {
     return new Coordinator.Plan(
         System.nanoTime(),
-        factory,
-        new RunMonitor(factory.config().tokens(), metrics::add),
+        parts,
+        new RunMonitor(parts.config().tokens(), metrics::add),
         checkpoints,
         null,
         1,
@@ -76,9 +76,9 @@ final class FailoverTest {
 
   @Test
   void shouldStopAServerAsSoonAsAnotherHasTakenOver() throws Exception {
-    try (RunFactory factory = factory("tokens", "100000000")) {
-      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
-      try (Coordinator former = Coordinator.start(plan(factory, own))) {
+    try (TrainingParts parts = parts("tokens", "100000000")) {
+      StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
+      try (Coordinator former = Coordinator.start(plan(parts, own))) {
         await().atMost(TIMEOUT).until(() -> former.now().version() > 2);
         // A successor's first action, which a frozen or partitioned server does not hear about.
         assertThat(FencingEpochs.claim(checkpoints(), 1, "successor", 9).epoch()).isEqualTo(2);
@@ -91,9 +91,9 @@ final class FailoverTest {
 
   @Test
   void shouldEndTheRunAndReportWhyWhenItsMediaDriverIsGone() throws Exception {
-    try (RunFactory factory = factory("tokens", "100000000")) {
-      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
-      Coordinator.Plan plan = plan(factory, own);
+    try (TrainingParts parts = parts("tokens", "100000000")) {
+      StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
+      Coordinator.Plan plan = plan(parts, own);
       try (Coordinator coordinator = Coordinator.start(plan)) {
         await().atMost(TIMEOUT).until(() -> coordinator.now().version() > 2);
         Path driver = ChannelConfig.directoryFor("run-" + Long.toHexString(plan.run()));
@@ -110,14 +110,14 @@ final class FailoverTest {
   @Test
   void shouldKeepTrainingWhileTheDiskIsFullAndSaveAgainWhenThereIsRoom() throws Exception {
     AtomicBoolean full = new AtomicBoolean();
-    try (RunFactory factory = factory("tokens", "100000000", "checkpoint.every", "100ms")) {
-      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
+    try (TrainingParts parts = parts("tokens", "100000000", "checkpoint.every", "100ms")) {
+      StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       own.guard((step, path) -> {
         if (full.get() && step.equals("write") && path.toString().contains("state")) {
           throw new IOException("No space left on device");
         }
       });
-      try (Coordinator coordinator = Coordinator.start(plan(factory, own))) {
+      try (Coordinator coordinator = Coordinator.start(plan(parts, own))) {
         await().atMost(TIMEOUT).until(() -> events(Metric.RunKind.CHECKPOINT) > 0);
         full.set(true);
         await().atMost(TIMEOUT).until(() -> events(Metric.RunKind.CHECKPOINT_FAILED) > 1);
@@ -143,15 +143,15 @@ final class FailoverTest {
   }
 
   /** Takes over from the checkpoints alone. */
-  private ServerHost.Successor successor(RunFactory factory, StateCheckpoints checkpoints) {
+  private ServerHost.Successor successor(TrainingParts parts, StateCheckpoints checkpoints) {
     return new ServerHost.Successor() {
       @Override
       public ServerHost.TakeoverState succeed(long epoch) throws IOException {
         StoredCheckpoint from = checkpoints.latest().checkpoint();
         return new ServerHost.TakeoverState(
-            new RunMonitor(factory.config().tokens(), metrics::add),
+            new RunMonitor(parts.config().tokens(), metrics::add),
             from == null ? null : checkpoints.read(from),
-            RunContext.none("tiny"),
+            Origin.none("tiny"),
             ResumePosition.START);
       }
 
@@ -163,19 +163,19 @@ final class FailoverTest {
   }
 
   private ServerHost host(
-      RunFactory factory, long run, LauncherNode launcher, SharedDriver driver, String role)
+      TrainingParts parts, long run, LauncherNode launcher, SharedDriver driver, String role)
       throws Exception {
-    StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
+    StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
     return ServerHost.start(
         new ServerHost.Plan(
             run,
-            factory,
+            parts,
             own,
             launcher.address(),
             0,
             driver.directory(),
             List.of(role),
-            successor(factory, own)));
+            successor(parts, own)));
   }
 
   @Test
@@ -188,8 +188,8 @@ final class FailoverTest {
       "cluster.failure-detection", "quick",
       "management.enabled", "false",
     };
-    try (RunFactory first = factory(settings);
-        RunFactory second = factory(settings);
+    try (TrainingParts first = parts(settings);
+        TrainingParts second = parts(settings);
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(first.config(), run, "test-" + Long.toHexString(run)));
@@ -238,11 +238,11 @@ final class FailoverTest {
   @Test
   void shouldContinueATakenOverRunIfTheManagementPortIsInUse() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        RunFactory factory = factory("management.port", String.valueOf(taken.getLocalPort()))) {
-      StateCheckpoints own = new StateCheckpoints(checkpoints(), 3, "tiny", factory);
+        TrainingParts parts = parts("management.port", String.valueOf(taken.getLocalPort()))) {
+      StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       ServerHost.Plan plan =
           new ServerHost.Plan(
-              System.nanoTime(), factory, own, "", 0, null, List.of(), successor(factory, own));
+              System.nanoTime(), parts, own, "", 0, null, List.of(), successor(parts, own));
       try (ServerHost host = ServerHost.start(plan)) {
         ServerHost.TakenOver run = host.takenOver().get(40, TimeUnit.SECONDS);
         List<String> notices = new ArrayList<>();
@@ -267,12 +267,12 @@ final class FailoverTest {
       "cluster.failure-detection", "quick",
       "management.enabled", "false",
     };
-    try (RunFactory factory = factory(settings);
+    try (TrainingParts parts = parts(settings);
         SharedDriver driver =
             SharedDriver.launch(
-                ChannelSettings.driver(factory.config(), run, "test-" + Long.toHexString(run)));
-        LauncherNode launcher = new LauncherNode(factory.config());
-        ServerHost host = host(factory, run, launcher, driver, "server-0")) {
+                ChannelSettings.driver(parts.config(), run, "test-" + Long.toHexString(run)));
+        LauncherNode launcher = new LauncherNode(parts.config());
+        ServerHost host = host(parts, run, launcher, driver, "server-0")) {
       await().atMost(TIMEOUT).until(() -> host.takenOver().isDone());
       launcher.down("server-0");
       assertThatThrownBy(() -> host.result().get(40, TimeUnit.SECONDS))

@@ -9,24 +9,23 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FaultyRuns;
-import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Timeout;
 
 /** With actors and the tensor channel, in this JVM. */
 @Timeout(60)
 final class FaultyRunsActorTest extends FaultyRuns {
   @Override
-  protected Ended run(RunFactory factory) throws Exception {
+  protected Ended run(TrainingParts parts) throws Exception {
     Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
-    RunMonitor monitor = new RunMonitor(factory.config().tokens(), metrics::add);
+    RunMonitor monitor = new RunMonitor(parts.config().tokens(), metrics::add);
     Coordinator coordinator =
         Coordinator.start(
             new Coordinator.Plan(
                 System.nanoTime(),
-                factory,
+                parts,
                 monitor,
-                new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+                parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
                 null,
                 2,
                 0));

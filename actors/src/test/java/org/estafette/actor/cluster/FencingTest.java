@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -35,9 +35,10 @@ final class FencingTest {
 
   @Test
   void shouldRefusePushesOfAnOldEpoch(@TempDir Path dir) throws Exception {
-    try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir));
-        Server server = factory.newServer(7, factory.initialParameters())) {
-      VectorPool pool = VectorPool.unbounded("test", Precision.FLOAT32, factory.layout().length());
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir));
+        Server server = parts.servers().newServer(7, parts.model().initialParameters())) {
+      VectorPool pool =
+          VectorPool.unbounded("test", Precision.FLOAT32, parts.model().layout().length());
       Effects effects = new Recorder(pool);
       server.on(new Event.Started(new View(PeerId.SERVER, 1, 2, new TreeSet<>()), 0), effects);
       server.on(new Event.Received(new Pull(header(1, 2), 1), 0), effects);

@@ -22,9 +22,9 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -89,8 +89,8 @@ final class JoinStormTest {
             }));
   }
 
-  private RunFactory factory(int port, String seeds) throws Exception {
-    return TinyRuns.factory(
+  private TrainingParts parts(int port, String seeds) throws Exception {
+    return TinyRuns.parts(
         TinyRuns.text(dir),
         "tokens",
         "100000000",
@@ -108,24 +108,24 @@ final class JoinStormTest {
         Integer.toString(NODES));
   }
 
-  private Coordinator.Plan plan(long number, RunFactory factory, @Nullable ServerState resume)
+  private Coordinator.Plan plan(long number, TrainingParts parts, @Nullable ServerState resume)
       throws Exception {
-    StateCheckpoints checkpoints = checkpoints(number == run ? "checkpoints" : "twin", factory);
+    StateCheckpoints checkpoints = checkpoints(number == run ? "checkpoints" : "twin", parts);
     if (resume != null) {
       checkpoints.latest();
     }
     return new Coordinator.Plan(
         number,
-        factory,
-        new RunMonitor(factory.config().tokens(), metrics::add),
+        parts,
+        new RunMonitor(parts.config().tokens(), metrics::add),
         checkpoints,
         resume,
         0,
         NODES);
   }
 
-  private StateCheckpoints checkpoints(String folder, RunFactory factory) throws Exception {
-    return new StateCheckpoints(dir.resolve(folder), 3, "tiny", factory);
+  private StateCheckpoints checkpoints(String folder, TrainingParts parts) throws Exception {
+    return parts.checkpoints(dir.resolve(folder), 3, "tiny");
   }
 
   private Set<String> pushed() {
@@ -144,8 +144,8 @@ final class JoinStormTest {
       node(seeds, "node-" + i);
     }
     ServerState saved;
-    try (RunFactory one = factory(first, seeds);
-        RunFactory two = factory(second, seeds)) {
+    try (TrainingParts one = parts(first, seeds);
+        TrainingParts two = parts(second, seeds)) {
       go.countDown();
       try (Coordinator twin = Coordinator.start(plan(run - 1, two, null));
           Coordinator coordinator = Coordinator.start(plan(run, one, null))) {
@@ -166,7 +166,7 @@ final class JoinStormTest {
     }
     run++;
     metrics.clear();
-    try (RunFactory one = factory(first, seeds);
+    try (TrainingParts one = parts(first, seeds);
         Coordinator coordinator = Coordinator.start(plan(run, one, saved))) {
       // Each of them has one node at a time: when all are members here, there is no other cluster.
       await().atMost(LONG).until(() -> TinyCluster.upMembers(coordinator).size() == NODES + 1);

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.junit.jupiter.api.Test;
@@ -28,12 +28,12 @@ final class LiveRunFactoryTest {
   @TempDir Path dir;
 
   private WorkerStatus resumed(String... settings) throws Exception {
-    try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), settings)) {
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), settings)) {
       RunMonitor monitor = new RunMonitor(1000, metric -> {});
-      RunContext home = new RunContext("tiny", "test", PAST::forEach, null, hocon -> {});
+      Origin home = new Origin("tiny", "test", PAST::forEach, null, hocon -> {});
       LiveRun live =
           LiveRunFactory.begin(
-              1, factory, monitor, home, 1, new PausableClock(0), new CompletableFuture<>());
+              1, parts.config(), monitor, home, 1, new PausableClock(0), new CompletableFuture<>());
       monitor.decided(3, new Decision.Joined(PeerId.worker(0), 2));
       return live.workers().getFirst();
     }

@@ -21,9 +21,8 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Json;
-import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,13 +33,13 @@ final class NodeManagementTest {
   @TempDir Path dir;
   private final HttpClient http = HttpClient.newHttpClient();
 
-  private Coordinator start(RunFactory factory, int more) throws Exception {
+  private Coordinator start(TrainingParts parts, int more) throws Exception {
     return Coordinator.start(
         new Coordinator.Plan(
             System.nanoTime(),
-            factory,
-            new RunMonitor(factory.config().tokens(), metric -> {}),
-            new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+            parts,
+            new RunMonitor(parts.config().tokens(), metric -> {}),
+            parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
             null,
             1,
             more));
@@ -61,8 +60,8 @@ final class NodeManagementTest {
   @Test
   void shouldServeStatusAndCommandsAndLinkFromOtherNodes() throws Exception {
     List<String> notices = new CopyOnWriteArrayList<>();
-    try (RunFactory factory =
-            TinyRuns.factory(
+    try (TrainingParts parts =
+            TinyRuns.parts(
                 TinyRuns.text(dir),
                 "tokens",
                 "100000000",
@@ -70,7 +69,7 @@ final class NodeManagementTest {
                 "0",
                 "management.writes",
                 "true");
-        Coordinator coordinator = start(factory, 1);
+        Coordinator coordinator = start(parts, 1);
         WorkerNode node =
             WorkerNode.start(
                 new WorkerNode.Plan(
@@ -111,14 +110,14 @@ final class NodeManagementTest {
   @Test
   void shouldRefuseAManagementPortThatIsTakenAndLeaveNothingBehind() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-        RunFactory factory =
-            TinyRuns.factory(
+        TrainingParts parts =
+            TinyRuns.parts(
                 TinyRuns.text(dir),
                 "management.port",
                 String.valueOf(taken.getLocalPort()),
                 "akka.loglevel",
                 "OFF")) {
-      assertThatThrownBy(() -> start(factory, 0))
+      assertThatThrownBy(() -> start(parts, 0))
           .isInstanceOf(PortInUseException.class)
           .hasMessageContaining("management.port");
       await()
@@ -132,9 +131,9 @@ final class NodeManagementTest {
 
   @Test
   void shouldRejectAnUnprotectedPublicAddressBeforeStarting() throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(TinyRuns.text(dir), "management.host", "\"0.0.0.0\"")) {
-      assertThatThrownBy(() -> start(factory, 0))
+    try (TrainingParts parts =
+        TinyRuns.parts(TinyRuns.text(dir), "management.host", "\"0.0.0.0\"")) {
+      assertThatThrownBy(() -> start(parts, 0))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("management.host = 0.0.0.0");
     }
@@ -142,8 +141,8 @@ final class NodeManagementTest {
 
   @Test
   void shouldRunWithoutManagementWhenItIsSwitchedOff() throws Exception {
-    try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), "management.enabled", "false");
-        Coordinator coordinator = start(factory, 0)) {
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), "management.enabled", "false");
+        Coordinator coordinator = start(parts, 0)) {
       assertThat(coordinator.management()).isNull();
       assertThat(coordinator.result().get(60, TimeUnit.SECONDS).finished()).isTrue();
     }

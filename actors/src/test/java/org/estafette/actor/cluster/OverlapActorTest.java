@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float32Vector;
@@ -22,17 +22,17 @@ final class OverlapActorTest {
   private static final int STEPS = 400;
   @TempDir Path dir;
 
-  private RunFactory factory(String... more) throws Exception {
+  private TrainingParts parts(String... more) throws Exception {
     String[] own = {"exchange.overlap", "true", "history.record", "true"};
     String[] all = java.util.Arrays.copyOf(own, own.length + more.length);
     System.arraycopy(more, 0, all, own.length, more.length);
-    return TinyRuns.factory(TinyRuns.text(dir), all);
+    return TinyRuns.parts(TinyRuns.text(dir), all);
   }
 
   /** Trains to the end and checks the history. */
-  private TinyCluster train(RunFactory factory, int workers) throws Exception {
+  private TinyCluster train(TrainingParts parts, int workers) throws Exception {
     Path folder = Files.createDirectories(dir.resolve("run"));
-    TinyCluster run = new TinyCluster(factory, folder, workers);
+    TinyCluster run = new TinyCluster(parts, folder, workers);
     run.history();
     assertThat(run.monitor.now().localSteps()).isEqualTo(STEPS);
     return run;
@@ -40,8 +40,8 @@ final class OverlapActorTest {
 
   @Test
   void oneWorkerWithAnOuterRateOfOneShouldBeAPlainTrainingLoop() throws Exception {
-    try (RunFactory factory =
-        factory(
+    try (TrainingParts parts =
+        parts(
             "workers.count", "1",
             "outer.rule", "sgd",
             "outer.rate", "1",
@@ -49,12 +49,12 @@ final class OverlapActorTest {
             "inner.optimizer", "sgd",
             "inner.rate", "0.3",
             "schedule.scope", "shard")) {
-      TinyCluster run = train(factory, 1);
+      TinyCluster run = train(parts, 1);
       Float32Vector trained =
-          StateCheckpoints.parameters(run.checkpoints.latest().checkpoint(), factory);
-      Float32Vector x = factory.initialParameters();
+          StateCheckpoints.parameters(run.checkpoints.latest().checkpoint(), parts.model());
+      Float32Vector x = parts.model().initialParameters();
       Float32Vector delta = Float32Vector.allocate(x.length());
-      try (DeviceTrainer loop = factory.newTrainer()) {
+      try (DeviceTrainer loop = parts.trainers().newTrainer()) {
         loop.load(x);
         loop.train(new TrainOrder(STEPS, 0, 0, 0, 1), () -> false);
         loop.pseudoGradient(delta);
@@ -74,8 +74,8 @@ final class OverlapActorTest {
 
   @Test
   void twoUnequalWorkersShouldLearnAndCountEachStepOnce() throws Exception {
-    try (RunFactory factory = factory("workers.speeds", "[1, 0.5]")) {
-      List<Metric.PushRecord> pushes = train(factory, 2).pushes();
+    try (TrainingParts parts = parts("workers.speeds", "[1, 0.5]")) {
+      List<Metric.PushRecord> pushes = train(parts, 2).pushes();
       assertThat(pushes.stream().mapToLong(Metric.PushRecord::steps).sum()).isEqualTo(STEPS);
       assertThat(pushes.getLast().loss()).isLessThan(pushes.getFirst().loss() - 0.2);
     }

@@ -16,9 +16,8 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
-import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -56,18 +55,18 @@ final class PeerClusterTest {
     }
   }
 
-  private RunFactory factory(String... more) throws Exception {
+  private TrainingParts parts(String... more) throws Exception {
     Stream<String> common = Stream.of("workers.count", "4", "evaluation.sample", "0");
-    return TinyRuns.factory(text, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
+    return TinyRuns.parts(text, Stream.concat(common, Stream.of(more)).toArray(String[]::new));
   }
 
   private Coordinator.Plan plan(
-      RunFactory factory, @Nullable ServerState resume, int local, int more) throws Exception {
+      TrainingParts parts, @Nullable ServerState resume, int local, int more) throws Exception {
     return new Coordinator.Plan(
         run,
-        factory,
-        new RunMonitor(factory.config().tokens(), metrics::add),
-        new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+        parts,
+        new RunMonitor(parts.config().tokens(), metrics::add),
+        parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
         resume,
         local,
         more);
@@ -113,9 +112,9 @@ final class PeerClusterTest {
       throws Exception {
     // Asynchronous workers do not wait for each other, so a late starter needs time for a round.
     long tokens = key.endsWith("asynchronous") || value.equals("ad-psgd") ? 25_600 : 9_600;
-    try (RunFactory factory =
-        factory("strategy", strategy, key, value, "tokens", String.valueOf(tokens))) {
-      Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
+    try (TrainingParts parts =
+        parts("strategy", strategy, key, value, "tokens", String.valueOf(tokens))) {
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       RunResult ended;
       try (coordinator) {
         ended = end(coordinator);
@@ -145,8 +144,8 @@ final class PeerClusterTest {
 
   @Test
   void shouldHoldNothingOverInRoundsWhenNothingIsLost() throws Exception {
-    try (RunFactory factory = factory("strategy", "gossip")) {
-      Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
+    try (TrainingParts parts = parts("strategy", "gossip")) {
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       try (coordinator) {
         assertThat(end(coordinator).finished()).isTrue();
       }
@@ -162,8 +161,8 @@ final class PeerClusterTest {
 
   @Test
   void shouldBeginWithoutAWorkerThatDoesNotCome() throws Exception {
-    try (RunFactory factory =
-        factory(
+    try (TrainingParts parts =
+        parts(
             "strategy",
             "relay",
             "workers.timeout",
@@ -172,7 +171,7 @@ final class PeerClusterTest {
             FailingModel.class.getName(),
             "model.options.name",
             "\"estafette-local-1\"")) {
-      Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       RunResult ended;
       try (coordinator) {
         ended = end(coordinator);
@@ -185,9 +184,9 @@ final class PeerClusterTest {
 
   @Test
   void shouldAttachAWorkerThatJoinsLaterWithoutStoppingTheOthers() throws Exception {
-    try (RunFactory factory =
-            factory("strategy", "relay", "tokens", "100000000", "workers.timeout", "1s");
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 3, 1))) {
+    try (TrainingParts parts =
+            parts("strategy", "relay", "tokens", "100000000", "workers.timeout", "1s");
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 3, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-2") > 2);
       try (WorkerNode node =
           WorkerNode.start(
@@ -217,19 +216,20 @@ final class PeerClusterTest {
   @Test
   void shouldContinueFromTheMeanOfAResumedRun() throws Exception {
     ServerState saved;
-    try (RunFactory factory = factory("strategy", "relay")) {
-      Coordinator coordinator = Coordinator.start(plan(factory, null, 4, 0));
+    try (TrainingParts parts = parts("strategy", "relay")) {
+      Coordinator coordinator = Coordinator.start(plan(parts, null, 4, 0));
       try (coordinator) {
         saved =
-            new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
+            parts
+                .checkpoints(dir.resolve("checkpoints"), 3, "tiny")
                 .read(CheckpointStore.open(end(coordinator).checkpoint()));
       }
     }
     assertThat(saved.finished()).isTrue();
     run++;
     metrics.clear();
-    try (RunFactory factory = factory("strategy", "relay", "tokens", "15360")) {
-      Coordinator coordinator = Coordinator.start(plan(factory, saved, 4, 0));
+    try (TrainingParts parts = parts("strategy", "relay", "tokens", "15360")) {
+      Coordinator coordinator = Coordinator.start(plan(parts, saved, 4, 0));
       try (coordinator) {
         assertThat(end(coordinator).finished()).isTrue();
       }

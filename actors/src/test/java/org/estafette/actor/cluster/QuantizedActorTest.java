@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,8 +24,8 @@ final class QuantizedActorTest {
   @CsvSource({"async, 8-bit, true", "async, top-k, false", "sync, 2-bit, false"})
   void shouldLearnFromPushesAndAnswersThatAreSmall(String strategy, String codec, boolean overlap)
       throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(
+    try (TrainingParts parts =
+        TinyRuns.parts(
             TinyRuns.text(dir),
             "strategy",
             strategy,
@@ -36,13 +36,13 @@ final class QuantizedActorTest {
             "history.record",
             "true")) {
       Path folder = Files.createDirectories(dir.resolve("run"));
-      TinyCluster run = new TinyCluster(factory, folder, WORKERS);
+      TinyCluster run = new TinyCluster(parts, folder, WORKERS);
       run.history();
       List<Metric.PushRecord> pushes = run.pushes();
       assertThat(pushes).noneMatch(p -> p.outcome() == Metric.PushStatus.REFUSED);
       assertThat(pushes.getLast().loss()).isLessThan(pushes.getFirst().loss() - 0.2);
       // Parameters to begin with, then a push and its answer each; plus header overhead.
-      long plain = Float.BYTES * factory.layout().length();
+      long plain = Float.BYTES * parts.model().layout().length();
       long tensors = 2 * pushes.size() * (plain / 3) + WORKERS * plain;
       assertThat(run.bytesSent).isLessThan(tensors + 1000L * (2 * pushes.size() + WORKERS));
       assertThat(plain / 3).as("what is saved").isGreaterThan(5_000L);

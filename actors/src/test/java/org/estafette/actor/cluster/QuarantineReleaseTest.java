@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,8 +49,8 @@ final class QuarantineReleaseTest {
             + " seconds = 1h }] }";
     Path file = Files.writeString(dir.resolve("plan.conf"), plan);
     boolean served = !strategy.equals("relay");
-    try (RunFactory factory =
-        TinyRuns.factory(
+    try (TrainingParts parts =
+        TinyRuns.parts(
             TinyRuns.text(dir),
             "strategy",
             strategy,
@@ -69,9 +68,9 @@ final class QuarantineReleaseTest {
           Coordinator.start(
               new Coordinator.Plan(
                   System.nanoTime(),
-                  factory,
-                  new RunMonitor(factory.config().tokens(), metrics::add),
-                  new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+                  parts,
+                  new RunMonitor(parts.config().tokens(), metrics::add),
+                  parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
                   null,
                   3,
                   0));

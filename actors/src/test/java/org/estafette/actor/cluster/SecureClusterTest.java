@@ -18,9 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
 import org.estafette.actor.security.TlsProbe;
@@ -47,23 +46,23 @@ final class SecureClusterTest {
     KeyFolderGenerator.create(keys, List.of(), 30, false);
   }
 
-  private RunFactory factory(@Nullable Path folder, String tokens) throws Exception {
+  private TrainingParts parts(@Nullable Path folder, String tokens) throws Exception {
     return folder == null
-        ? TinyRuns.factory(text, "tokens", tokens)
-        : TinyRuns.factory(text, "tokens", tokens, "security.keys", quoted(folder));
+        ? TinyRuns.parts(text, "tokens", tokens)
+        : TinyRuns.parts(text, "tokens", tokens, "security.keys", quoted(folder));
   }
 
   private static String quoted(Path path) {
     return ConfigUtil.quoteString(path.toString());
   }
 
-  private Coordinator coordinator(RunFactory factory) throws Exception {
+  private Coordinator coordinator(TrainingParts parts) throws Exception {
     return Coordinator.start(
         new Coordinator.Plan(
             System.nanoTime(),
-            factory,
-            new RunMonitor(factory.config().tokens(), metrics::add),
-            new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory),
+            parts,
+            new RunMonitor(parts.config().tokens(), metrics::add),
+            parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny"),
             null,
             1,
             1));
@@ -109,8 +108,8 @@ final class SecureClusterTest {
   void shouldTrainWithNodesThatHaveKeysOfOneAuthority() throws Exception {
     Path other = dir.resolve("other");
     KeyFolderGenerator.add(keys, other, List.of("127.0.0.1"), 30, false);
-    try (RunFactory factory = factory(keys, FOR_EVER);
-        Coordinator coordinator = coordinator(factory)) {
+    try (TrainingParts parts = parts(keys, FOR_EVER);
+        Coordinator coordinator = coordinator(parts)) {
       assertThat(TlsProbe.probe(null, address(coordinator), 2000))
           .as("what a stranger sees")
           .get()
@@ -135,8 +134,8 @@ final class SecureClusterTest {
     Path half = dir.resolve("half");
     KeyFolderGenerator.add(keys, half, List.of("half"), 30, false);
     Files.write(half.resolve("channel.key"), Files.readAllBytes(foreign.resolve("channel.key")));
-    try (RunFactory factory = factory(keys, FOR_EVER);
-        Coordinator coordinator = coordinator(factory)) {
+    try (TrainingParts parts = parts(keys, FOR_EVER);
+        Coordinator coordinator = coordinator(parts)) {
       await().atMost(Duration.ofSeconds(30)).until(() -> accepted("worker-0") > 0);
       try (WorkerNode keyless = join(coordinator, null)) {
         assertThat(refusal(keyless))
@@ -162,8 +161,8 @@ final class SecureClusterTest {
 
   @Test
   void shouldTellANodeWithKeysThatTheClusterHasNone() throws Exception {
-    try (RunFactory factory = factory(null, FOR_EVER);
-        Coordinator coordinator = coordinator(factory)) {
+    try (TrainingParts parts = parts(null, FOR_EVER);
+        Coordinator coordinator = coordinator(parts)) {
       try (WorkerNode node = join(coordinator, keys)) {
         assertThat(refusal(node))
             .contains("this node speaks TLS", coordinator.address() + " does not");
@@ -176,8 +175,8 @@ final class SecureClusterTest {
   @Test
   void shouldNotBeginWithKeysThatCannotBeUsed() throws Exception {
     Files.delete(keys.resolve("tls.key"));
-    try (RunFactory factory = factory(keys, FOR_EVER)) {
-      assertThatThrownBy(() -> coordinator(factory))
+    try (TrainingParts parts = parts(keys, FOR_EVER)) {
+      assertThatThrownBy(() -> coordinator(parts))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("tls.key is missing");
     }

@@ -21,9 +21,9 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.CountingModel;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class SeveralHostsTest {
     }
   }
 
-  private RunFactory factory(String host, int port, String... more) throws Exception {
+  private TrainingParts parts(String host, int port, String... more) throws Exception {
     List<String> all =
         new ArrayList<>(
             List.of(
@@ -83,25 +83,24 @@ final class SeveralHostsTest {
                 "akka.cluster.leader-actions-interval",
                 "200ms"));
     all.addAll(List.of(more));
-    return TinyRuns.factory(text, all.toArray(String[]::new));
+    return TinyRuns.parts(text, all.toArray(String[]::new));
   }
 
-  private Coordinator.Plan plan(RunFactory factory, @Nullable ServerState resume, int more)
+  private Coordinator.Plan plan(TrainingParts parts, @Nullable ServerState resume, int more)
       throws Exception {
-    return plan(run, factory, resume, more);
+    return plan(run, parts, resume, more);
   }
 
   private Coordinator.Plan plan(
-      long number, RunFactory factory, @Nullable ServerState resume, int more) throws Exception {
-    StateCheckpoints checkpoints =
-        new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
+      long number, TrainingParts parts, @Nullable ServerState resume, int more) throws Exception {
+    StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny");
     if (resume != null) {
       checkpoints.latest();
     }
     return new Coordinator.Plan(
         number,
-        factory,
-        new RunMonitor(factory.config().tokens(), metrics::add),
+        parts,
+        new RunMonitor(parts.config().tokens(), metrics::add),
         checkpoints,
         resume,
         0,
@@ -161,8 +160,8 @@ final class SeveralHostsTest {
     Path seeds = dir.resolve("seeds");
     // Nodes may start before the coordinator, and before the seed file exists.
     RejoiningNode second = node("file:" + seeds, "127.0.0.4", "two");
-    try (RunFactory factory = factory("127.0.0.2", port);
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 2))) {
+    try (TrainingParts parts = parts("127.0.0.2", port);
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 2))) {
       Files.writeString(seeds, coordinator.address() + "\n");
       awaitPushes("worker-0");
       node(coordinator.address(), "auto", "one");
@@ -205,15 +204,16 @@ final class SeveralHostsTest {
     node("127.0.0.2:" + port, "127.0.0.4", "two");
     ServerState saved;
     long steps = 0;
-    try (RunFactory factory = factory("127.0.0.2", port);
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 2))) {
+    try (TrainingParts parts = parts("127.0.0.2", port);
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 2))) {
       awaitPushes("worker-0");
       awaitPushes("worker-1");
       coordinator.stop("interrupted");
       RunResult ended = coordinator.result().get(90, TimeUnit.SECONDS);
       assertThat(ended.checkpoint()).isNotNull();
       saved =
-          new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
+          parts
+              .checkpoints(dir.resolve("checkpoints"), 3, "tiny")
               .read(CheckpointStore.open(ended.checkpoint()));
       for (Metric m : metrics) {
         if (m instanceof Metric.PushRecord p && p.outcome() != Metric.PushStatus.REFUSED) {
@@ -224,14 +224,15 @@ final class SeveralHostsTest {
     assertThat(saved.localSteps()).as("steps of all accepted pushes are saved").isEqualTo(steps);
     run++;
     metrics.clear();
-    try (RunFactory factory = factory("127.0.0.2", port);
-        Coordinator coordinator = Coordinator.start(plan(factory, saved, 2))) {
+    try (TrainingParts parts = parts("127.0.0.2", port);
+        Coordinator coordinator = Coordinator.start(plan(parts, saved, 2))) {
       awaitPushes("worker-0");
       awaitPushes("worker-1");
       coordinator.stop("enough");
       RunResult ended = coordinator.result().get(90, TimeUnit.SECONDS);
       ServerState again =
-          new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory)
+          parts
+              .checkpoints(dir.resolve("checkpoints"), 3, "tiny")
               .read(CheckpointStore.open(java.util.Objects.requireNonNull(ended.checkpoint())));
       long more = 0;
       long applied = 0;
@@ -258,8 +259,8 @@ final class SeveralHostsTest {
       "akka.cluster.seed-node-timeout",
       "1s",
     };
-    try (RunFactory one = factory("127.0.0.2", first, seeds);
-        RunFactory two = factory("127.0.0.3", second, seeds)) {
+    try (TrainingParts one = parts("127.0.0.2", first, seeds);
+        TrainingParts two = parts("127.0.0.3", second, seeds)) {
       // The second seed starts first: start order must not decide which forms the cluster.
       Coordinator twin = Coordinator.start(plan(run - 1, two, null, 1));
       // The refused node closes first, as its process would, so there is no singleton handover.
@@ -279,15 +280,15 @@ final class SeveralHostsTest {
   @Test
   void shouldNotBeginAClusterWhoseFirstSeedIsAnotherNode() throws Exception {
     int nobody = freePort("127.0.0.3");
-    try (RunFactory factory =
-            factory(
+    try (TrainingParts parts =
+            parts(
                 "127.0.0.2",
                 0,
                 "cluster.join",
                 "\"127.0.0.3:" + nobody + "\"",
                 "cluster.timeout",
                 "1s");
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 1))) {
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 1))) {
       assertThatThrownBy(() -> coordinator.result().get(60, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
           .hasMessageContaining("no cluster found by cluster.join = 127.0.0.3:" + nobody)
@@ -300,8 +301,8 @@ final class SeveralHostsTest {
     int port = freePort("127.0.0.2");
     String counter = "leave-" + System.nanoTime();
     // Its third round blocks after five of its ten steps, until it was asked to leave.
-    try (RunFactory factory =
-            factory(
+    try (TrainingParts parts =
+            parts(
                 "127.0.0.2",
                 port,
                 "local-steps.count",
@@ -316,7 +317,7 @@ final class SeveralHostsTest {
                 "estafette-",
                 "model.options.hold-from",
                 "25");
-        Coordinator coordinator = Coordinator.start(plan(factory, null, 1))) {
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 1))) {
       Map<String, String> overrides = new HashMap<>(Map.of("akka.loglevel", "WARNING"));
       overrides.put("cluster.leave-within", "80s");
       try (WorkerNode node =

@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.StreamSupport;
 import org.estafette.actor.checkpoint.CheckpointStore;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 
 /** A whole run with actors and the tensor channel in this JVM, from its start to its end. */
@@ -33,23 +33,23 @@ final class TinyCluster {
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
 
   /** Trains until the run is over; all leases must have been released. */
-  TinyCluster(RunFactory factory, Path folder, int workers) throws Exception {
+  TinyCluster(TrainingParts parts, Path folder, int workers) throws Exception {
     this.folder = folder;
     this.workers = workers;
-    this.synchronous = factory.config().synchronous();
-    this.monitor = new RunMonitor(factory.config().tokens(), metrics::add);
-    this.checkpoints = new StateCheckpoints(folder.resolve("checkpoints"), 3, "tiny", factory);
+    this.synchronous = parts.config().synchronous();
+    this.monitor = new RunMonitor(parts.config().tokens(), metrics::add);
+    this.checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 3, "tiny");
     Coordinator coordinator =
         Coordinator.start(
             new Coordinator.Plan(
                 System.nanoTime(),
-                factory,
+                parts,
                 monitor,
                 checkpoints,
                 null,
                 workers,
                 0,
-                new RunContext("tiny", "test", hocon -> {}).at(folder)));
+                new Origin("tiny", "test", hocon -> {}).at(folder)));
     try (coordinator) {
       RunResult ended = coordinator.result().get(45, TimeUnit.SECONDS);
       assertThat(ended.finished()).isTrue();

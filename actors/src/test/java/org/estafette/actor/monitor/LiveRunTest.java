@@ -31,8 +31,9 @@ final class LiveRunTest {
   private final LiveRun live = live("server", false);
 
   private LiveRun live(String topology, boolean directed) {
-    RunIdentity identity =
-        new RunIdentity(255, "run-1", "1.2.3", "async sgd", topology, directed, 4, 0.5, "/runs/1");
+    LiveRun.Identity identity =
+        new LiveRun.Identity(
+            255, "run-1", "1.2.3", "async sgd", topology, directed, 4, 0.5, "/runs/1");
     LiveRun made =
         new LiveRun(identity, monitor::now, () -> at[0], "estafette {}", () -> PreviousRun.NONE);
     monitor.follow(made);
@@ -355,7 +356,8 @@ final class LiveRunTest {
 
     for (boolean directed : new boolean[] {false, true}) {
       RunMonitor other = new RunMonitor(1000, m -> {});
-      RunIdentity identity = new RunIdentity(1, "r", "", "gossip", "ring", directed, 3, 1, null);
+      LiveRun.Identity identity =
+          new LiveRun.Identity(1, "r", "", "gossip", "ring", directed, 3, 1, null);
       LiveRun ring = new LiveRun(identity, other::now, () -> 0, "", () -> PreviousRun.NONE);
       other.follow(ring);
       for (int i = 0; i < 3; i++) {

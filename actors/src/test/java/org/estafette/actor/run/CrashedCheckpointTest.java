@@ -47,8 +47,8 @@ final class CrashedCheckpointTest {
     }
   }
 
-  private static SimulatedRun simulation(RunFactory factory) {
-    return new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}));
+  private static SimulatedRun simulation(TrainingParts parts) {
+    return new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}));
   }
 
   private static void until(SimulatedRun run, long version) {
@@ -58,8 +58,8 @@ final class CrashedCheckpointTest {
 
   @Test
   void shouldReachTheSameResultWhereverTheSecondCheckpointCrashes() throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(
+    try (TrainingParts parts =
+        TinyRuns.parts(
             TinyRuns.text(dir),
             "tokens",
             Long.toString(TOKENS),
@@ -68,7 +68,7 @@ final class CrashedCheckpointTest {
             "simulation.latency",
             "200ms")) {
       End whole;
-      try (SimulatedRun run = simulation(factory)) {
+      try (SimulatedRun run = simulation(parts)) {
         run.start();
         run.run(() -> false, at -> {});
         whole = End.of(run);
@@ -79,8 +79,8 @@ final class CrashedCheckpointTest {
       boolean crashed = true;
       for (int crashAt = 0; crashed; crashAt++) {
         Path folder = dir.resolve("crash-" + crashAt);
-        crashed = crash(factory, folder, crashAt);
-        StateCheckpoints restarted = new StateCheckpoints(folder, 2, "tiny", factory);
+        crashed = crash(parts, folder, crashAt);
+        StateCheckpoints restarted = parts.checkpoints(folder, 2, "tiny");
         assertThat(restarted.latest().corrupt()).isEmpty();
         StoredCheckpoint found = restarted.latest().checkpoint();
         assertThat(found).isNotNull();
@@ -89,7 +89,7 @@ final class CrashedCheckpointTest {
         } else {
           fresh++;
         }
-        try (SimulatedRun run = simulation(factory)) {
+        try (SimulatedRun run = simulation(parts)) {
           run.restore(restarted.readSimulation(found, run::lease));
           run.run(() -> false, at -> {});
           assertThat(End.of(run)).as("crash before step %d", crashAt).isEqualTo(whole);
@@ -101,9 +101,9 @@ final class CrashedCheckpointTest {
   }
 
   /** Returns whether the process died before the second checkpoint was finished. */
-  private static boolean crash(RunFactory factory, Path folder, int crashAt) throws Exception {
-    StateCheckpoints checkpoints = new StateCheckpoints(folder, 2, "tiny", factory);
-    try (SimulatedRun run = simulation(factory)) {
+  private static boolean crash(TrainingParts parts, Path folder, int crashAt) throws Exception {
+    StateCheckpoints checkpoints = parts.checkpoints(folder, 2, "tiny");
+    try (SimulatedRun run = simulation(parts)) {
       run.start();
       until(run, 4);
       checkpoints.write(run.state());

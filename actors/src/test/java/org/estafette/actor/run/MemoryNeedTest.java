@@ -24,15 +24,14 @@ final class MemoryNeedTest {
 
   @Test
   void anOversizedModelShouldBeRefusedBeforeAllocating(@TempDir Path dir) throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(
-            TinyRuns.text(dir), "model.gpt.width", "32768", "model.gpt.layers", "400")) {
-      assertThatThrownBy(() -> factory.checkMemory(1, true))
+    try (TrainingParts parts =
+        TinyRuns.parts(TinyRuns.text(dir), "model.gpt.width", "32768", "model.gpt.layers", "400")) {
+      assertThatThrownBy(() -> parts.memory().check(1, true))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("1 workers and the server need");
     }
-    try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir))) {
-      assertThatCode(() -> factory.checkMemory(2, true)).doesNotThrowAnyException();
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
+      assertThatCode(() -> parts.memory().check(2, true)).doesNotThrowAnyException();
     }
   }
 }

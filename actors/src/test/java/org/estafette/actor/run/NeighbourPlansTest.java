@@ -28,13 +28,13 @@ final class NeighbourPlansTest {
   private List<String> open(String... settings) throws Exception {
     List<String> notices = new ArrayList<>();
     Path text = TinyRuns.text(dir);
-    try (RunFactory factory =
-        RunFactory.open(
+    try (TrainingParts parts =
+        TrainingParts.open(
             ConfigReader.read(null, TinyRuns.settings(text, settings)),
             ReadProgress.NONE,
             notices::add)) {
-      factory.checkMailbox();
-      notices.addAll(factory.describe().values());
+      ConfiguredMailbox.check(parts.config());
+      notices.addAll(parts.overview().facts().values());
     }
     return notices;
   }

@@ -24,9 +24,9 @@ final class TextSamplerTest {
   }
 
   /** Trains two rounds, optionally sampling text in between. */
-  private static Float32Vector trained(RunFactory factory, boolean sampled) {
-    try (DeviceTrainer trainer = factory.newTrainer()) {
-      trainer.load(factory.initialParameters());
+  private static Float32Vector trained(TrainingParts parts, boolean sampled) {
+    try (DeviceTrainer trainer = parts.trainers().newTrainer()) {
+      trainer.load(parts.model().initialParameters());
       trainer.train(new TrainOrder(3, 0, 0, 0, 1), () -> false);
       if (sampled) {
         String text = TextSampler.write(trainer, BYTES, 40, 7);
@@ -41,22 +41,22 @@ final class TextSamplerTest {
 
   @Test
   void shouldNotAffectTraining() throws Exception {
-    try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir))) {
-      Float32Vector with = trained(factory, true);
-      Float32Vector without = trained(factory, false);
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir))) {
+      Float32Vector with = trained(parts, true);
+      Float32Vector without = trained(parts, false);
       assertThat(with.segment().mismatch(without.segment())).isEqualTo(-1);
     }
   }
 
   @Test
   void shouldSampleNothingFromANonLanguageModel() throws Exception {
-    try (RunFactory factory =
-            RunFactory.open(
+    try (TrainingParts parts =
+            TrainingParts.open(
                 org.estafette.actor.config.ConfigReader.read(
                     null, Map.of("model.kind", "logistic", "data.kind", "logistic")),
                 org.estafette.algorithm.data.ReadProgress.NONE,
                 notice -> {});
-        DeviceTrainer trainer = factory.newTrainer()) {
+        DeviceTrainer trainer = parts.trainers().newTrainer()) {
       assertThat(TextSampler.write(trainer, BYTES, 40, 7)).isNull();
     }
   }

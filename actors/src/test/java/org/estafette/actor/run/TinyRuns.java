@@ -49,8 +49,8 @@ public final class TinyRuns {
   }
 
   /** The parts of such a run. */
-  public static RunFactory factory(Path text, String... more) throws UnreadableDataException {
+  public static TrainingParts parts(Path text, String... more) throws UnreadableDataException {
     RunConfig config = ConfigReader.read(null, settings(text, more));
-    return RunFactory.open(config, ReadProgress.NONE, notice -> {});
+    return TrainingParts.open(config, ReadProgress.NONE, notice -> {});
   }
 }

@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.cluster.LiveRunFactory;
 import org.estafette.actor.cluster.NodeActorSystem;
-import org.estafette.actor.control.RunContext;
+import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PausableClock;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.ExchangeTag;
@@ -55,26 +55,26 @@ final class MeanModelTest {
   @TempDir Path dir;
   private final long run = System.nanoTime();
   private final CompletableFuture<RunResult> result = new CompletableFuture<>();
-  private RunFactory factory;
+  private TrainingParts parts;
   private StateCheckpoints checkpoints;
   private TensorPort port;
   private ActorSystem<Void> system;
 
   @BeforeEach
   void start() throws Exception {
-    factory = TinyRuns.factory(TinyRuns.text(dir), "strategy", "relay", "workers.count", "2");
-    checkpoints = new StateCheckpoints(dir.resolve("checkpoints"), 3, "tiny", factory);
+    parts = TinyRuns.parts(TinyRuns.text(dir), "strategy", "relay", "workers.count", "2");
+    checkpoints = parts.checkpoints(dir.resolve("checkpoints"), 3, "tiny");
     port =
         new TensorPort(
-            ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)),
+            ChannelSettings.own(parts.config(), run, "run-" + Long.toHexString(run)),
             "",
             null,
-            factory.payloads(),
+            parts.codecs().payloads(),
             8,
             lost -> {});
     system =
         NodeActorSystem.start(
-            Behaviors.empty(), factory.config(), "127.0.0.1", 0, List.of("server", "worker"));
+            Behaviors.empty(), parts.config(), "127.0.0.1", 0, List.of("server", "worker"));
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(new Join(cluster.selfMember().address()));
   }
@@ -84,18 +84,22 @@ final class MeanModelTest {
     NodeActorSystem.end(system);
     assertThat(port.leased()).as("leased vectors").isZero();
     port.close();
-    factory.close();
+    parts.close();
   }
 
   private ActorRef<ServerMessage> runActor(@Nullable ServerState resume) {
-    RunMonitor monitor = new RunMonitor(factory.config().tokens(), metric -> {});
+    RunMonitor monitor = new RunMonitor(parts.config().tokens(), metric -> {});
     PausableClock clock = new PausableClock(0);
-    RunContext home = RunContext.none("tiny");
-    LiveRun live = LiveRunFactory.begin(run, factory, monitor, home, 2, clock, result);
-    RunSetup setup =
-        new RunSetup(
+    Origin home = Origin.none("tiny");
+    LiveRun live = LiveRunFactory.begin(run, parts.config(), monitor, home, 2, clock, result);
+    RunActor.Setup setup =
+        new RunActor.Setup(
             run,
-            factory,
+            parts.config(),
+            parts.model(),
+            parts.budget(),
+            parts.servers(),
+            parts.trainers(),
             port,
             monitor,
             checkpoints,
@@ -112,8 +116,8 @@ final class MeanModelTest {
   /** What a run of two workers has saved. */
   private ServerState saved() {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    vectors.put(ServerState.PARAMETERS, factory.initialParameters());
-    long[] progress = new long[factory.dataset().shards()];
+    vectors.put(ServerState.PARAMETERS, parts.model().initialParameters());
+    long[] progress = new long[parts.dataset().shards()];
     return new ServerState(
         ServerState.SCHEMA,
         3,

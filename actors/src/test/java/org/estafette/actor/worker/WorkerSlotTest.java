@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.cluster.NodeActorSystem;
 import org.estafette.actor.protocol.WorkerMessage;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.junit.jupiter.api.Test;
@@ -25,23 +25,23 @@ final class WorkerSlotTest {
   @Test
   void aWorkersSpeedShouldDependOnItsSlotNotOnStartOrder(@TempDir Path dir) throws Exception {
     long run = System.nanoTime();
-    try (RunFactory factory = TinyRuns.factory(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), "workers.speeds", "[1, 0.25]")) {
       TensorPort port =
           new TensorPort(
-              ChannelSettings.own(factory.config(), run, "run-" + Long.toHexString(run)),
+              ChannelSettings.own(parts.config(), run, "run-" + Long.toHexString(run)),
               "",
               null,
-              factory.payloads(),
+              parts.codecs().payloads(),
               8,
               lost -> {});
       ActorSystem<Void> system =
           NodeActorSystem.start(
-              Behaviors.empty(), factory.config(), "127.0.0.1", 0, List.of("worker"));
+              Behaviors.empty(), parts.config(), "127.0.0.1", 0, List.of("worker"));
       TrainingThreads threads = new TrainingThreads();
       try {
         ActorRef<WorkerMessage> first =
             system.systemActorOf(
-                WorkerActor.create(new WorkerSetup("first", 0, run, factory, port, threads)),
+                WorkerActor.create(new WorkerSetup("first", 0, run, parts, port, threads)),
                 "first",
                 Props.empty());
         first.tell(new WorkerMessage.Registered(1, 1, 1, port.endpoint(), List.of(), true));

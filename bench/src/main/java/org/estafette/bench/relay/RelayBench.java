@@ -16,8 +16,7 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -48,23 +47,23 @@ public final class RelayBench {
     result.put("local_steps", LOCAL_STEPS);
     result.put("rounds", rounds);
     double bare;
-    try (RunFactory factory = open("relay", steps)) {
-      bare(factory, 1); // Warm-up for the JIT.
-      bare = secondsOfRound(bare(factory, steps));
+    try (TrainingParts parts = open("relay", steps)) {
+      bare(parts, 1); // Warm-up for the JIT.
+      bare = secondsOfRound(bare(parts, steps));
     }
     System.out.printf(Locale.ROOT, "bare loops: %.2f s per round%n", bare);
     result.put("bare_seconds_a_round", bare);
     for (String strategy : strategies) {
-      try (RunFactory factory = open(strategy, steps)) {
-        double seconds = secondsOfRound(cluster(factory));
+      try (TrainingParts parts = open(strategy, steps)) {
+        double seconds = secondsOfRound(cluster(parts));
         System.out.printf(
             Locale.ROOT,
             "%s: %.2f s per round, %.3f of bare loops (expected <= %.2f)%n",
-            factory.config().strategy(),
+            parts.config().strategy(),
             seconds,
             seconds / bare,
             EXPECTED);
-        result.put(strategy, factory.config().strategy());
+        result.put(strategy, parts.config().strategy());
         result.put(strategy + "_seconds_a_round", seconds);
         result.put(strategy + "_of_bare", seconds / bare);
       }
@@ -74,14 +73,14 @@ public final class RelayBench {
   }
 
   /** Tokens per second of parallel bare training loops, one per worker. */
-  private static double bare(RunFactory factory, int steps) throws Exception {
-    int workers = factory.config().workers().count();
+  private static double bare(TrainingParts parts, int steps) throws Exception {
+    int workers = parts.config().workers().count();
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     try {
       List<DeviceTrainer> trainers = new ArrayList<>();
       for (int i = 0; i < workers; i++) {
-        DeviceTrainer trainer = factory.newTrainer();
-        trainer.load(factory.initialParameters());
+        DeviceTrainer trainer = parts.trainers().newTrainer();
+        trainer.load(parts.model().initialParameters());
         trainers.add(trainer);
       }
       List<Callable<Long>> loops = new ArrayList<>();
@@ -107,8 +106,8 @@ public final class RelayBench {
    * Tokens per second of a cluster, from the first round to the last applied push or the last
    * average.
    */
-  private static double cluster(RunFactory factory) throws Exception {
-    RunConfig config = factory.config();
+  private static double cluster(TrainingParts parts) throws Exception {
+    RunConfig config = parts.config();
     int workers = config.workers().count();
     Path folder = Files.createTempDirectory("estafette-relay");
     try {
@@ -116,9 +115,9 @@ public final class RelayBench {
       Coordinator.Plan plan =
           new Coordinator.Plan(
               System.nanoTime(),
-              factory,
+              parts,
               monitor,
-              new StateCheckpoints(folder.resolve("checkpoints"), 1, "whole", factory),
+              parts.checkpoints(folder.resolve("checkpoints"), 1, "whole"),
               null,
               workers,
               0);
@@ -145,7 +144,7 @@ public final class RelayBench {
     return WORKERS * (double) LOCAL_STEPS * TOKENS_PER_STEP / tokensPerSecond;
   }
 
-  private static RunFactory open(String strategy, int steps) throws Exception {
+  private static TrainingParts open(String strategy, int steps) throws Exception {
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("strategy", strategy);
     settings.put("topology.kind", strategy.equals("relay") ? "chain" : "ring");
@@ -165,7 +164,7 @@ public final class RelayBench {
     settings.put("evaluation.every", "1");
     settings.put("evaluation.batches", "1");
     settings.put("checkpoint.every", "1h");
-    return RunFactory.open(
+    return TrainingParts.open(
         ConfigReader.read(null, settings), ReadProgress.NONE, System.out::println);
   }
 }

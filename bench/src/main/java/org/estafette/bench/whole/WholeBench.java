@@ -17,8 +17,7 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunFactory;
-import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.TrainOrder;
@@ -151,11 +150,11 @@ public final class WholeBench implements Callable<Integer> {
     List<Rates> bare = new ArrayList<>();
     List<Rates> cluster = new ArrayList<>();
     CpuUse use = new CpuUse();
-    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, System.out::println)) {
-      bare(factory, 1, 2); // Warm-up for the JIT.
+    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, System.out::println)) {
+      bare(parts, 1, 2); // Warm-up for the JIT.
       for (int turn = 0; turn < turns; turn++) {
-        bare.add(bare(factory, rounds, localSteps));
-        cluster.add(cluster(config, factory, use));
+        bare.add(bare(parts, rounds, localSteps));
+        cluster.add(cluster(config, parts, use));
         System.out.printf(
             Locale.ROOT,
             "turn %d: bare loops %,.0f tokens/s, train %,.0f tokens/s, ratio %.3f%n",
@@ -208,13 +207,13 @@ public final class WholeBench implements Callable<Integer> {
   }
 
   /** Measures parallel bare loops of {@code rounds} rounds with {@code steps} steps each. */
-  private Rates bare(RunFactory factory, int rounds, int steps) throws Exception {
+  private Rates bare(TrainingParts parts, int rounds, int steps) throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(workers);
     List<DeviceTrainer> trainers = new ArrayList<>();
     try {
       for (int i = 0; i < workers; i++) {
-        DeviceTrainer trainer = factory.newTrainer();
-        trainer.load(factory.initialParameters());
+        DeviceTrainer trainer = parts.trainers().newTrainer();
+        trainer.load(parts.model().initialParameters());
         trainers.add(trainer);
       }
       RoundTimer timer = new RoundTimer((long) workers * steps * tokensPerStep);
@@ -273,16 +272,16 @@ public final class WholeBench implements Callable<Integer> {
   }
 
   /** Measures a cluster from its first round to the last applied push. */
-  private Rates cluster(RunConfig config, RunFactory factory, CpuUse use) throws Exception {
+  private Rates cluster(RunConfig config, TrainingParts parts, CpuUse use) throws Exception {
     Path folder = Files.createTempDirectory("estafette-whole");
     try {
       RunMonitor monitor = new RunMonitor(config.tokens(), metric -> {});
       Coordinator.Plan plan =
           new Coordinator.Plan(
               System.nanoTime(),
-              factory,
+              parts,
               monitor,
-              new StateCheckpoints(folder.resolve("checkpoints"), 1, "whole", factory),
+              parts.checkpoints(folder.resolve("checkpoints"), 1, "whole"),
               null,
               workers,
               0);

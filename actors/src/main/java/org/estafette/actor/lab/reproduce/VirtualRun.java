@@ -13,7 +13,7 @@ import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.simulation.experiment.ExperimentResult.Series;
@@ -37,7 +37,7 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
     RunConfig config = ConfigReader.read(null, settings);
     List<Double> seconds = new ArrayList<>();
     List<Double> losses = new ArrayList<>();
-    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, notice -> {})) {
+    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notice -> {})) {
       RunMonitor monitor =
           new RunMonitor(
               config.tokens(),
@@ -47,7 +47,7 @@ record VirtualRun(double loss, double seconds, double bytesPerToken, Series curv
                   losses.add(p.validationLoss());
                 }
               });
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
         run.run(() -> false, at -> {});
         run.validate();

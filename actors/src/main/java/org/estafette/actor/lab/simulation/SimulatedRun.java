@@ -13,9 +13,11 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.ConfiguredFaults;
+import org.estafette.actor.run.ConfiguredMailbox;
+import org.estafette.actor.run.ConfiguredPeers;
 import org.estafette.actor.run.ConfiguredRegions;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TextSampler;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
@@ -60,7 +62,7 @@ public final class SimulatedRun implements AutoCloseable {
   private static final long TOKENS_PER_SAMPLED_TOKEN = 100;
 
   private final RunConfig config;
-  private final RunFactory factory;
+  private final TrainingParts parts;
   private final RunMonitor monitor;
   private final FaultPlan faults;
   private final VectorPool pool;
@@ -92,24 +94,25 @@ public final class SimulatedRun implements AutoCloseable {
    * @throws IllegalArgumentException if a fault names the server in a run without one
    * @throws ConfigException if regions cannot have servers in this run
    */
-  public SimulatedRun(RunFactory factory, RunMonitor monitor) {
-    this.config = factory.config();
-    this.factory = factory;
+  public SimulatedRun(TrainingParts parts, RunMonitor monitor) {
+    this.config = parts.config();
+    this.parts = parts;
     this.monitor = monitor;
     this.faults = ConfiguredFaults.plan(config);
-    this.regions = config.simulation().regions().servers() ? new ConfiguredRegions(factory) : null;
+    this.regions = config.simulation().regions().servers() ? parts.servers().regions() : null;
     this.servers = regions == null ? 0 : config.simulation().regions().count();
     if (servers > 0 && !faults.isEmpty()) {
       throw new ConfigException(
           "estafette.simulation.regions.servers = true with a fault plan (expected only one of the"
               + " two: fault plans assume a single server)");
     }
-    this.pool = VectorPool.unbounded("simulation", Precision.FLOAT32, factory.layout().length());
-    this.evaluator = factory.newTrainer();
+    this.pool =
+        VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
+    this.evaluator = parts.trainers().newTrainer();
     this.trainers = new DeviceTrainer[config.workers().count()];
     this.encoders = new PushEncoder[servers + config.workers().count()];
     this.nextValidation = validationTokens();
-    this.paces = factory.newPaces();
+    this.paces = ConfiguredPeers.paces(config);
     this.simulator = config.withoutServer() ? peerSimulator() : serverSimulator();
   }
 
@@ -119,9 +122,9 @@ public final class SimulatedRun implements AutoCloseable {
         new SimulatedServerParts(
             () ->
                 regions == null
-                    ? factory.newServer(RUN, factory.initialParameters(), key(-1, 0))
-                    : regions.globalServer(RUN, factory.initialParameters()),
-            factory.newMailbox(),
+                    ? parts.servers().newServer(RUN, parts.model().initialParameters(), key(-1, 0))
+                    : regions.globalServer(RUN, parts.model().initialParameters()),
+            ConfiguredMailbox.create(config),
             config.simulation().serverSeconds(),
             faults.isEmpty()
                 ? Double.POSITIVE_INFINITY
@@ -213,7 +216,7 @@ public final class SimulatedRun implements AutoCloseable {
     // Within a region, links are fast.
     PushEncoder encoder = regions == null ? encoder(slot) : null;
     return new SimulatedWorkerParts<>(
-        factory.newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
+        parts.workers().newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
         trainer(slot, encoder),
         stepTime(slot, incarnation));
   }
@@ -221,7 +224,7 @@ public final class SimulatedRun implements AutoCloseable {
   private @Nullable PushEncoder encoder(int slot) {
     PushEncoder encoder = encoders[slot];
     if (encoder == null) {
-      encoder = factory.newEncoder();
+      encoder = parts.workers().newEncoder();
       encoders[slot] = encoder;
     }
     if (encoder != null && config.simulation().bandwidth() > 0) {
@@ -232,8 +235,8 @@ public final class SimulatedRun implements AutoCloseable {
 
   private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
     return new SimulatedWorkerParts<>(
-        factory.newPeer(RUN, factory.initialParameters(), incarnation > 1),
-        factory.newMailbox(),
+        parts.workers().newPeer(RUN, parts.model().initialParameters(), incarnation > 1),
+        ConfiguredMailbox.create(config),
         trainer(slot, null),
         stepTime(slot, incarnation));
   }
@@ -243,7 +246,7 @@ public final class SimulatedRun implements AutoCloseable {
     if (former != null) {
       former.close();
     }
-    DeviceTrainer trainer = factory.newTrainer(0, encoder);
+    DeviceTrainer trainer = parts.trainers().newTrainer(0, encoder);
     trainers[slot] = trainer;
     return trainer;
   }
@@ -315,7 +318,7 @@ public final class SimulatedRun implements AutoCloseable {
   public boolean finished() {
     return switch (simulator) {
       case ServerSimulator s -> s.server().finished();
-      case PeerSimulator p -> monitor.now().localSteps() >= factory.budget();
+      case PeerSimulator p -> monitor.now().localSteps() >= parts.budget().steps();
     };
   }
 
@@ -369,10 +372,7 @@ public final class SimulatedRun implements AutoCloseable {
     String text =
         sample
             ? TextSampler.write(
-                evaluator,
-                factory.dataset().tokenizer(),
-                config.evaluation().sample(),
-                config.seed())
+                evaluator, parts.dataset().tokenizer(), config.evaluation().sample(), config.seed())
             : null;
     monitor.validated(simulator.now(), score, text);
   }
@@ -450,7 +450,7 @@ public final class SimulatedRun implements AutoCloseable {
     RunMonitor.Snapshot now = monitor.now();
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
     vectors.put(ServerState.PARAMETERS, parameters());
-    long[] progress = new long[factory.dataset().shards()];
+    long[] progress = new long[parts.dataset().shards()];
     Arrays.fill(progress, now.localSteps() / config.workers().count());
     return new ServerState(
         ServerState.SCHEMA,

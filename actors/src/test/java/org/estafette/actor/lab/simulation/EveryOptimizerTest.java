@@ -13,9 +13,9 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
@@ -46,14 +46,14 @@ final class EveryOptimizerTest {
         .filter(setting -> !setting.equals("inner.optimizer=newton"));
   }
 
-  private RunFactory factory(String setting) throws Exception {
+  private TrainingParts parts(String setting) throws Exception {
     String[] pair = setting.split("=");
     return tiny("strategy", "sync", "inner.rate", "0.002", "tokens", "" + TOKENS, pair[0], pair[1]);
   }
 
   /** A perceptron and so few rows that reading, generating and measuring them takes no time. */
-  private RunFactory tiny(String... settings) throws Exception {
-    return TinyRuns.factory(
+  private TrainingParts tiny(String... settings) throws Exception {
+    return TinyRuns.parts(
         dir,
         Stream.concat(
                 Stream.of(
@@ -74,9 +74,9 @@ final class EveryOptimizerTest {
   void shouldLearnAndResumeBitForBit(String setting) throws Exception {
     List<Double> losses = new ArrayList<>();
     Float32Vector whole;
-    try (RunFactory factory = factory(setting)) {
+    try (TrainingParts parts = parts(setting)) {
       RunMonitor monitor = new RunMonitor(TOKENS, collect(losses));
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
         run.validate();
         run.run(() -> false, at -> {});
@@ -84,14 +84,14 @@ final class EveryOptimizerTest {
         whole = copy(run.server().parameters());
       }
       assertThat(losses.getLast()).isLessThan(losses.getFirst());
-      StateCheckpoints checkpoints = new StateCheckpoints(dir.resolve("saved"), 2, "tiny", factory);
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
+      StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("saved"), 2, "tiny");
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}))) {
         run.start();
         run.run(() -> run.server().version() >= 3, at -> {});
         run.runToRest();
         checkpoints.write(run.state());
       }
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}))) {
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}))) {
         run.restore(checkpoints.readSimulation(checkpoints.latest().checkpoint(), run::lease));
         run.run(() -> false, at -> {});
         FlatVector resumed = run.server().parameters();
@@ -107,8 +107,8 @@ final class EveryOptimizerTest {
   @ValueSource(strings = {"global = false", "global = true, search = global"})
   void newtonShouldLearnFromLargeBatches(String form) throws Exception {
     List<Double> losses = new ArrayList<>();
-    try (RunFactory factory =
-            TinyRuns.factory(
+    try (TrainingParts parts =
+            TinyRuns.parts(
                 TinyRuns.text(dir),
                 "strategy",
                 "sync",
@@ -124,7 +124,7 @@ final class EveryOptimizerTest {
                 "10",
                 "inner",
                 "{ optimizer = newton, " + form + " }");
-        SimulatedRun run = new SimulatedRun(factory, new RunMonitor(20000, collect(losses)))) {
+        SimulatedRun run = new SimulatedRun(parts, new RunMonitor(20000, collect(losses)))) {
       run.start();
       run.validate();
       run.run(() -> false, at -> {});
@@ -135,7 +135,7 @@ final class EveryOptimizerTest {
 
   @Test
   void aModelThatNeedsABackwardPassShouldSaySo() {
-    assertThatThrownBy(() -> TinyRuns.factory(TinyRuns.text(dir), "inner.gradient.source", "tpsgd"))
+    assertThatThrownBy(() -> TinyRuns.parts(TinyRuns.text(dir), "inner.gradient.source", "tpsgd"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("tpsgd with model.kind = gpt (expected mlp");
   }
@@ -144,7 +144,7 @@ final class EveryOptimizerTest {
   @ValueSource(strings = {"newton", "savic", "delta-sgd", "entropy-sgd", "clars"})
   void anOptimizerThatNeedsMoreGradientsThanAreEstimatedShouldSaySo(String optimizer) {
     assertThatThrownBy(() ->
-            TinyRuns.factory(
+            TinyRuns.parts(
                 TinyRuns.text(dir),
                 "inner",
                 "{ optimizer = " + optimizer + ", gradient.source = zo-sgd }"))
@@ -155,7 +155,7 @@ final class EveryOptimizerTest {
   @Test
   void roundsOfSeveralExchangesShouldBeSynchronous() {
     assertThatThrownBy(() ->
-            TinyRuns.factory(TinyRuns.text(dir), "inner", "{ optimizer = savic, global = true }"))
+            TinyRuns.parts(TinyRuns.text(dir), "inner", "{ optimizer = savic, global = true }"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("strategy = async (expected sync)");
   }
@@ -163,7 +163,7 @@ final class EveryOptimizerTest {
   @Test
   void aRoundOfSeveralExchangesShouldSurviveWorkerDeaths() throws Exception {
     List<Double> losses = new ArrayList<>();
-    try (RunFactory factory =
+    try (TrainingParts parts =
             tiny(
                 "strategy",
                 "sync",
@@ -176,7 +176,7 @@ final class EveryOptimizerTest {
                 "simulation.deaths",
                 "[{ at = 7, slot = 1, downtime = 4 }, { at = 30, slot = 0, downtime = 3 },"
                     + " { at = 30, slot = 1, downtime = 3 }, { at = 30, slot = 2, downtime = 5 }]");
-        SimulatedRun run = new SimulatedRun(factory, new RunMonitor(6400, collect(losses)))) {
+        SimulatedRun run = new SimulatedRun(parts, new RunMonitor(6400, collect(losses)))) {
       run.start();
       run.validate();
       run.run(() -> false, at -> {});

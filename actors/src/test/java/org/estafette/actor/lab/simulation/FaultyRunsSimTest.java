@@ -5,15 +5,15 @@ import java.util.List;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FaultyRuns;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingParts;
 
 /** In virtual time. */
 final class FaultyRunsSimTest extends FaultyRuns {
   @Override
-  protected Ended run(RunFactory factory) {
+  protected Ended run(TrainingParts parts) {
     List<Metric> metrics = new ArrayList<>();
-    RunMonitor monitor = new RunMonitor(factory.config().tokens(), metrics::add);
-    try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+    RunMonitor monitor = new RunMonitor(parts.config().tokens(), metrics::add);
+    try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
       run.endFaults();

@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.PrivacyBudget;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.algorithm.privacy.PrivateMean;
@@ -30,7 +30,7 @@ class PrivateRunsTest {
 
   @TempDir Path dir;
 
-  private RunFactory factory(String... more) throws Exception {
+  private TrainingParts parts(String... more) throws Exception {
     String[] all = {
       "tokens", "" + TOKENS,
       "strategy", "sync",
@@ -43,13 +43,13 @@ class PrivateRunsTest {
     };
     String[] whole = java.util.Arrays.copyOf(all, all.length + more.length);
     System.arraycopy(more, 0, whole, all.length, more.length);
-    return TinyRuns.factory(TinyRuns.text(dir), whole);
+    return TinyRuns.parts(TinyRuns.text(dir), whole);
   }
 
-  private static RunMonitor run(RunFactory factory) {
+  private static RunMonitor run(TrainingParts parts) {
     RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
-    monitor.reportPrivacy(factory.privacyBudget().epsilon());
-    try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+    monitor.reportPrivacy(parts.privacy().epsilon());
+    try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
       assertThat(run.server().finished()).isTrue();
@@ -61,10 +61,9 @@ class PrivateRunsTest {
   @CsvSource({"auto, 1, 80, 80", "2, 1, 1, 40", "2, 0.2, 41, 420"})
   void shouldEndWithinItsBudget(String noise, double sampling, long min, long max)
       throws Exception {
-    try (RunFactory factory =
-        factory(
-            "privacy.epsilon", "8", "privacy.noise", noise, "privacy.sampling", "" + sampling)) {
-      RunMonitor monitor = run(factory);
+    try (TrainingParts parts =
+        parts("privacy.epsilon", "8", "privacy.noise", noise, "privacy.sampling", "" + sampling)) {
+      RunMonitor monitor = run(parts);
       assertThat(monitor.now().version()).isBetween(min, max);
       assertThat(monitor.now().epsilon()).isBetween(5.0, 8.0001);
       assertThat(Objects.requireNonNull(monitor.workerLosses()).each()).hasSize(20);
@@ -83,8 +82,8 @@ class PrivateRunsTest {
   })
   void epsilonShouldCountAllPushesThatOneShardCanChange(
       String key, String value, String sampling, double noise, double chance) throws Exception {
-    try (RunFactory factory =
-        factory(
+    try (TrainingParts parts =
+        parts(
             "workers.count",
             "4",
             "tokens",
@@ -97,8 +96,8 @@ class PrivateRunsTest {
             sampling,
             key,
             value)) {
-      RunMonitor monitor = run(factory);
-      long rounds = factory.privacyBudget().account().rounds();
+      RunMonitor monitor = run(parts);
+      long rounds = parts.privacy().account().rounds();
       assertThat(rounds).isGreaterThanOrEqualTo(10);
       assertThat(monitor.now().epsilon())
           .isCloseTo(new PrivacyAccountant(noise, chance).epsilon(rounds, 1e-5), within(1e-9));
@@ -107,8 +106,8 @@ class PrivateRunsTest {
 
   @Test
   void aResumedRunShouldKeepItsNoiseUnlessRoundsWereLost() throws Exception {
-    try (RunFactory factory = factory("privacy.epsilon", "8")) {
-      PrivacyBudget budget = factory.privacyBudget();
+    try (TrainingParts parts = parts("privacy.epsilon", "8")) {
+      PrivacyBudget budget = parts.privacy();
       PrivateMean.Plan first = budget.plan();
       budget.resume(new PrivacyAccount(List.of(first.cost(30))), 30, 3000);
       assertThat(budget.plan()).isEqualTo(first);
@@ -119,9 +118,9 @@ class PrivateRunsTest {
     }
   }
 
-  private static double loss(RunFactory factory) {
-    try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(TOKENS, m -> {}));
-        DeviceTrainer trainer = factory.newTrainer()) {
+  private static double loss(TrainingParts parts) {
+    try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(TOKENS, m -> {}));
+        DeviceTrainer trainer = parts.trainers().newTrainer()) {
       run.start();
       run.run(() -> false, at -> {});
       assertThat(run.server().finished()).isTrue();
@@ -139,10 +138,10 @@ class PrivateRunsTest {
         "[{ at = 5, slot = 1, downtime = 7 }, { at = 5.0001, slot = 2, downtime = 7 }]"
       })
   void maskedPushesShouldTrainAsWell(String deaths) throws Exception {
-    try (RunFactory open =
-            factory("workers.count", "5", "tokens", "4000", "simulation.deaths", deaths);
-        RunFactory hidden =
-            factory(
+    try (TrainingParts open =
+            parts("workers.count", "5", "tokens", "4000", "simulation.deaths", deaths);
+        TrainingParts hidden =
+            parts(
                 "workers.count",
                 "5",
                 "tokens",
@@ -159,30 +158,30 @@ class PrivateRunsTest {
 
   @Test
   void shouldReportNoEpsilonWithoutDifferentialPrivacy() throws Exception {
-    try (RunFactory factory = factory()) {
-      assertThat(run(factory).now().epsilon()).isNull();
+    try (TrainingParts parts = parts()) {
+      assertThat(run(parts).now().epsilon()).isNull();
     }
   }
 
   @Test
   void shouldRejectSettingsThatBreakPrivacy() {
-    assertThatThrownBy(() -> factory("privacy.epsilon", "0.05"))
+    assertThatThrownBy(() -> parts("privacy.epsilon", "0.05"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("privacy.epsilon = 0.05 with delta = 1.0E-5 (expected at least 0.1");
-    assertThatThrownBy(() -> factory("privacy.epsilon", "8", "strategy", "async"))
+    assertThatThrownBy(() -> parts("privacy.epsilon", "8", "strategy", "async"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("strategy = async (expected sync");
-    assertThatThrownBy(() -> factory("privacy.epsilon", "8", "outer.aggregation.rule", "median"))
+    assertThatThrownBy(() -> parts("privacy.epsilon", "8", "outer.aggregation.rule", "median"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expected mean");
-    assertThatThrownBy(() -> factory("privacy.personal", "[head]"))
+    assertThatThrownBy(() -> parts("privacy.personal", "[head]"))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("expected some of [weight]");
   }
 
   /** Each worker has the rows of one class. */
-  private RunFactory classes(String personal) throws Exception {
-    return factory(
+  private TrainingParts classes(String personal) throws Exception {
+    return parts(
         "data.kind", "mixture",
         "data.mixture", "async-local-sgd-small",
         "data.partition", "by-source",
@@ -195,17 +194,17 @@ class PrivateRunsTest {
   @Test
   void personalTensorsShouldServeTheirWorkerAndNeverReachTheServer() throws Exception {
     double shared;
-    try (RunFactory factory = classes("[]")) {
-      shared = Objects.requireNonNull(run(factory).workerLosses()).worstLoss();
+    try (TrainingParts parts = classes("[]")) {
+      shared = Objects.requireNonNull(run(parts).workerLosses()).worstLoss();
     }
-    try (RunFactory factory = classes("[layers.1]")) {
-      Float32Vector first = factory.initialParameters();
+    try (TrainingParts parts = classes("[layers.1]")) {
+      Float32Vector first = parts.model().initialParameters();
       RunMonitor monitor = new RunMonitor(TOKENS, m -> {});
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
         run.run(() -> false, at -> {});
         FlatVector last = run.server().parameters();
-        long head = factory.layout().get("layers.1.weight").offset();
+        long head = parts.model().layout().get("layers.1.weight").offset();
         boolean moved = false;
         for (long i = 0; i < last.length(); i++) {
           if (i >= head) {

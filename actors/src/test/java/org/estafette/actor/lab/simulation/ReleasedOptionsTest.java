@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunMonitor;
-import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.ReadProgress;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,10 +71,10 @@ final class ReleasedOptionsTest {
   private static void assertEndsAsInTheRelease(String line) throws Exception {
     String[] expected = line.split(" \\| ");
     RunMonitor.Snapshot end;
-    try (RunFactory factory =
-        RunFactory.open(
+    try (TrainingParts parts =
+        TrainingParts.open(
             ConfigReader.read(null, settings(expected[0])), ReadProgress.NONE, notice -> {})) {
-      end = simulate(factory);
+      end = simulate(parts);
     }
     assertThat(end.version()).as("pushes").isEqualTo(Long.parseLong(expected[1]));
     assertThat(end.tokens()).as("tokens").isEqualTo(Long.parseLong(expected[2]));
@@ -89,9 +89,9 @@ final class ReleasedOptionsTest {
         .isCloseTo(Double.parseDouble(expected[4]), withinPercentage(percent));
   }
 
-  private static RunMonitor.Snapshot simulate(RunFactory factory) {
-    RunMonitor monitor = new RunMonitor(factory.config().tokens(), metric -> {});
-    try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+  private static RunMonitor.Snapshot simulate(TrainingParts parts) {
+    RunMonitor monitor = new RunMonitor(parts.config().tokens(), metric -> {});
+    try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
       run.validate();

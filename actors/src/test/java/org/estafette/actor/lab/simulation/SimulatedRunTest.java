@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.junit.jupiter.api.Test;
@@ -21,12 +21,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SimulatedRunTest {
   @TempDir Path dir;
 
-  private RunFactory factory(String strategy) throws Exception {
-    return factory(strategy, "none");
+  private TrainingParts parts(String strategy) throws Exception {
+    return parts(strategy, "none");
   }
 
-  private RunFactory factory(String strategy, String codec) throws Exception {
-    return TinyRuns.factory(
+  private TrainingParts parts(String strategy, String codec) throws Exception {
+    return TinyRuns.parts(
         TinyRuns.text(dir),
         "tokens",
         "3200",
@@ -61,19 +61,18 @@ final class SimulatedRunTest {
     "async, auto"
   })
   void shouldResumeBitForBitFromACheckpoint(String strategy, String codec) throws Exception {
-    try (RunFactory factory = factory(strategy, codec)) {
+    try (TrainingParts parts = parts(strategy, codec)) {
       Float32Vector whole;
       double ended;
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(3200, m -> {}))) {
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, m -> {}))) {
         run.start();
         run.run(() -> false, at -> {});
         assertThat(run.server().finished()).isTrue();
         whole = copy(run.server().parameters());
         ended = run.now();
       }
-      StateCheckpoints checkpoints =
-          new StateCheckpoints(dir.resolve("ck-" + strategy), 2, "tiny", factory);
-      try (SimulatedRun run = new SimulatedRun(factory, new RunMonitor(3200, m -> {}))) {
+      StateCheckpoints checkpoints = parts.checkpoints(dir.resolve("ck-" + strategy), 2, "tiny");
+      try (SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, m -> {}))) {
         run.start();
         long stop = strategy.equals("sync") ? 3 : 7;
         run.run(() -> run.server().version() >= stop, at -> {});
@@ -84,11 +83,9 @@ final class SimulatedRunTest {
         assertThat(run.leaks()).isNull();
       }
       RunMonitor monitor = new RunMonitor(3200, m -> {});
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         var found =
-            new StateCheckpoints(dir.resolve("ck-" + strategy), 2, "tiny", factory)
-                .latest()
-                .checkpoint();
+            parts.checkpoints(dir.resolve("ck-" + strategy), 2, "tiny").latest().checkpoint();
         assertThat(found).isNotNull();
         run.restore(checkpoints.readSimulation(found, run::lease));
         run.run(() -> false, at -> {});
@@ -106,15 +103,15 @@ final class SimulatedRunTest {
 
   @Test
   void shouldCountARestartAfterADeath() throws Exception {
-    try (RunFactory factory =
-        TinyRuns.factory(
+    try (TrainingParts parts =
+        TinyRuns.parts(
             TinyRuns.text(dir),
             "tokens",
             "3200",
             "simulation.deaths",
             "[{at=7,slot=1,downtime=4}]")) {
       RunMonitor monitor = new RunMonitor(3200, m -> {});
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
         run.run(() -> false, at -> {});
       }
@@ -126,8 +123,8 @@ final class SimulatedRunTest {
   @Test
   void shouldReportTheAccuracyOfImagesAndNoneOfText() throws Exception {
     List<Metric> images = new ArrayList<>();
-    try (RunFactory factory =
-        TinyRuns.factory(
+    try (TrainingParts parts =
+        TinyRuns.parts(
             TinyRuns.text(dir),
             "data.kind",
             "images",
@@ -154,7 +151,7 @@ final class SimulatedRunTest {
             "evaluation.batches",
             "10")) {
       RunMonitor monitor = new RunMonitor(6400, images::add);
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
         run.run(() -> false, at -> {});
         run.validate();
@@ -165,9 +162,9 @@ final class SimulatedRunTest {
         .isInstanceOfSatisfying(
             Metric.ProgressPoint.class,
             point -> assertThat(point.validationAccuracy()).isNotNull().isBetween(0.7, 1.0));
-    try (RunFactory factory = factory("async")) {
+    try (TrainingParts parts = parts("async")) {
       RunMonitor monitor = new RunMonitor(3200, m -> {});
-      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.validate();
       }
       assertThat(monitor.now().validationLoss()).isNotNull();
@@ -194,9 +191,9 @@ final class SimulatedRunTest {
                 texts.add(point.sample());
               }
             });
-    try (RunFactory factory =
-            TinyRuns.factory(TinyRuns.text(dir), "tokens", "6400", "evaluation.sample", tokens);
-        SimulatedRun run = new SimulatedRun(factory, monitor)) {
+    try (TrainingParts parts =
+            TinyRuns.parts(TinyRuns.text(dir), "tokens", "6400", "evaluation.sample", tokens);
+        SimulatedRun run = new SimulatedRun(parts, monitor)) {
       run.start();
       run.run(() -> false, at -> {});
       run.validate();
@@ -211,8 +208,8 @@ final class SimulatedRunTest {
     String[] codecs = {"none", "8-bit", "4-bit"};
     for (int i = 0; i < codecs.length; i++) {
       List<Metric> metrics = new ArrayList<>();
-      try (RunFactory factory = factory("async", codecs[i]);
-          SimulatedRun run = new SimulatedRun(factory, new RunMonitor(3200, metrics::add))) {
+      try (TrainingParts parts = parts("async", codecs[i]);
+          SimulatedRun run = new SimulatedRun(parts, new RunMonitor(3200, metrics::add))) {
         run.start();
         run.run(() -> false, at -> {});
         ended[i] = run.now();

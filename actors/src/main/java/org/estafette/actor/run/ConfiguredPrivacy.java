@@ -1,17 +1,19 @@
 package org.estafette.actor.run;
 
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
+import org.estafette.algorithm.random.KeyedNoise;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
 /** A run's privacy settings: differential privacy, secure aggregation and personal tensors. */
-final class RunPrivacy {
-  private RunPrivacy() {}
+final class ConfiguredPrivacy {
+  private ConfiguredPrivacy() {}
 
   /**
    * Checks that no other setting breaks the privacy guarantee.
@@ -109,5 +111,12 @@ final class RunPrivacy {
               config.strategyKind()));
     }
     return own;
+  }
+
+  /** A secret from which noise or masks are derived. */
+  static byte[] randomKey() {
+    byte[] key = new byte[KeyedNoise.KEY_BYTES];
+    new SecureRandom().nextBytes(key);
+    return key;
   }
 }

@@ -26,11 +26,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class RunFactoryTest {
+final class TrainingPartsTest {
   @TempDir Path dir;
 
-  private RunFactory with(String... more) throws Exception {
-    return TinyRuns.factory(TinyRuns.text(dir), more);
+  private TrainingParts with(String... more) throws Exception {
+    return TinyRuns.parts(TinyRuns.text(dir), more);
   }
 
   /** A dataset of the user's own. */
@@ -58,7 +58,7 @@ final class RunFactoryTest {
         "strategy=sync,outer.aggregation.rule=trimmed-mean",
         "strategy=sync,outer.aggregation.rule=krum",
         "strategy=sync,outer.aggregation.rule=multi-krum,outer.aggregation.keep=2",
-        "strategy=sync,outer.aggregation.rule=org.estafette.actor.run.RunFactoryTest$OwnAggregation",
+        "strategy=sync,outer.aggregation.rule=org.estafette.actor.run.TrainingPartsTest$OwnAggregation",
         "outer.rule=fedbuff,outer.aggregation.rule=median",
         "outer.rule=buffered-nesterov,outer.aggregation.rule=krum",
         "outer.clip.median=3,outer.clip.norm=5",
@@ -67,8 +67,8 @@ final class RunFactoryTest {
       })
   void shouldLearnWithEachRuleAgainstBadPushes(String settings) throws Exception {
     String[] pairs = ("workers.count=5,tokens=32000," + settings).split("[=,]");
-    try (RunFactory factory = with(pairs);
-        SimulatedRun run = new SimulatedRun(factory, new RunMonitor(32000, line -> {}))) {
+    try (TrainingParts parts = with(pairs);
+        SimulatedRun run = new SimulatedRun(parts, new RunMonitor(32000, line -> {}))) {
       run.start();
       run.validate();
       run.run(() -> false, at -> {});
@@ -125,11 +125,11 @@ final class RunFactoryTest {
     "logistic, logistic",
     "convnet, images",
     "mlp, images",
-    "mlp, org.estafette.actor.run.RunFactoryTest$OwnData",
+    "mlp, org.estafette.actor.run.TrainingPartsTest$OwnData",
     "org.estafette.actor.run.FailingModel, text"
   })
   void shouldTrainEachKindOfModelOnItsKindOfData(String model, String data) throws Exception {
-    try (RunFactory factory =
+    try (TrainingParts parts =
             with(
                 "model.kind",
                 model,
@@ -151,17 +151,17 @@ final class RunFactoryTest {
                 "[8]",
                 "inner.rate",
                 "0.001");
-        var trainer = factory.newTrainer()) {
-      trainer.load(factory.initialParameters());
+        var trainer = parts.trainers().newTrainer()) {
+      trainer.load(parts.model().initialParameters());
       var round = trainer.train(new TrainOrder(3, 0, 0, 0, 1), () -> false);
       assertThat(round.steps()).isEqualTo(3);
       assertThat(round.meanLoss()).isFinite().isPositive();
-      assertThat(round.tokens()).isEqualTo(3L * factory.tokensPerStep());
+      assertThat(round.tokens()).isEqualTo(3L * parts.budget().tokensPerStep());
       assertThat(trainer.validate(2)).isFinite();
       assertThat(trainer.score(2).classifies())
           .isEqualTo(List.of("convnet", "mlp", "logistic").contains(model));
-      assertThat(factory.describe()).containsKeys("data", "model", "device", "strategy");
-      assertThat(factory.savedModel().config().isEmpty()).isEqualTo(!model.equals("gpt"));
+      assertThat(parts.overview().facts()).containsKeys("data", "model", "device", "strategy");
+      assertThat(parts.model().saved().config().isEmpty()).isEqualTo(!model.equals("gpt"));
     }
   }
 
@@ -174,7 +174,7 @@ final class RunFactoryTest {
     "data.images.classes, 50000, rows=20000",
     "data.kind, com.example.None, a class on the class path",
     "data.kind, java.lang.String, does not implement org.estafette.algorithm.data.DatasetProvider",
-    "data.kind, org.estafette.actor.run.RunFactoryTest, does not implement",
+    "data.kind, org.estafette.actor.run.TrainingPartsTest, does not implement",
     "model.gpt.heads, 3, heads",
     "device, gpu7, estafette.device",
   })
@@ -218,10 +218,9 @@ final class RunFactoryTest {
 
   @Test
   void shouldUseTheUsersOwnOuterRule() throws Exception {
-    try (RunFactory factory = with("outer.rule", OwnRule.class.getName(), "outer.weight", "1")) {
-      assertThat(factory.gain()).isCloseTo(0.5, within(1e-12));
-      assertThat(
-              ConfiguredMethods.outer(factory.config(), 1, org.estafette.memory.Precision.FLOAT64))
+    try (TrainingParts parts = with("outer.rule", OwnRule.class.getName(), "outer.weight", "1")) {
+      assertThat(ConfiguredServers.gain(parts.config())).isCloseTo(0.5, within(1e-12));
+      assertThat(ConfiguredMethods.outer(parts.config(), 1, org.estafette.memory.Precision.FLOAT64))
           .isInstanceOf(LinearOuter.class);
     }
   }
@@ -236,7 +235,7 @@ final class RunFactoryTest {
     "buffered-nesterov, 0.7, 7"
   })
   void shouldComputeTheGainOfFourWorkers(String rule, String rate, double gain) throws Exception {
-    try (RunFactory factory =
+    try (TrainingParts parts =
         with(
             "workers.count",
             "4",
@@ -246,7 +245,7 @@ final class RunFactoryTest {
             rate,
             "outer.momentum",
             "0.9")) {
-      assertThat(factory.gain()).isCloseTo(gain, within(1e-9));
+      assertThat(ConfiguredServers.gain(parts.config())).isCloseTo(gain, within(1e-9));
     }
   }
 
@@ -259,7 +258,7 @@ final class RunFactoryTest {
   })
   void pushesOfOneMomentumPeriodShouldBeAbleToWaitTogether(
       String rule, String strategy, String period, int expected) throws Exception {
-    try (RunFactory factory =
+    try (TrainingParts parts =
         with(
             "workers.count",
             "4",
@@ -269,16 +268,16 @@ final class RunFactoryTest {
             strategy,
             "outer.period",
             period)) {
-      assertThat(ConfiguredMethods.mailboxPeriod(factory.config())).isEqualTo(expected);
+      assertThat(ConfiguredMethods.mailboxPeriod(parts.config())).isEqualTo(expected);
     }
   }
 
   @Test
   void shouldKeepTheBudgetInSteps() throws Exception {
-    try (RunFactory factory = with("tokens", "33")) {
-      assertThat(factory.tokensPerStep()).isEqualTo(32);
-      assertThat(factory.budget()).isEqualTo(2);
-      assertThat(List.of(factory.dataset().shards())).containsExactly(2);
+    try (TrainingParts parts = with("tokens", "33")) {
+      assertThat(parts.budget().tokensPerStep()).isEqualTo(32);
+      assertThat(parts.budget().steps()).isEqualTo(2);
+      assertThat(List.of(parts.dataset().shards())).containsExactly(2);
     }
   }
 }

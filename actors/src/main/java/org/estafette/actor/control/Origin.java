@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param configWriter writes the effective configuration, so that the run can be resumed with it
  * @param folder the run folder; null if it has none
  */
-public record RunContext(
+public record Origin(
     String name,
     String release,
     Consumer<Consumer<Metric>> past,
@@ -25,12 +25,12 @@ public record RunContext(
     ConfigWriter configWriter,
     @Nullable Path folder) {
   /** For a new run. */
-  public RunContext(String name, String release, ConfigWriter configWriter) {
+  public Origin(String name, String release, ConfigWriter configWriter) {
     this(name, release, to -> {}, null, configWriter);
   }
 
   /** For a run without a folder. */
-  public RunContext(
+  public Origin(
       String name,
       String release,
       Consumer<Consumer<Metric>> past,
@@ -40,8 +40,8 @@ public record RunContext(
   }
 
   /** A copy with the given run folder. */
-  public RunContext at(Path runFolder) {
-    return new RunContext(name, release, past, resumed, configWriter, runFolder);
+  public Origin at(Path runFolder) {
+    return new Origin(name, release, past, resumed, configWriter, runFolder);
   }
 
   /** The folder for history files; null if the run has no folder. */
@@ -50,8 +50,8 @@ public record RunContext(
   }
 
   /** For a run that does not save its configuration. */
-  public static RunContext none(String name) {
-    return new RunContext(name, "", hocon -> {});
+  public static Origin none(String name) {
+    return new Origin(name, "", hocon -> {});
   }
 
   /** Writes a configuration to the run's folder. */

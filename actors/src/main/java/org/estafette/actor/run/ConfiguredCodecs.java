@@ -16,18 +16,20 @@ import org.estafette.algorithm.codec.FeedbackUse;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.server.EncodingServer;
+import org.estafette.algorithm.server.Server;
 import org.estafette.device.CodecOps;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
 
 /** Creates the encoders and decoders of a run with a server. */
-final class RunCodecs {
+public final class ConfiguredCodecs {
   private final RunConfig config;
   private final Layout layout;
   private final MethodChoice choice;
   private final CodecOps kernels;
 
-  RunCodecs(RunConfig config, Layout layout, Device device) {
+  ConfiguredCodecs(RunConfig config, Layout layout, Device device) {
     this.config = config;
     this.layout = layout;
     this.choice = config.exchange().codec();
@@ -43,7 +45,8 @@ final class RunCodecs {
     return codecs;
   }
 
-  PayloadReader payloads() {
+  /** Reads the payloads of this run's updates. */
+  public PayloadReader payloads() {
     return new PayloadReader(layout, readable());
   }
 
@@ -64,8 +67,13 @@ final class RunCodecs {
                 memory));
   }
 
+  /** A server that encodes its answers as its workers encode their pushes. */
+  Server encoding(Server plain) {
+    return new EncodingServer(plain, this::answers);
+  }
+
   /** A new encoder for the answers to one worker whose pushes arrive in that encoding. */
-  Optional<PushEncoder> answers(Encoding encoding) {
+  private Optional<PushEncoder> answers(Encoding encoding) {
     return readable().stream()
         .filter(p -> p.encoding().equals(encoding))
         .findFirst()

@@ -1,0 +1,113 @@
+package org.estafette.actor.run;
+
+import java.util.Arrays;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.UserClasses;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.privacy.MaskingServer;
+import org.estafette.algorithm.privacy.PrivateMean;
+import org.estafette.algorithm.random.KeyedNoise;
+import org.estafette.algorithm.server.ParameterServer;
+import org.estafette.algorithm.server.RoundCoordinator;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Precision;
+
+/** Makes the server of a run, with the configured strategy, privacy and codec. */
+public final class ConfiguredServers {
+  private final RunConfig config;
+  private final Dataset dataset;
+  private final Layout layout;
+  private final StepBudget budget;
+  private final PrivacyBudget privacy;
+  private final ConfiguredCodecs codecs;
+
+  ConfiguredServers(
+      RunConfig config,
+      Dataset dataset,
+      Layout layout,
+      StepBudget budget,
+      PrivacyBudget privacy,
+      ConfiguredCodecs codecs) {
+    this.config = config;
+    this.dataset = dataset;
+    this.layout = layout;
+    this.budget = budget;
+    this.privacy = privacy;
+    this.codecs = codecs;
+  }
+
+  /** The server of run {@code run}. It owns {@code parameters} from now on. */
+  public Server newServer(long run, Float32Vector parameters) {
+    return newServer(run, parameters, ConfiguredPrivacy.randomKey());
+  }
+
+  /**
+   * A server whose noise for differential privacy is derived from a key, for reproducible
+   * simulations.
+   *
+   * @param key of {@link KeyedNoise#KEY_BYTES} bytes
+   */
+  public Server newServer(long run, Float32Vector parameters, byte[] key) {
+    Server plain = plainServer(run, parameters, key);
+    return codecs.encoding(
+        config.privacy().masked() ? new MaskingServer(plain, config.privacy().range()) : plain);
+  }
+
+  /**
+   * Makes the servers of a simulated run with regions.
+   *
+   * @throws ConfigException if the configuration cannot be used with regions
+   */
+  public ConfiguredRegions regions() {
+    return new ConfiguredRegions(config, dataset, layout, budget, codecs);
+  }
+
+  private Server plainServer(long run, Float32Vector parameters, byte[] key) {
+    OuterOptimizer outer = ConfiguredMethods.outer(config, layout.length(), Precision.FLOAT32);
+    long[] sizes = new long[dataset.shards()];
+    Arrays.setAll(sizes, dataset::shardTokens);
+    ServerPlan plan = ConfiguredMethods.plan(config, run, budget.steps(), sizes);
+    if (config.ownStrategy().named()) {
+      Strategy.ServerParts parts =
+          new Strategy.ServerParts(
+              plan, parameters, outer, config.workers().count(), config.ownStrategy().options());
+      Strategy own = ConfiguredMethods.strategy(config);
+      return UserClasses.call(
+          "strategy", config.ownStrategy().className(), () -> own.server(parts));
+    }
+    if (!config.synchronous()) {
+      return new ParameterServer(plan, parameters, outer);
+    }
+    RoundCoordinator rounds =
+        new RoundCoordinator(
+            plan,
+            parameters,
+            outer,
+            config.outer().averaging(),
+            config.privacy().differentiallyPrivate()
+                ? new PrivateMean(privacy.plan(), privacy.account(), layout, key)
+                : ConfiguredMethods.aggregation(config),
+            config.workers().count(),
+            30);
+    if (config.privacy().masked()) {
+      rounds.requireSeveralWorkers();
+    }
+    return rounds;
+  }
+
+  /**
+   * The gain G = K·w·lr/(1−β), adapted for rules that average N pushes. 1 without a server: there
+   * the mean model moves by the mean of the workers' steps.
+   */
+  public static double gain(RunConfig config) {
+    if (config.withoutServer()) {
+      return 1;
+    }
+    return ConfiguredMethods.gain(config, ConfiguredMethods.outer(config, 1, Precision.FLOAT32));
+  }
+}

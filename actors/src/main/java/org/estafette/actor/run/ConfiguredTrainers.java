@@ -1,0 +1,130 @@
+package org.estafette.actor.run;
+
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.process.Processes;
+import org.estafette.actor.process.TrainerPlan;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.GradientReport;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.device.Device;
+import org.estafette.device.DeviceMemoryException;
+import org.estafette.memory.Float32Vector;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the trainers of a node: on its devices, or in external processes. */
+public final class ConfiguredTrainers {
+  private final RunConfig config;
+  private final Dataset dataset;
+  private final ConfiguredModel model;
+  private final StepBudget budget;
+  private final WorkerDevices devices;
+  private final @Nullable Processes processes;
+  private final ProcessUsage usage;
+
+  ConfiguredTrainers(
+      RunConfig config,
+      Dataset dataset,
+      ConfiguredModel model,
+      StepBudget budget,
+      WorkerDevices devices,
+      @Nullable Processes processes,
+      ProcessUsage usage) {
+    this.config = config;
+    this.dataset = dataset;
+    this.model = model;
+    this.budget = budget;
+    this.devices = devices;
+    this.processes = processes;
+    this.usage = usage;
+  }
+
+  /** The data that the trainers read. */
+  public Dataset dataset() {
+    return dataset;
+  }
+
+  /** A new trainer for evaluation or sampling. */
+  public DeviceTrainer newTrainer() {
+    return newTrainer(0, null, false);
+  }
+
+  /** Measures gradients at these parameters, on that many batches of validation data. */
+  public GradientReport gradients(Float32Vector parameters, long batches) {
+    Device device = devices.of(0);
+    return GradientReport.measure(
+        device, model.create(device), dataset, config.model().stepBatch(), parameters, batches);
+  }
+
+  /**
+   * The trainer for a worker's local steps, in this JVM or in an external process.
+   *
+   * @param index of the worker at this node; decides its device or process
+   * @param encoder of the worker; null if its pushes are not encoded
+   */
+  public LocalTrainer newLocalTrainer(int index, @Nullable PushEncoder encoder) {
+    return processes == null
+        ? newTrainer(index, encoder)
+        : processes.newTrainer(
+            index,
+            new TrainerPlan(
+                model.layout(),
+                model.saved().names(),
+                () -> ConfiguredMethods.trainer(config, budget.steps(), null).learningRate(),
+                config.inner().rate(),
+                dataset.shards(),
+                encoder,
+                config.workers().timeout().toNanos() / 1e9,
+                budget::measured));
+  }
+
+  /** The resource usage of this JVM and its training processes. */
+  public ProcessUsage usage() {
+    return usage;
+  }
+
+  /** Whether processes train for the workers of this node. */
+  public boolean trainsInProcesses() {
+    return processes != null;
+  }
+
+  /**
+   * A new trainer for one worker.
+   *
+   * @param index of the worker; decides its device
+   * @param encoder of the worker; null if its pushes are not encoded
+   */
+  public DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
+    RunConfig.Overlap overlap = config.exchange().overlap();
+    // Copies on the CPU take place between two steps, and need no buffer.
+    boolean asyncCopies =
+        overlap == RunConfig.Overlap.ON
+            || overlap == RunConfig.Overlap.AUTO && !devices.of(index).name().equals("cpu");
+    return newTrainer(index, encoder, asyncCopies);
+  }
+
+  private DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder, boolean asyncCopies) {
+    Device device = devices.of(index);
+    try {
+      return newTrainer(device, encoder, asyncCopies);
+    } catch (DeviceMemoryException e) {
+      if (model.activationsIfRecomputed().isEmpty()) {
+        throw e;
+      }
+      model.recompute();
+      return newTrainer(device, encoder, asyncCopies);
+    }
+  }
+
+  private DeviceTrainer newTrainer(
+      Device device, @Nullable PushEncoder encoder, boolean asyncCopies) {
+    return new DeviceTrainer(
+        device,
+        model.create(device),
+        dataset,
+        config.model().stepBatch(),
+        ConfiguredMethods.trainer(config, budget.steps(), encoder),
+        asyncCopies);
+  }
+}

@@ -1,0 +1,74 @@
+package org.estafette.actor.run;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.process.Processes;
+import org.estafette.algorithm.data.Dataset;
+import org.jspecify.annotations.Nullable;
+
+/** What users are told about a run when it starts. */
+public final class TrainingOverview {
+  private final RunConfig config;
+  private final Dataset dataset;
+  private final ConfiguredModel model;
+  private final WorkerDevices devices;
+  private final @Nullable Processes processes;
+
+  TrainingOverview(
+      RunConfig config,
+      Dataset dataset,
+      ConfiguredModel model,
+      WorkerDevices devices,
+      @Nullable Processes processes) {
+    this.config = config;
+    this.dataset = dataset;
+    this.model = model;
+    this.devices = devices;
+    this.processes = processes;
+  }
+
+  /** The settings that tuning chose and the run uses, each with its reason. */
+  public List<String> choices() {
+    return ConfigReader.choices(config).stream()
+        .filter(line -> !UnusedKeys.isUnused(line.substring(0, line.indexOf(' ')), config))
+        .toList();
+  }
+
+  /** What the run is made of, as text for users: one line per fact. */
+  public Map<String, String> facts() {
+    Map<String, String> facts = new LinkedHashMap<>();
+    facts.put("data", dataset.toString());
+    facts.put("model", model.describe());
+    if (processes == null) {
+      facts.put("device", devices.describe());
+    } else {
+      facts.put("process", processes.toString());
+    }
+    RunConfig.Inner inner = config.inner();
+    facts.put(
+        "training",
+        String.format(
+            Locale.ROOT,
+            "%s, %d local steps (%s)",
+            config.model().external()
+                ? "as the processes do"
+                : ConfiguredMethods.optimizerName(config) + " at rate " + inner.rate(),
+            config.localSteps().count(),
+            config.localSteps().schedule().name()));
+    if (config.withoutServer()) {
+      facts.put("strategy", config.strategy());
+      facts.put("graph", ConfiguredGraph.describe(config));
+    } else {
+      facts.put(
+          "strategy",
+          config.strategy()
+              + ", gain G = "
+              + String.format(Locale.ROOT, "%.2f", ConfiguredServers.gain(config)));
+    }
+    return facts;
+  }
+}

@@ -1,0 +1,243 @@
+package org.estafette.actor.run;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.process.Processes;
+import org.estafette.algorithm.codec.PersistentMemory;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens what a node needs for a run (data, devices, training processes), puts the parts that use
+ * them together, and closes them. All workers of a node share them.
+ *
+ * <p>Only code that assembles a node or a run holds this object; it hands each user the parts that
+ * it needs.
+ */
+public final class TrainingParts implements AutoCloseable {
+  private final RunConfig config;
+  private final Dataset dataset;
+  private final WorkerDevices devices;
+  private final @Nullable Processes processes;
+  private final ConfiguredModel model;
+  private final StepBudget budget;
+  private final PrivacyBudget privacy;
+  private final ConfiguredCodecs codecs;
+  private final ConfiguredTrainers trainers;
+
+  private TrainingParts(
+      RunConfig config,
+      Dataset dataset,
+      WorkerDevices devices,
+      Consumer<String> notices,
+      @Nullable Processes processes) {
+    this.config = config;
+    this.dataset = dataset;
+    this.devices = devices;
+    this.processes = processes;
+    ProcessUsage usage = new ProcessUsage(processes != null, devices::uses);
+    this.model = new ConfiguredModel(config, dataset, devices.of(0), notices);
+    ConfiguredMethods.checkGradients(config, () -> model.create(devices.of(0)));
+    this.budget = new StepBudget(config, dataset);
+    this.privacy = new PrivacyBudget(config, budget::steps);
+    this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
+    this.trainers =
+        new ConfiguredTrainers(config, dataset, model, budget, devices, processes, usage);
+    // Wrong codec options and personal tensors are reported before anything is started.
+    codecs.pushes(PersistentMemory.NONE);
+    ConfiguredPrivacy.personal(config, model.layout());
+  }
+
+  /**
+   * Reads the data and opens the device, for workers that train in this JVM.
+   *
+   * @param notices receives warnings and hints for the user, one sentence each
+   * @throws UnreadableDataException if the data cannot be read
+   * @throws ConfigException if the configuration cannot be used on this node
+   */
+  public static TrainingParts open(
+      RunConfig config, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    return open(config, false, progress, notices, null);
+  }
+
+  /**
+   * Opens the parts for evaluation.
+   *
+   * @param validationOnly whether all data is for validation
+   */
+  public static TrainingParts open(
+      RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    return open(config, validationOnly, progress, notices, null);
+  }
+
+  /**
+   * Opens the parts for workers that may train in external processes.
+   *
+   * @param processes that train for the workers of this node; null if they train in this JVM
+   */
+  public static TrainingParts open(
+      RunConfig config,
+      ReadProgress progress,
+      Consumer<String> notices,
+      @Nullable Processes processes)
+      throws UnreadableDataException {
+    return open(config, false, progress, notices, processes);
+  }
+
+  private static TrainingParts open(
+      RunConfig config,
+      boolean validationOnly,
+      ReadProgress progress,
+      Consumer<String> notices,
+      @Nullable Processes processes)
+      throws UnreadableDataException {
+    if (config.withoutServer()) {
+      ConfiguredPeers.check(config);
+      ConfiguredGraph.check(config, notices);
+    } else {
+      ConfiguredMethods.check(config);
+    }
+    ConfiguredMethods.checkRounds(config, processes != null);
+    ConfigReader.notes(config).forEach(hint -> notices.accept("note      " + hint));
+    UnusedKeys.report(config, notices);
+    ConfigAdvice.advise(config, notices);
+    WorkerDevices devices =
+        WorkerDevices.open(
+            config.model().external() ? RunConfig.Processors.CPU : config.device(), notices);
+    try {
+      return new TrainingParts(
+          config, dataset(config, validationOnly, progress, notices), devices, notices, processes);
+    } catch (IllegalArgumentException e) {
+      devices.close();
+      throw new ConfigException(String.valueOf(e.getMessage()));
+    } catch (UnreadableDataException | RuntimeException e) {
+      devices.close();
+      throw e;
+    }
+  }
+
+  private static Dataset dataset(
+      RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    RunConfig.DataChoice data = config.data();
+    Map<String, String> options = new TreeMap<>(data.kind().options());
+    if (!data.path().isEmpty()) {
+      options.putIfAbsent("path", data.path());
+    }
+    try {
+      return MethodKind.DATA.make(
+          data.kind(),
+          provider ->
+              provider.open(
+                  new DatasetRequest(
+                      options,
+                      config.shards().count(),
+                      config.model().context(),
+                      config.seed(),
+                      data.partition(),
+                      MethodKind.DATA.values(data.kind(), provider),
+                      progress,
+                      notices,
+                      validationOnly,
+                      config.runFolder())));
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof UnreadableDataException unreadable) {
+        throw unreadable;
+      }
+      throw e;
+    }
+  }
+
+  public RunConfig config() {
+    return config;
+  }
+
+  /** The dataset, shared by all workers of the node. */
+  public Dataset dataset() {
+    return dataset;
+  }
+
+  /** The model's tensors and initial values. */
+  public ConfiguredModel model() {
+    return model;
+  }
+
+  /** The length of the run in local steps. */
+  public StepBudget budget() {
+    return budget;
+  }
+
+  /** The budget of differential privacy, to which the {@link #servers} charge rounds. */
+  public PrivacyBudget privacy() {
+    return privacy;
+  }
+
+  /** Encodes and decodes updates. */
+  public ConfiguredCodecs codecs() {
+    return codecs;
+  }
+
+  /** Makes trainers. */
+  public ConfiguredTrainers trainers() {
+    return trainers;
+  }
+
+  /** Makes servers. */
+  public ConfiguredServers servers() {
+    return new ConfiguredServers(config, dataset, model.layout(), budget, privacy, codecs);
+  }
+
+  /** Makes the workers' participants. */
+  public ConfiguredWorkers workers() {
+    return new ConfiguredWorkers(config, model.layout(), codecs);
+  }
+
+  /** Checks that the run fits into this machine's memory. */
+  public MemoryCheck memory() {
+    return new MemoryCheck(config, model, devices.of(0));
+  }
+
+  /** Describes the run to users. */
+  public TrainingOverview overview() {
+    return new TrainingOverview(config, dataset, model, devices, processes);
+  }
+
+  /**
+   * Opens the checkpoints of a run.
+   *
+   * @param folder {@code checkpoints/}
+   * @param keep number of checkpoints to keep
+   * @param run its name
+   */
+  public StateCheckpoints checkpoints(Path folder, int keep, String run) throws IOException {
+    return new StateCheckpoints(folder, keep, run, model, privacy);
+  }
+
+  /** Stops starting training processes, because the run is ending. */
+  public void stopLaunching() {
+    if (processes != null) {
+      processes.stopLaunching();
+    }
+  }
+
+  @Override
+  public void close() {
+    if (processes != null) {
+      processes.close();
+    }
+    devices.close();
+  }
+}
