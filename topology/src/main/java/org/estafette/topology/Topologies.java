@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Builds graphs from the names used in the configuration and on the command line. */
+/** The graphs of this module by name. Runs and users add theirs as a {@code GraphProvider}. */
 public final class Topologies {
   private interface Builder {
     Graph build(int n, TopologyOptions options);

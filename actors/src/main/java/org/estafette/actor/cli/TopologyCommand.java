@@ -5,8 +5,11 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.estafette.actor.cli.topology.GraphRequest;
 import org.estafette.actor.cli.topology.TopologyAnalysis;
@@ -25,8 +28,11 @@ import org.estafette.topology.draw.SvgDrawing;
 import org.estafette.topology.draw.TerminalDrawing;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Spec;
 
 /** {@code estafette topology}: analyses a graph and draws it. */
 @Command(
@@ -45,12 +51,11 @@ import picocli.CommandLine.Parameters;
 final class TopologyCommand implements Callable<Integer> {
   private static final int COLUMNS = 60;
 
-  /** The kinds that the help lists. */
-  static final class Kinds extends ArrayList<String> {
-    private static final long serialVersionUID = 1L;
-
-    Kinds() {
-      super(GraphRequest.kinds());
+  /** The kinds that the help lists. Lazy, as every command creates it and few need the graphs. */
+  static final class Kinds implements Iterable<String> {
+    @Override
+    public Iterator<String> iterator() {
+      return GraphRequest.kinds().iterator();
     }
   }
 
@@ -117,6 +122,8 @@ final class TopologyCommand implements Callable<Integer> {
   @Option(names = "--svg", paramLabel = "FILE", description = "Draws the graph into a file.")
   @Nullable Path svg;
 
+  @Spec @Nullable CommandSpec spec;
+
   @Override
   public Integer call() throws IOException {
     GraphRequest request;
@@ -161,7 +168,20 @@ final class TopologyCommand implements Callable<Integer> {
               : "--edges " + edges + " (expected only with the kind edges, was " + kind + ")");
     }
     TopologyOptions options = new TopologyOptions(seed, degree, probability, rows, root, given);
-    return new GraphRequest(kind, n == null ? defaultSize(name, given) : n, options, weights);
+    return new GraphRequest(
+        kind, n == null ? defaultSize(name, given) : n, options, typed(), weights);
+  }
+
+  /** Only these reach a user's graph, whose defaults may differ from those of the command. */
+  private Map<String, String> typed() {
+    ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
+    Map<String, String> typed = new TreeMap<>();
+    for (String name : List.of("degree", "probability", "rows", "root")) {
+      if (parsed.hasMatchedOption("--" + name)) {
+        typed.put(name, parsed.matchedOption("--" + name).stringValues().getLast());
+      }
+    }
+    return typed;
   }
 
   private static int defaultSize(String name, List<Edge> given) {

@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import com.typesafe.config.Config;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -9,6 +10,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.data.DatasetProvider;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.PartitionProvider;
+import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
@@ -20,7 +24,11 @@ import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.OuterRule;
+import org.estafette.algorithm.outer.StalenessPolicy;
+import org.estafette.algorithm.outer.StalenessProvider;
 import org.estafette.algorithm.pace.LocalStepsProvider;
+import org.estafette.algorithm.pace.ShardChoice;
+import org.estafette.algorithm.pace.ShardChoiceProvider;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.AggregationProvider;
@@ -28,6 +36,7 @@ import org.estafette.algorithm.schedule.LearningRateProvider;
 import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
 import org.estafette.topology.NameSuggestion;
+import org.estafette.topology.Topologies;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -92,6 +101,31 @@ public final class MethodKind<P extends MethodProvider> {
   public static final MethodKind<CodecProvider> CODEC =
       new MethodKind<>("exchange.codec", CodecProvider.class);
 
+  /** Staleness policies: how much a stale push counts. */
+  public static final MethodKind<StalenessProvider> STALENESS =
+      new MethodKind<>(
+          "staleness.policy",
+          StalenessProvider.class,
+          new Alternative<>(StalenessPolicy.class, policy -> options -> policy));
+
+  /** Graphs along which workers without a server exchange. */
+  public static final MethodKind<GraphProvider> GRAPH =
+      new MethodKind<>("topology.kind", GraphProvider.class);
+
+  /** Partitions: which shard gets which data. */
+  public static final MethodKind<PartitionProvider> PARTITION =
+      new MethodKind<>(
+          "data.partition",
+          PartitionProvider.class,
+          new Alternative<>(Partition.class, partition -> options -> partition));
+
+  /** Shard choices: which shard a worker trains on next. */
+  public static final MethodKind<ShardChoiceProvider> SHARD_CHOICE =
+      new MethodKind<>(
+          "shards.choice",
+          ShardChoiceProvider.class,
+          new Alternative<>(ShardChoice.class, choice -> options -> choice));
+
   /** Mailbox policies. Unlike other methods, each has its own section of options. */
   public static final Methods<MailboxProvider> MAILBOXES = Methods.of(MailboxProvider.class);
 
@@ -108,7 +142,11 @@ public final class MethodKind<P extends MethodProvider> {
           DATA,
           RELAY,
           GOSSIP,
-          CODEC);
+          CODEC,
+          STALENESS,
+          GRAPH,
+          PARTITION,
+          SHARD_CHOICE);
 
   /**
    * Another interface that users' classes may implement.
@@ -152,12 +190,31 @@ public final class MethodKind<P extends MethodProvider> {
 
   /** The section with the options of users' classes. */
   String ownSection() {
-    return section() + ".options";
+    // data.options belongs to the dataset.
+    return this == PARTITION ? key + "-options" : section() + ".options";
+  }
+
+  /**
+   * The registered name for a name as it was written, which some kinds accept in other spellings
+   * too. Any other name, such as that of a class, is returned as it is.
+   */
+  public String registeredName(String written) {
+    boolean anyCase = this == STALENESS || this == PARTITION || this == SHARD_CHOICE;
+    String name =
+        this == GRAPH
+            ? Topologies.canonical(written)
+            : anyCase ? written.toLowerCase(Locale.ROOT) : written;
+    return methods.find(written).isEmpty() && methods.find(name).isPresent() ? name : written;
   }
 
   /** The registered methods. */
   public Methods<P> methods() {
     return methods;
+  }
+
+  /** Whether a name is that of a registered method, or is to be taken for that of a class. */
+  public boolean knows(String name) {
+    return methods.find(name).isPresent() || name.contains(".") || UserClasses.exists(name);
   }
 
   /**
@@ -214,12 +271,13 @@ public final class MethodKind<P extends MethodProvider> {
   }
 
   /** The method with that name and its configured options. */
-  MethodChoice choose(SectionReader v, StrategyKind strategy, String name) {
+  MethodChoice choose(SectionReader v, StrategyKind strategy, String written) {
+    String name = registeredName(written);
     Map<String, String> own = v.map(ownSection());
     P registered = methods.find(name).orElse(null);
     checkOtherOptions(v, registered == null ? List.of() : registered.methodInfo().options());
     if (registered == null) {
-      if (!name.contains(".") && !UserClasses.exists(name)) {
+      if (!knows(name)) {
         throw v.invalid(
             key,
             "one of "
@@ -275,7 +333,10 @@ public final class MethodKind<P extends MethodProvider> {
       if (key.startsWith(kind.section() + ".")) {
         String option = key.substring(kind.section().length() + 1);
         List<String> users = kind.having(option);
-        String chosen = all.getString(kind.key);
+        String chosen = kind.registeredName(all.getString(kind.key));
+        if (kind == GRAPH && chosen.equals("auto")) {
+          chosen = "ring"; // Or "binary-tree"; neither has options.
+        }
         if (Reference.options(kind).containsKey(option)
             && !users.contains(chosen)
             && kind.methods.names().contains(chosen)) {

@@ -71,7 +71,7 @@ final class Reference {
   static Config defaults(Config all) {
     StringBuilder own = new StringBuilder();
     for (MethodKind<?> kind : MethodKind.ALL) {
-      String name = String.valueOf(all.getAnyRef("estafette." + kind.key()));
+      String name = kind.registeredName(String.valueOf(all.getAnyRef("estafette." + kind.key())));
       if (kind == MethodKind.LOCAL_STEPS && name.equals("auto")) {
         name = "dylu"; // Or "fixed", which has no options.
       }

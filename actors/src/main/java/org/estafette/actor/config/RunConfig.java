@@ -8,11 +8,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.model.lora.LoraConfig;
-import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.device.ComputePrecision;
@@ -103,16 +101,13 @@ public record RunConfig(
     return strategyKind == StrategyKind.RELAY || strategyKind == StrategyKind.GOSSIP;
   }
 
-  /** {@code estafette.topology}, with "auto" resolved. */
+  /**
+   * {@code estafette.topology}, with "auto" resolved.
+   *
+   * @param kind the graph's name as it was written
+   */
   public record Topology(
-      String kind,
-      int degree,
-      double probability,
-      int rows,
-      List<List<Integer>> edges,
-      String weights,
-      double edgeWeight,
-      boolean lazy) {}
+      String kind, MethodChoice graph, String weights, double edgeWeight, boolean lazy) {}
 
   /**
    * {@code estafette.relay} or {@code estafette.gossip}.
@@ -256,13 +251,13 @@ public record RunConfig(
   }
 
   /** {@code estafette.staleness}. */
-  public record Staleness(StalenessPolicy policy, OptionalLong max, double compensation) {}
+  public record Staleness(MethodChoice policy, OptionalLong max, double compensation) {}
 
   /** {@code estafette.grace}. */
   public record Grace(GraceWindow window) {}
 
   /** {@code estafette.shards}, with "auto" resolved. */
-  public record Shards(String choice, int count) {}
+  public record Shards(MethodChoice choice, int count) {}
 
   /** {@code estafette.inner}. */
   public record Inner(
@@ -308,7 +303,7 @@ public record RunConfig(
   }
 
   /** {@code estafette.data}. */
-  public record DataChoice(MethodChoice kind, String path, Partition partition) {}
+  public record DataChoice(MethodChoice kind, String path, MethodChoice partition) {}
 
   /**
    * {@code estafette.mailbox}.

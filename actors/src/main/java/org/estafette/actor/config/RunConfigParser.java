@@ -9,13 +9,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.Partitions;
 import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.outer.OuterProvider;
-import org.estafette.algorithm.outer.StalenessPolicy;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.server.RoundCoordinator;
@@ -66,10 +65,10 @@ final class RunConfigParser {
         outer,
         guard(),
         privacy(),
-        staleness(),
+        staleness(strategyKind),
         grace(workers.count()),
         new RunConfig.Shards(
-            v.oneOf("shards.choice", "own", "least-visited", "proportional"),
+            MethodKind.SHARD_CHOICE.choose(v, strategyKind),
             v.is("shards.count", "auto") ? workers.count() : v.count("shards.count", 1)),
         inner(strategyKind),
         new RunConfig.Schedule(
@@ -213,15 +212,9 @@ final class RunConfigParser {
     return new RunConfig.Grace(window.after(quorum, together));
   }
 
-  private RunConfig.Staleness staleness() {
-    double exponent = v.within("staleness.exponent", 0, 1e3);
-    double critical = v.within("staleness.critical", 0, 1e12);
+  private RunConfig.Staleness staleness(StrategyKind strategy) {
     return new RunConfig.Staleness(
-        switch (v.oneOf("staleness.policy", "constant", "polynomial", "critical")) {
-          case "polynomial" -> new StalenessPolicy.Polynomial(exponent);
-          case "critical" -> new StalenessPolicy.Critical(critical);
-          default -> new StalenessPolicy.Constant();
-        },
+        MethodKind.STALENESS.choose(v, strategy),
         v.is("staleness.max", "off")
             ? OptionalLong.empty()
             : OptionalLong.of(v.integer("staleness.max", 0, Long.MAX_VALUE)),
@@ -314,13 +307,12 @@ final class RunConfigParser {
 
   private RunConfig.Topology topology(StrategyKind strategyKind) {
     String fitting = strategyKind == StrategyKind.RELAY ? "binary-tree" : "ring";
-    List<List<Integer>> edges = v.pairs("topology.edges");
+    String kind = v.is("topology.kind", "auto") ? fitting : v.text("topology.kind");
+    // A run with a server builds no graph, and accepts any name.
+    boolean used = strategyKind == StrategyKind.RELAY || strategyKind == StrategyKind.GOSSIP;
     return new RunConfig.Topology(
-        v.is("topology.kind", "auto") ? fitting : v.text("topology.kind"),
-        v.count("topology.degree", 2),
-        v.within("topology.probability", 0, 1),
-        v.count("topology.rows", 0),
-        edges,
+        kind,
+        MethodKind.GRAPH.choose(v, strategyKind, used ? kind : fitting),
         v.oneOf("topology.weights", "metropolis-hastings", "max-degree", "edge"),
         v.above0("topology.edge-weight"),
         v.flag("topology.lazy"));
@@ -373,12 +365,11 @@ final class RunConfigParser {
   }
 
   private RunConfig.DataChoice data(StrategyKind strategy) {
-    String partition =
-        v.oneOf("data.partition", "iid", "by-source", "dirichlet", "balanced-dirichlet");
+    v.check("data.alpha", Partitions.ALPHA); // Whichever partition is chosen.
     return new RunConfig.DataChoice(
         MethodKind.DATA.choose(v, strategy),
         v.text("data.path"),
-        Partition.named(partition, v.above0("data.alpha")));
+        MethodKind.PARTITION.choose(v, strategy));
   }
 
   private RunConfig.Inner inner(StrategyKind strategy) {

@@ -154,25 +154,6 @@ final class SectionReader {
         key, "a list of strings, for example [\"layers.1\"]", () -> config.getStringList(key));
   }
 
-  /** Pairs of whole numbers from 0, as {@code [[0, 1], [1, 2]]}. */
-  List<List<Integer>> pairs(String key) {
-    String expected = "pairs of workers, for example [[0, 1], [1, 2]]";
-    List<List<Double>> pairs =
-        get(
-            key,
-            expected,
-            () ->
-                config.getList(key).stream()
-                    .map(pair -> pair.atKey("pair").getDoubleList("pair"))
-                    .toList());
-    for (List<Double> pair : pairs) {
-      if (pair.size() != 2 || pair.stream().anyMatch(i -> i < 0 || i % 1 != 0)) {
-        throw invalid(key, expected);
-      }
-    }
-    return pairs.stream().map(p -> p.stream().map(Double::intValue).toList()).toList();
-  }
-
   List<? extends Config> sections(String key, String expected) {
     return get(key, expected, () -> config.getConfigList(key));
   }

@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.algorithm.data.Partition;
 
 /**
  * Advice at the start of a run about defaults that deserve a deliberate choice, following "A Field
@@ -29,11 +28,11 @@ final class ConfigAdvice {
                   + " differ from rule to rule",
               rule));
     }
-    Partition partition = config.data().partition();
+    String partition = config.data().partition().name();
     if (config.synchronous()
         && !config.outer().byTokens()
         && config.outer().mean()
-        && (partition instanceof Partition.Dirichlet || partition instanceof Partition.BySource)) {
+        && (partition.equals("dirichlet") || partition.equals("by-source"))) {
       notices.accept(
           "advice    workers with little data count as much as those with much; outer.averaging ="
               + " tokens weights them by the number of tokens they trained on");

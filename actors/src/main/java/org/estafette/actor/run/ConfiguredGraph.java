@@ -1,19 +1,18 @@
 package org.estafette.actor.run;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.MethodChoice;
+import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.method.StrategyKind;
-import org.estafette.topology.Edge;
 import org.estafette.topology.Graph;
 import org.estafette.topology.MixingMatrix;
 import org.estafette.topology.RelayTiming;
 import org.estafette.topology.RelayTree;
 import org.estafette.topology.SpanningTree;
-import org.estafette.topology.Topologies;
-import org.estafette.topology.TopologyOptions;
 import org.estafette.topology.advice.Advice;
 import org.estafette.topology.advice.Advisor;
 import org.estafette.topology.advice.GraphRequirements;
@@ -33,15 +32,13 @@ final class ConfiguredGraph {
    * @throws ConfigException if the configured topology is impossible for that number of workers
    */
   static Graph graph(RunConfig config) {
-    RunConfig.Topology t = config.topology();
+    MethodChoice choice = config.topology().graph();
+    GraphProvider provider = MethodKind.GRAPH.provider(choice);
     int n = config.workers().count();
+    GraphProvider.Request request =
+        new GraphProvider.Request(n, config.seed(), MethodKind.GRAPH.values(choice, provider));
     try {
-      List<Edge> edges = t.edges().stream().map(p -> new Edge(p.get(0), p.get(1))).toList();
-      Graph graph =
-          Topologies.named(
-              t.kind(),
-              n,
-              new TopologyOptions(config.seed(), t.degree(), t.probability(), t.rows(), 0, edges));
+      Graph graph = request.graphOf(provider);
       boolean relay = config.strategyKind() == StrategyKind.RELAY;
       return relay && !graph.isTree() && graph.connected()
           ? SpanningTree.of(graph, 0, SpanningTree.Search.BFS)

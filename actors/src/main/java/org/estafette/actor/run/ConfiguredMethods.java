@@ -8,6 +8,7 @@ import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
+import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.StrategyKind;
@@ -157,17 +158,12 @@ final class ConfiguredMethods {
 
   static ServerPlan plan(RunConfig config, long run, long budget, long[] shardSizes) {
     RunConfig.Staleness s = config.staleness();
-    StalenessPolicy policy = s.policy();
+    StalenessPolicy policy = staleness(config);
     if (s.max().isPresent()) {
       policy = new StalenessPolicy.Threshold(s.max().getAsLong(), policy);
     }
     LocalSteps steps = localSteps(config);
-    ShardChoice choice =
-        switch (config.shards().choice()) {
-          case "own" -> new ShardChoice.Own();
-          case "least-visited" -> new ShardChoice.LeastVisited();
-          default -> new ShardChoice.Proportional();
-        };
+    ShardChoice choice = shardChoice(config);
     return new ServerPlan(
         run,
         config.outer().weight(),
@@ -189,6 +185,24 @@ final class ConfiguredMethods {
           case ON -> 0;
         },
         rate(config, budget));
+  }
+
+  private static StalenessPolicy staleness(RunConfig config) {
+    MethodChoice choice = config.staleness().policy();
+    return MethodKind.STALENESS.make(
+        choice, provider -> provider.create(MethodKind.STALENESS.values(choice, provider)));
+  }
+
+  private static ShardChoice shardChoice(RunConfig config) {
+    MethodChoice choice = config.shards().choice();
+    return MethodKind.SHARD_CHOICE.make(
+        choice, provider -> provider.create(MethodKind.SHARD_CHOICE.values(choice, provider)));
+  }
+
+  static Partition partition(RunConfig config) {
+    MethodChoice choice = config.data().partition();
+    return MethodKind.PARTITION.make(
+        choice, provider -> provider.create(MethodKind.PARTITION.values(choice, provider)));
   }
 
   static LocalSteps localSteps(RunConfig config) {
@@ -316,6 +330,8 @@ final class ConfiguredMethods {
     }
     outer(config, 1, Precision.FLOAT32);
     aggregation(config);
+    staleness(config);
+    shardChoice(config);
     if (config.ownStrategy().named()) {
       strategy(config);
     }

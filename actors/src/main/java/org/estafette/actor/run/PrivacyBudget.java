@@ -79,7 +79,7 @@ public final class PrivacyBudget {
     RunConfig.Privacy p = config.privacy();
     int workers = config.workers().count();
     // Workers that change shards keep traces of each in their optimizers: all share everything.
-    int shards = config.shards().choice().equals("own") ? config.shards().count() : 1;
+    int shards = config.shards().choice().name().equals("own") ? config.shards().count() : 1;
     return new PrivateMean.Plan(
         p.epsilon(), p.delta(), p.clip(), noise, p.sampling(), workers, shards, p.masked());
   }

@@ -184,7 +184,7 @@ public final class RunFactory implements AutoCloseable {
                       config.shards().count(),
                       config.model().context(),
                       config.seed(),
-                      data.partition(),
+                      ConfiguredMethods.partition(config),
                       MethodKind.DATA.values(data.kind(), provider),
                       progress,
                       notices,

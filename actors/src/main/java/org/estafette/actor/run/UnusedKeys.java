@@ -39,14 +39,6 @@ final class UnusedKeys {
           new Rule("staleness.", "a server", c -> !c.withoutServer()),
           new Rule("grace.", "strategy = async", c -> c.strategyKind() == StrategyKind.ASYNC),
           new Rule("staleness.", "strategy = async", c -> !c.synchronous()),
-          new Rule(
-              "staleness.exponent",
-              "staleness.policy = polynomial",
-              c -> is(c, "staleness.policy", "polynomial")),
-          new Rule(
-              "staleness.critical",
-              "staleness.policy = critical",
-              c -> is(c, "staleness.policy", "critical")),
           new Rule("outer.weight", "strategy = async", c -> !c.synchronous()),
           new Rule(
               "outer.averaging",
@@ -85,20 +77,12 @@ final class UnusedKeys {
               "topology.weights", "strategy = gossip", c -> c.strategyKind() != StrategyKind.RELAY),
           new Rule(
               "topology.lazy", "strategy = gossip", c -> c.strategyKind() != StrategyKind.RELAY),
-          new Rule("topology.edge-weight", "topology.weights = edge", c -> weights(c, "edge")),
-          new Rule("topology.degree", "topology.kind = random-regular", c -> kind(c, "random-reg")),
-          new Rule("topology.probability", "topology.kind = erdos-renyi", c -> kind(c, "erdos")),
-          new Rule("topology.rows", "a torus", c -> kind(c, "torus") || kind(c, "twisted")),
-          new Rule("topology.edges", "topology.kind = edges", c -> kind(c, "edges")));
+          new Rule("topology.edge-weight", "topology.weights = edge", c -> weights(c, "edge")));
 
   private UnusedKeys() {}
 
   private static boolean is(RunConfig config, String key, String value) {
     return config.source().getString("estafette." + key).equalsIgnoreCase(value);
-  }
-
-  private static boolean kind(RunConfig config, String prefix) {
-    return config.topology().kind().startsWith(prefix);
   }
 
   private static boolean weights(RunConfig config, String name) {
@@ -145,7 +129,8 @@ final class UnusedKeys {
         .or(() ->
             Optional.ofNullable(
                 MethodKind.neededBy(
-                    key.replace(".options.", "."), config.source().getConfig("estafette"))));
+                    key.replace(".options.", ".").replace(".partition-options.", "."),
+                    config.source().getConfig("estafette"))));
   }
 
   private static boolean same(ConfigValue given, @Nullable ConfigValue reference) {

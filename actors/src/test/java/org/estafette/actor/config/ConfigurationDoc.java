@@ -67,7 +67,7 @@ final class ConfigurationDoc {
   private static void rows(StringBuilder out, String prefix, ConfigObject object) {
     for (Map.Entry<String, ConfigValue> e : sorted(object)) {
       boolean leaf = !(e.getValue() instanceof ConfigObject inner) || inner.isEmpty();
-      if (leaf && !e.getKey().equals("options")) {
+      if (leaf && !e.getKey().matches("(partition-)?options")) {
         String key = prefix + e.getKey();
         out.append("| `").append(key).append("` | ");
         out.append(used(key, e.getValue())).append(" | ");

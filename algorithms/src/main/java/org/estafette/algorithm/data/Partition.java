@@ -1,16 +1,51 @@
 package org.estafette.algorithm.data;
 
 /** How training data is assigned to the shards. A source is a JDK module, a folder, a class. */
-public sealed interface Partition {
+public interface Partition {
+  /**
+   * The shard of each item, 0 … shards − 1. Every node computes it for itself, so it must depend
+   * only on the arguments. A shard that is left too small to train on then gets items from the
+   * largest.
+   *
+   * @param seed for random choices
+   */
+  int[] assign(Items items, int shards, long seed);
+
+  /**
+   * The rows, images or pieces of text to assign. The arrays must not be changed.
+   *
+   * @param weights size of each item: its tokens, or 1 for a row or an image
+   * @param sources source of each item, 0 … sourceCount − 1
+   * @param sourceCount number of sources
+   * @param order all items, in a random order that depends only on the data and the seed
+   */
+  @SuppressWarnings("ArrayRecordComponent") // One entry per row of a dataset; never compared.
+  record Items(long[] weights, int[] sources, int sourceCount, int[] order) {
+    /** The number of items. */
+    public int count() {
+      return weights.length;
+    }
+  }
+
   /** All shards get the same distribution: items go to the smallest shard in random order. */
-  record Iid() implements Partition {}
+  record Iid() implements Partition {
+    @Override
+    public int[] assign(Items items, int shards, long seed) {
+      return GreedyAssignment.iid(items, shards);
+    }
+  }
 
   /**
    * A shard's data comes from as few sources as possible. With more sources than shards the largest
    * are placed first, each on the lightest shard; with fewer, the largest sources are shared by
    * several shards.
    */
-  record BySource() implements Partition {}
+  record BySource() implements Partition {
+    @Override
+    public int[] assign(Items items, int shards, long seed) {
+      return GreedyAssignment.bySource(items, shards);
+    }
+  }
 
   /**
    * Each source is split over the shards in proportions drawn from a symmetric Dirichlet
@@ -25,6 +60,11 @@ public sealed interface Partition {
      */
     public Dirichlet {
       checkAlpha(alpha);
+    }
+
+    @Override
+    public int[] assign(Items items, int shards, long seed) {
+      return DirichletAssignment.splitSources(items, shards, alpha, seed);
     }
   }
 
@@ -43,6 +83,11 @@ public sealed interface Partition {
     public BalancedDirichlet {
       checkAlpha(alpha);
     }
+
+    @Override
+    public int[] assign(Items items, int shards, long seed) {
+      return DirichletAssignment.mixSources(items, shards, alpha, seed);
+    }
   }
 
   private static void checkAlpha(double alpha) {
@@ -52,7 +97,7 @@ public sealed interface Partition {
   }
 
   /**
-   * The partition of that name in a configuration.
+   * A built-in partition, for programs. A run finds its own through {@link PartitionProvider}.
    *
    * @param name iid, by-source, dirichlet or balanced-dirichlet
    * @param alpha used by the last two only

@@ -1,35 +1,20 @@
 package org.estafette.algorithm.data;
 
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.PriorityQueue;
 import java.util.stream.IntStream;
-import org.estafette.algorithm.random.CounterRandom;
-import org.estafette.algorithm.random.RandomStream;
 
-/** Assigns weighted items from several sources to shards according to a {@link Partition}. */
+/** Applies a {@link Partition} to weighted items, and makes sure that no shard is too small. */
 final class ShardAssigner {
-  private static final long MIXTURES_KEY = CounterRandom.key("mixtures of shards");
-
   private final long[] weights;
-  private final int[] sources;
-  private final int sourceCount;
-  private final int shards;
   private final int[] order;
+  private final int shards;
   private final int[] shardOf;
 
-  private ShardAssigner(long[] weights, long[] hashes, int[] sources, int sourceCount, int shards) {
-    this.weights = weights;
-    this.sources = sources;
-    this.sourceCount = sourceCount;
+  private ShardAssigner(Partition.Items items, int shards, int[] shardOf) {
+    this.weights = items.weights();
+    this.order = items.order();
     this.shards = shards;
-    this.shardOf = new int[weights.length];
-    this.order =
-        IntStream.range(0, weights.length)
-            .boxed()
-            .sorted(Comparator.<Integer>comparingLong(i -> hashes[i]).thenComparingInt(i -> i))
-            .mapToInt(i -> i)
-            .toArray();
+    this.shardOf = shardOf;
   }
 
   /**
@@ -52,154 +37,31 @@ final class ShardAssigner {
     if (shards < 1) {
       throw new IllegalArgumentException("shards=" + shards + " (expected >= 1)");
     }
-    ShardAssigner assigner = new ShardAssigner(weights, hashes, sources, sourceCount, shards);
-    switch (partition) {
-      case Partition.Iid iid -> assigner.toLightest(IntStream.range(0, shards).toArray(), -1);
-      case Partition.BySource bySource -> assigner.bySource();
-      case Partition.Dirichlet dirichlet -> assigner.dirichlet(dirichlet.alpha(), seed);
-      case Partition.BalancedDirichlet balanced -> assigner.mixtures(balanced.alpha(), seed);
-    }
-    assigner.fillUp(minimum);
-    return assigner.shardOf;
-  }
-
-  /** Assigns the items of one source, or of all for −1, to the lightest of the given shards. */
-  private void toLightest(int[] among, int source) {
-    Loads loads = new Loads(among);
-    for (int item : order) {
-      if (source < 0 || sources[item] == source) {
-        shardOf[item] = loads.addToLightest(weights[item]);
-      }
-    }
-  }
-
-  private void bySource() {
-    long[] sizes = new long[sourceCount];
-    for (int i = 0; i < weights.length; i++) {
-      sizes[sources[i]] += weights[i];
-    }
-    int[] largestFirst =
-        IntStream.range(0, sourceCount)
+    int[] order =
+        IntStream.range(0, weights.length)
             .boxed()
-            .sorted(Comparator.<Integer>comparingLong(s -> -sizes[s]).thenComparingInt(s -> s))
-            .mapToInt(s -> s)
+            .sorted(Comparator.<Integer>comparingLong(i -> hashes[i]).thenComparingInt(i -> i))
+            .mapToInt(i -> i)
             .toArray();
-    if (sourceCount >= shards) {
-      Loads loads = new Loads(IntStream.range(0, shards).toArray());
-      int[] shardOfSource = new int[sourceCount];
-      for (int source : largestFirst) {
-        shardOfSource[source] = loads.addToLightest(sizes[source]);
-      }
-      Arrays.setAll(shardOf, i -> shardOfSource[sources[i]]);
-    } else {
-      int[] shares = shares(sizes, largestFirst);
-      int next = 0;
-      for (int source : largestFirst) {
-        toLightest(IntStream.range(next, next + shares[source]).toArray(), source);
-        next += shares[source];
-      }
-    }
+    Partition.Items items = new Partition.Items(weights, sources, sourceCount, order);
+    int[] shardOf = partition.assign(items, shards, seed);
+    check(partition, shardOf, items.count(), shards);
+    new ShardAssigner(items, shards, shardOf).fillUp(minimum);
+    return shardOf;
   }
 
-  /** How many shards each source is spread over: one at least, the rest by size (d'Hondt). */
-  private int[] shares(long[] sizes, int[] largestFirst) {
-    int[] shares = new int[sourceCount];
-    Arrays.fill(shares, 1);
-    for (int given = sourceCount; given < shards; given++) {
-      int best = largestFirst[0];
-      for (int source : largestFirst) {
-        if ((double) sizes[source] / (shares[source] + 1)
-            > (double) sizes[best] / (shares[best] + 1)) {
-          best = source;
-        }
-      }
-      shares[best]++;
+  /** The partition may be a user's. */
+  private static void check(Partition partition, int[] shardOf, int items, int shards) {
+    String name = "partition " + partition.getClass().getName();
+    if (shardOf.length != items) {
+      throw new IllegalArgumentException(
+          name + " assigned " + shardOf.length + " items (expected " + items + ")");
     }
-    return shares;
-  }
-
-  private void dirichlet(double alpha, long seed) {
-    double[] parts = new double[shards];
-    for (int source = 0; source < sourceCount; source++) {
-      RandomStream random = CounterRandom.stream(CounterRandom.key(seed, source));
-      random.nextDirichlet(alpha, parts);
-      long total = 0;
-      for (int i = 0; i < weights.length; i++) {
-        total += sources[i] == source ? weights[i] : 0;
+    for (int shard : shardOf) {
+      if (shard < 0 || shard >= shards) {
+        throw new IllegalArgumentException(
+            name + " chose shard " + shard + " (expected 0 … " + (shards - 1) + ")");
       }
-      int shard = 0;
-      double end = parts[0] * total;
-      double assigned = 0;
-      for (int item : order) {
-        if (sources[item] == source) {
-          double middle = assigned + weights[item] / 2.0;
-          while (middle > end && shard < shards - 1) {
-            end += parts[++shard] * total;
-          }
-          shardOf[item] = shard;
-          assigned += weights[item];
-        }
-      }
-    }
-  }
-
-  /** Each shard in turn draws a mixture of sources and samples from it until it is full. */
-  private void mixtures(double alpha, long seed) {
-    SourceQueues queues = new SourceQueues(order, sources, sourceCount);
-    double total = Arrays.stream(weights).sum();
-    double[] mixture = new double[sourceCount];
-    long assigned = 0;
-    for (int shard = 0; shard < shards; shard++) {
-      RandomStream random = CounterRandom.stream(CounterRandom.key(MIXTURES_KEY, seed, shard));
-      random.nextDirichlet(alpha, mixture);
-      long end = Math.round(total * (shard + 1) / shards);
-      while (assigned < end) {
-        int item = queues.take(mixture, random.nextDouble());
-        shardOf[item] = shard;
-        assigned += weights[item];
-      }
-    }
-  }
-
-  /** The items of each source, in the order of assignment. */
-  private static final class SourceQueues {
-    private final int[][] items;
-    private final int[] taken;
-
-    SourceQueues(int[] order, int[] sources, int sourceCount) {
-      items = new int[sourceCount][];
-      taken = new int[sourceCount];
-      for (int s = 0; s < sourceCount; s++) {
-        int source = s;
-        items[s] = Arrays.stream(order).filter(item -> sources[item] == source).toArray();
-      }
-    }
-
-    /** The next item of a source drawn by the mixture, from those that have some left. */
-    int take(double[] mixture, double uniform) {
-      double sum = 0;
-      int fullest = 0;
-      for (int s = 0; s < items.length; s++) {
-        sum += left(s) > 0 ? mixture[s] : 0;
-        fullest = left(s) > left(fullest) ? s : fullest;
-      }
-      // If all remaining sources have weight 0, as with a tiny alpha, take from the fullest.
-      int source = fullest;
-      double position = uniform * sum;
-      for (int s = 0; s < items.length && sum > 0; s++) {
-        if (left(s) > 0 && mixture[s] > 0) {
-          source = s;
-          position -= mixture[s];
-          if (position < 0) {
-            break;
-          }
-        }
-      }
-      return items[source][taken[source]++];
-    }
-
-    private int left(int source) {
-      return items[source].length - taken[source];
     }
   }
 
@@ -244,25 +106,5 @@ final class ShardAssigner {
       }
     }
     return -1;
-  }
-
-  /** Shards by load; ties go to the lower index. */
-  private static final class Loads {
-    private record Load(long weight, int shard) {}
-
-    private final PriorityQueue<Load> queue =
-        new PriorityQueue<>(Comparator.comparingLong(Load::weight).thenComparingInt(Load::shard));
-
-    Loads(int[] among) {
-      for (int shard : among) {
-        queue.add(new Load(0, shard));
-      }
-    }
-
-    int addToLightest(long weight) {
-      Load lightest = queue.remove();
-      queue.add(new Load(lightest.weight() + weight, lightest.shard()));
-      return lightest.shard();
-    }
   }
 }

@@ -176,6 +176,32 @@ public final class Option<T> {
         });
   }
 
+  /** Pairs of workers, as {@code [[0, 1], [1, 2]]}; none by default. */
+  public static Option<List<List<Integer>>> pairs(String name, String meaning) {
+    Option<List<Integer>> workers = integers(name, List.of(), Range.atLeast(0), 2, meaning);
+    return new Option<>(
+        name,
+        List.of(),
+        "[]",
+        "pairs of workers, for example [[0, 1], [1, 2]]",
+        "",
+        meaning,
+        given -> {
+          if (!(given instanceof List<?> list)) {
+            return null;
+          }
+          List<List<Integer>> pairs = new ArrayList<>();
+          for (Object element : list) {
+            List<Integer> pair = element == null ? null : workers.read(element);
+            if (pair == null || pair.size() != 2) {
+              return null;
+            }
+            pairs.add(pair);
+          }
+          return List.copyOf(pairs);
+        });
+  }
+
   /** The same option, which also accepts a word such as "auto" or "off" and defaults to it. */
   public Option<Optional<T>> or(String word) {
     return new Option<>(

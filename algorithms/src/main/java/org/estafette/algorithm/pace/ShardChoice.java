@@ -3,9 +3,9 @@ package org.estafette.algorithm.pace;
 import java.util.Arrays;
 
 /** Which shard a worker trains on next. */
-public sealed interface ShardChoice {
+public interface ShardChoice {
   /**
-   * The next shard.
+   * The next shard, from 0. The arrays belong to the server and must not be changed.
    *
    * @param slot the worker
    * @param sizes size of each shard

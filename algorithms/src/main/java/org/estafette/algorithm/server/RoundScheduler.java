@@ -156,6 +156,15 @@ final class RoundScheduler {
     int shard =
         plan.shards()
             .choose(member.id.slot(), plan.shardSizes(), shardProgress, uniform(member, round));
+    if (shard < 0 || shard >= shardProgress.length) {
+      throw new IllegalStateException(
+          plan.shards().getClass().getName()
+              + " chose shard "
+              + shard
+              + " (expected 0 … "
+              + (shardProgress.length - 1)
+              + ")");
+    }
     return order(member, 1, shard, shardProgress[shard], before);
   }
 

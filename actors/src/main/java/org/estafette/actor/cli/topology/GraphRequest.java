@@ -2,6 +2,12 @@ package org.estafette.actor.cli.topology;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.estafette.actor.config.MethodChoice;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.algorithm.graph.GraphProvider;
+import org.estafette.algorithm.method.OptionValues;
 import org.estafette.topology.DoubleTrees;
 import org.estafette.topology.Edge;
 import org.estafette.topology.Graph;
@@ -12,12 +18,15 @@ import org.estafette.topology.TopologyOptions;
 /**
  * The graph to analyse.
  *
- * @param kind a kind of {@link Topologies}, or one of the two that consist of several graphs
+ * @param kind a kind of {@link Topologies}, a user's graph, or one of the two that consist of
+ *     several graphs
  * @param n number of nodes
  * @param options of the kind
+ * @param typed those that were given on the command line, for a user's graph that declares them
  * @param weights metropolis-hastings, max-degree, lazy, or a number: the same weight for every edge
  */
-public record GraphRequest(String kind, int n, TopologyOptions options, String weights) {
+public record GraphRequest(
+    String kind, int n, TopologyOptions options, Map<String, String> typed, String weights) {
   static final String DOUBLE_TREES = "double-binary-trees";
   static final String ONE_PEER = "time-varying-exponential";
 
@@ -26,7 +35,8 @@ public record GraphRequest(String kind, int n, TopologyOptions options, String w
 
   /** Replaces an alias of the kind by its own name. */
   public GraphRequest {
-    kind = Topologies.canonical(kind);
+    String name = MethodKind.GRAPH.registeredName(kind);
+    kind = MethodKind.GRAPH.knows(name) ? name : Topologies.canonical(kind);
   }
 
   /** All kinds that can be analysed. */
@@ -34,7 +44,9 @@ public record GraphRequest(String kind, int n, TopologyOptions options, String w
     List<String> all = new ArrayList<>(Topologies.kinds());
     all.add(DOUBLE_TREES);
     all.add(ONE_PEER);
-    return all;
+    return Stream.concat(all.stream(), MethodKind.GRAPH.methods().names().stream())
+        .distinct()
+        .toList();
   }
 
   boolean isDoubleTrees() {
@@ -51,12 +63,23 @@ public record GraphRequest(String kind, int n, TopologyOptions options, String w
       return Topologies.named("exponential", n, options);
     }
     if (!isDoubleTrees()) {
-      return Topologies.named(kind, n, options);
+      return isOwn() ? own() : Topologies.named(kind, n, options);
     }
     DoubleTrees trees = DoubleTrees.binary(n);
     List<Edge> edges = new ArrayList<>(trees.a().edges());
     edges.addAll(trees.b().edges());
     return Graph.of(n, edges);
+  }
+
+  private boolean isOwn() {
+    return !Topologies.kinds().contains(kind) && MethodKind.GRAPH.knows(kind);
+  }
+
+  private Graph own() {
+    GraphProvider provider =
+        MethodKind.GRAPH.provider(new MethodChoice(kind, OptionValues.none(), Map.of()));
+    OptionValues values = OptionValues.of(provider.methodInfo().options(), typed);
+    return new GraphProvider.Request(n, options.seed(), values).graphOf(provider);
   }
 
   MixingMatrix mixing(Graph graph) {
