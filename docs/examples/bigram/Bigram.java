@@ -1,10 +1,8 @@
 package org.example;
 
-import java.util.Map;
-import org.estafette.actor.run.ModelProvider;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
@@ -19,11 +17,11 @@ public final class Bigram implements ModelProvider {
   private static final int BYTES = 256;
 
   @Override
-  public Model create(Device device, Dataset dataset, int batch, Map<String, String> options) {
-    if (!(dataset.newBatch(batch) instanceof Batch.Tokens tokens)) {
+  public Model create(Request request) {
+    if (!(request.dataset().newBatch(request.batch()) instanceof Batch.Tokens tokens)) {
       throw new IllegalArgumentException("Bigram learns text (expected data.kind = text)");
     }
-    return new Table(device, tokens.tokens());
+    return new Table(request.device(), tokens.tokens());
   }
 
   private static final class Table implements Model {

@@ -1,13 +1,11 @@
 package org.example;
 
 import java.util.Map;
-import org.estafette.actor.run.ModelProvider;
-import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ImageForm;
 import org.estafette.algorithm.data.Images;
 import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.model.samediff.SameDiffModel;
-import org.estafette.device.Device;
 import org.nd4j.autodiff.samediff.SDVariable;
 import org.nd4j.autodiff.samediff.SameDiff;
 import org.nd4j.linalg.api.buffer.DataType;
@@ -19,10 +17,11 @@ import org.nd4j.linalg.factory.Nd4j;
  */
 public final class Mixer implements ModelProvider {
   @Override
-  public Model create(Device device, Dataset dataset, int batch, Map<String, String> options) {
-    if (!(dataset instanceof Images images)) {
+  public Model create(Request request) {
+    if (!(request.dataset() instanceof Images images)) {
       throw new IllegalArgumentException("Mixer needs images (expected data.kind = images)");
     }
+    Map<String, String> options = request.options();
     int side = Integer.parseInt(options.getOrDefault("patch", "4"));
     int width = Integer.parseInt(options.getOrDefault("width", "32"));
     int layers = Integer.parseInt(options.getOrDefault("layers", "2"));
@@ -51,7 +50,7 @@ public final class Mixer implements ModelProvider {
     SDVariable mean = sd.mean(sd.reshape(h, -1, patches, width), 1);
     SDVariable logits = linear(sd, mean, "head", width, images.classes());
     y.mul(sd.nn().logSoftmax(logits)).sum(1).neg().mean("loss");
-    return new SameDiffModel(device, sd, "features", "labels", "loss");
+    return new SameDiffModel(request.device(), sd, "features", "labels", "loss");
   }
 
   /** Rows of patches become rows of channels, or back. */

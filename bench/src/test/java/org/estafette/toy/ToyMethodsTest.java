@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.lab.simulation.SimulatedRun;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.RunFactory;
+import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.graph.GraphProvider;
+import org.estafette.topology.Edge;
+import org.estafette.topology.Graph;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,12 +63,62 @@ final class ToyMethodsTest {
     "mailbox=lifo, mailbox=fifo simulation.server-seconds=0.5s",
     "mailboxes.lifo.oldest-first=true, mailbox=lifo simulation.server-seconds=0.5s",
     "data.blobs.radius=5, data.kind=blobs",
-    "model.kind=linear, model.kind=mlp"
+    "model.kind=linear, model.kind=mlp",
+    "staleness.policy=half-life, strategy=async",
+    "staleness.versions=2, staleness.policy=half-life",
+    "topology.kind=wide-chain, strategy=gossip",
+    "topology.kind=wide-chain, strategy=relay topology.kind=star",
+    "topology.reach=1, strategy=gossip topology.kind=wide-chain",
+    "data.partition=stripes, strategy=async",
+    "data.stripe=7, data.partition=stripes",
+    "shards.choice=any, strategy=async"
   })
   void shouldLearnAndChangeTheResult(String toy, String baseline) throws Exception {
     double without = finalLoss(baseline);
     assertThat(finalLoss(baseline)).isEqualTo(without);
     assertThat(finalLoss(baseline + " " + toy)).isNotEqualTo(without).isLessThan(Math.log(2) / 2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "staleness.policy=org.estafette.toy.HalfLife staleness.options.versions=2,"
+        + " staleness.policy=half-life staleness.versions=2",
+    "strategy=gossip topology.kind=org.estafette.toy.WideChain topology.options.reach=1,"
+        + " strategy=gossip topology.kind=chain",
+    "data.partition=org.estafette.toy.Stripes data.partition-options.stripe=7,"
+        + " data.partition=stripes data.stripe=7",
+    "shards.choice=org.estafette.toy.AnyShard, shards.choice=any",
+    // Classes without a provider.
+    "data.partition=org.estafette.algorithm.data.Partition$BySource, data.partition=by-source",
+    "shards.choice=org.estafette.algorithm.pace.ShardChoice$LeastVisited,"
+        + " shards.choice=least-visited",
+    "staleness.policy=org.estafette.algorithm.outer.StalenessPolicy$Constant,"
+        + " staleness.policy=constant",
+    // Other spellings.
+    "staleness.policy=Polynomial data.partition=By-Source shards.choice=OWN,"
+        + " staleness.policy=polynomial data.partition=by-source",
+    "strategy=gossip topology.kind=Fully_Connected, strategy=gossip topology.kind=complete",
+    // The options of a dataset do not reach the partition.
+    "data.partition=dirichlet data.options.alpha=100, data.partition=dirichlet"
+  })
+  void otherWaysToNameAMethodShouldGiveTheSameResult(String other, String plain) throws Exception {
+    assertThat(finalLoss(other)).isEqualTo(finalLoss(plain));
+  }
+
+  /** A graph that ignores the number of workers. */
+  public static final class Pair implements GraphProvider {
+    @Override
+    public Graph create(Request request) {
+      return Graph.of(2, List.of(new Edge(0, 1)));
+    }
+  }
+
+  /** A partition that counts the shards from 1. */
+  public static final class Beyond implements Partition {
+    @Override
+    public int[] assign(Items items, int shards, long seed) {
+      return IntStream.range(0, items.count()).map(item -> 1 + item % shards).toArray();
+    }
   }
 
   @ParameterizedTest
@@ -73,7 +129,13 @@ final class ToyMethodsTest {
         "outer.rule=damped outer.share=2 | 0 < share < 1",
         "mailbox=lifo mailboxes.lifo.oldest-first=maybe | expected true or false",
         "strategy=gossip mailbox=lifo | one that works with strategy = gossip: fifo, gossip, relay",
-        "strategy=gossip exchange.codec=sign | one that works with strategy = gossip: none"
+        "strategy=gossip exchange.codec=sign | one that works with strategy = gossip: none",
+        "staleness.policy=half-live | did you mean half-life?",
+        "strategy=gossip topology.kind=wide-chian | did you mean wide-chain?",
+        "strategy=gossip topology.kind=wide-chain topology.reach=0 | a whole number >= 1",
+        "strategy=gossip topology.kind=org.estafette.toy.ToyMethodsTest$Pair | 2 nodes (expected"
+            + " 4)",
+        "data.partition=org.estafette.toy.ToyMethodsTest$Beyond | chose shard 4 (expected 0 … 3)"
       })
   void errorsShouldFollowFromTheDeclarations(String settings, String message) {
     assertThatThrownBy(() -> finalLoss(settings))

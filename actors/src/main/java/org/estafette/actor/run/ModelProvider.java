@@ -6,9 +6,12 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
 
 /**
- * Makes a model from a few values: the short form of {@link
- * org.estafette.algorithm.model.ModelProvider}, for users' own models.
+ * Makes a model from a few values.
+ *
+ * @deprecated implement {@link org.estafette.algorithm.model.ModelProvider}, whose request holds
+ *     the same values
  */
+@Deprecated
 @FunctionalInterface
 public interface ModelProvider extends org.estafette.algorithm.model.ModelProvider {
   /**

@@ -5,11 +5,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.Model;
-import org.estafette.device.Device;
+import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -39,11 +38,13 @@ public final class CountingModel implements ModelProvider {
   }
 
   @Override
-  public Model create(Device device, Dataset dataset, int batch, Map<String, String> options) {
-    String counter = options.getOrDefault("counter", "");
+  public Model create(Request request) {
+    String counter = request.options().getOrDefault("counter", "");
     AtomicLong steps = STEPS.computeIfAbsent(counter, c -> new AtomicLong());
-    Gpt gpt = new Gpt(device, new GptConfig(GptConfig.BYTES, 16, 1, 2, 16, true), batch);
-    return new Counting(gpt, steps, held(counter), options);
+    Gpt gpt =
+        new Gpt(
+            request.device(), new GptConfig(GptConfig.BYTES, 16, 1, 2, 16, true), request.batch());
+    return new Counting(gpt, steps, held(counter), request.options());
   }
 
   private static final class Counting implements Model {

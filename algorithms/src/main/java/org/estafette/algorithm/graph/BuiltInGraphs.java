@@ -30,7 +30,8 @@ public final class BuiltInGraphs {
 
   private BuiltInGraphs() {}
 
-  private abstract static class Named implements GraphProvider {
+  /** A graph that {@link Topologies} builds under the same name. */
+  abstract static class Named implements GraphProvider {
     private final MethodInfo info;
 
     Named(String name, String summary, Option<?>... options) {
