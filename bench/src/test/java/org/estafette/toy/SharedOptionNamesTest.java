@@ -7,6 +7,7 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.InnerSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
@@ -56,13 +57,13 @@ final class SharedOptionNamesTest {
     }
   }
 
-  private static RunConfig.Inner inner(String optimizer, String key, String value) {
+  private static InnerSection inner(String optimizer, String key, String value) {
     return ConfigReader.read(null, Map.of("inner.optimizer", optimizer, key, value)).inner();
   }
 
   @Test
   void chosenMethodShouldReadItsOwnDeclarations() {
-    RunConfig.Inner inner = inner("a-clash", "inner.momentum", "full");
+    InnerSection inner = inner("a-clash", "inner.momentum", "full");
     assertThat(inner.optimizer().values().get(MOMENTUM)).isEqualTo("full");
     assertThat(inner.clip()).isEqualTo(0.25);
     assertThatThrownBy(() -> inner("a-clash", "inner.momentum", "0.5"))

@@ -1,7 +1,7 @@
 package org.estafette.actor.cluster;
 
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.security.KeyFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ final class KeyDifference {
    * @param run fingerprint of the run's channel key; null or empty for none
    * @param at address of the run, for the message
    */
-  static String between(@Nullable String run, RunConfig.Security own, String at) {
+  static String between(@Nullable String run, SecuritySection own, String at) {
     String theirs = run == null ? "" : run;
     String ours;
     try {

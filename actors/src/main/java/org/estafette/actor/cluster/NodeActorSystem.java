@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.estafette.actor.config.ClusterSection;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
@@ -61,7 +62,7 @@ public final class NodeActorSystem {
     Map<String, Object> own = new TreeMap<>();
     own.put("akka.remote.artery.canonical.hostname", HostPort.canonical(host));
     own.put("akka.remote.artery.canonical.port", port);
-    RunConfig.Cluster cluster = config.cluster();
+    ClusterSection cluster = config.cluster();
     if (!cluster.bindHost().isEmpty()) {
       own.put("akka.remote.artery.bind.hostname", cluster.bindHost());
     }

@@ -7,7 +7,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.TlsProbe;
@@ -32,7 +32,7 @@ final class TlsDiagnosis {
    * @param refused called once with the reason
    */
   static void watch(
-      ActorSystem<?> system, RunConfig.Security security, HostPort join, Consumer<String> refused) {
+      ActorSystem<?> system, SecuritySection security, HostPort join, Consumer<String> refused) {
     system
         .scheduler()
         .scheduleOnce(
@@ -40,7 +40,7 @@ final class TlsDiagnosis {
   }
 
   private static void probe(
-      ActorSystem<?> system, RunConfig.Security security, HostPort join, Consumer<String> refused) {
+      ActorSystem<?> system, SecuritySection security, HostPort join, Consumer<String> refused) {
     MemberStatus status = Cluster.get(system).selfMember().status();
     if (system.getWhenTerminated().toCompletableFuture().isDone()
         || status == MemberStatus.up()
@@ -65,7 +65,7 @@ final class TlsDiagnosis {
   }
 
   private static void retry(
-      ActorSystem<?> system, RunConfig.Security security, HostPort join, Consumer<String> refused) {
+      ActorSystem<?> system, SecuritySection security, HostPort join, Consumer<String> refused) {
     try {
       watch(system, security, join, refused);
     } catch (IllegalStateException e) {

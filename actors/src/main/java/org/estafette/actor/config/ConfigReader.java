@@ -327,6 +327,6 @@ public final class ConfigReader {
     Config tuned = chosen.withFallback(own);
     Config defaults = Reference.defaults(tuned.withFallback(reference())).withFallback(reference());
     Config plain = ShortForms.expand(tuned.withFallback(defaults), "s");
-    return new RunConfigParser(new SectionReader(plain.getConfig(ROOT))).parse(plain);
+    return RunConfig.read(plain);
   }
 }

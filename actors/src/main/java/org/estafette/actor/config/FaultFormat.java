@@ -57,11 +57,11 @@ public final class FaultFormat {
     for (FaultKind kind : FaultKind.values()) {
       first.addAll(keys(kind));
     }
-    FaultKind kind = new FaultSection(path, section, first).oneOf("kind", FaultKind.class);
+    FaultKind kind = new FaultEntry(path, section, first).oneOf("kind", FaultKind.class);
     Set<String> known = new TreeSet<>(more);
     known.add("kind");
     known.addAll(keys(kind));
-    FaultSection s = new FaultSection(path, section, known);
+    FaultEntry s = new FaultEntry(path, section, known);
     return switch (kind) {
       case KILL ->
           List.of(
@@ -102,11 +102,11 @@ public final class FaultFormat {
     };
   }
 
-  private static double duration(FaultSection s) {
+  private static double duration(FaultEntry s) {
     return s.seconds("seconds", LONGEST);
   }
 
-  private static double probability(FaultSection s) {
+  private static double probability(FaultEntry s) {
     return s.within("probability", 0, 1);
   }
 

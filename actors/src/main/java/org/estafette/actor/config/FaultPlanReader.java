@@ -66,7 +66,7 @@ public final class FaultPlanReader {
   public static String named(String text) {
     ConfigObject asked = HoconFile.parse(text, "the fault").root();
     return asked.containsKey("plan")
-        ? new FaultSection("fault", asked, Set.of("plan")).text("plan", "the name of a plan")
+        ? new FaultEntry("fault", asked, Set.of("plan")).text("plan", "the name of a plan")
         : "";
   }
 
@@ -84,7 +84,7 @@ public final class FaultPlanReader {
     if (!(config.root().get("faults") instanceof ConfigObject root)) {
       throw new ConfigException(what + " has no section 'faults { … }'");
     }
-    FaultSection s = new FaultSection("faults", root, PLAN);
+    FaultEntry s = new FaultEntry("faults", root, PLAN);
     long seed = s.has("seed") ? s.integer("seed", Long.MIN_VALUE, Long.MAX_VALUE) : 0;
     List<FaultPlan.Timed> timed = new ArrayList<>();
     List<FaultPlan.AtVersion> versioned = new ArrayList<>();
@@ -131,7 +131,7 @@ public final class FaultPlanReader {
       List<FaultPlan.Timed> timed,
       List<FaultPlan.AtVersion> versioned) {
     List<Fault> faults = FaultFormat.read(path, section, TRIGGERS);
-    FaultSection s = new FaultSection(path, section, section.keySet());
+    FaultEntry s = new FaultEntry(path, section, section.keySet());
     boolean inPlan = Double.isNaN(now);
     if (s.has("at") == s.has("at-version") && (inPlan || s.has("at"))) {
       throw s.invalid("at", "seconds since the run began, or else at-version, but not both");
@@ -147,7 +147,7 @@ public final class FaultPlanReader {
   }
 
   private static RandomFaultMix random(ConfigObject section, int workers) {
-    FaultSection s = new FaultSection("faults.random", section, RANDOM);
+    FaultEntry s = new FaultEntry("faults.random", section, RANDOM);
     double least = s.seconds("least", FaultFormat.LONGEST, 1);
     double most = s.seconds("most", FaultFormat.LONGEST, Math.max(least, 5));
     if (most < least) {
@@ -172,7 +172,7 @@ public final class FaultPlanReader {
         kinds(s));
   }
 
-  private static List<FaultKind> kinds(FaultSection s) {
+  private static List<FaultKind> kinds(FaultEntry s) {
     String expected = "a list of kinds of faults, for example [kill, freeze, lose]";
     if (!s.has("kinds")) {
       throw s.invalid("kinds", expected);

@@ -293,11 +293,4 @@ public final class MethodKind<P extends MethodProvider> {
         .map(MethodInfo::name)
         .toList();
   }
-
-  static MethodKind<?> of(String key) {
-    return ALL.stream()
-        .filter(kind -> kind.key.equals(key))
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("no kind of method at " + key));
-  }
 }

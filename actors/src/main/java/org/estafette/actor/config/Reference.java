@@ -3,40 +3,36 @@ package org.estafette.actor.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
-import org.estafette.algorithm.mailbox.MailboxProvider;
-import org.estafette.algorithm.mailbox.QueueOptions;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
-import org.estafette.algorithm.method.Methods;
 import org.estafette.algorithm.method.Option;
 
 /**
- * The reference configuration: every key with its default and a comment. It is {@code
- * estafette-reference.conf} with the registered methods of a key in place of each line {@code
- * # @methods KEY} (or {@code # @names KEY}, without their descriptions), and their options in place
- * of {@code # @options KEY}.
+ * The reference configuration: every key with its default and a comment. It is generated from the
+ * {@linkplain RunConfig#KEYS keys of the sections} and the options of the registered methods.
  */
 final class Reference {
-  private static final String TEMPLATE = template();
-  private static final Config FIXED = ConfigFactory.parseString(TEMPLATE).getConfig("estafette");
-
-  static final Config CONFIG = ConfigFactory.parseString(text());
+  static final Config CONFIG = ConfigFactory.parseString(withMethods().hocon());
 
   private Reference() {}
 
-  /** The whole text as a valid configuration file. */
-  static String text() {
-    return TEMPLATE.lines().map(Reference::expanded).collect(Collectors.joining("\n"));
+  private static Keys withMethods() {
+    Keys keys = new Keys().include(RunConfig.KEYS);
+    for (MethodKind<?> kind : MethodKind.ALL) {
+      options(kind)
+          .forEach((name, declarations) ->
+              keys.key(
+                  kind.section() + "." + name,
+                  declarations.getFirst().literal(),
+                  comment(kind, declarations)));
+      keys.section(kind.ownSection(), "For a class of your own.");
+    }
+    return keys;
   }
 
   /** Whether a value is the reference's own, so that nobody has set it, not even to the same. */
@@ -47,21 +43,13 @@ final class Reference {
         && all.getValue(path).origin().equals(own.origin());
   }
 
-  private static String template() {
-    try (InputStream in = Reference.class.getResourceAsStream("/estafette-reference.conf")) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   /**
    * The options that a kind's methods add to its section, by name. A method may also declare a key
    * that the section has anyway, such as {@code inner.rate}; that affects only runs that choose it.
    */
   static Map<String, List<Option<?>>> options(MethodKind<?> kind) {
     Map<String, List<Option<?>>> options = kind.methods().options();
-    options.keySet().removeIf(name -> FIXED.hasPathOrNull(kind.section() + "." + name));
+    options.keySet().removeIf(name -> RunConfig.KEYS.has(kind.section() + "." + name));
     return options;
   }
 
@@ -92,61 +80,13 @@ final class Reference {
     return ConfigFactory.parseString(own.toString());
   }
 
-  private static String expanded(String line) {
-    String[] words = line.strip().split(" ");
-    if (words.length != 3 || !words[1].startsWith("@")) {
-      return line;
-    }
-    String indent = line.substring(0, line.indexOf('#'));
-    if (words[2].equals("mailbox")) {
-      return words[1].equals("@methods")
-          ? names(indent, MethodKind.MAILBOXES)
-          : mailboxOptions(indent);
-    }
-    MethodKind<?> kind = MethodKind.of(words[2]);
-    return switch (words[1]) {
-      case "@names" -> indent + "# \"" + String.join("\", \"", kind.methods().names()) + "\".";
-      case "@methods" -> names(indent, kind.methods());
-      default -> keys(indent, kind);
-    };
-  }
-
-  private static String names(String indent, Methods<?> methods) {
-    return methods.all().stream()
-        .map(MethodProvider::methodInfo)
-        .map(m -> indent + "# \"" + m.name() + "\": " + m.summary())
+  /** Each meaning that methods give an option, and which methods these are. */
+  private static String comment(MethodKind<?> kind, List<Option<?>> declarations) {
+    return declarations.stream()
+        .map(Option::meaning)
+        .distinct()
+        .map(meaning -> meaning + "\n" + users(kind, declarations.getFirst(), meaning))
         .collect(Collectors.joining("\n"));
-  }
-
-  /** Only comments: each policy has a section of its own, in which any key is allowed. */
-  private static String mailboxOptions(String indent) {
-    List<String> lines = new ArrayList<>(List.of(describe("NAME", QueueOptions.CAPACITY)));
-    for (MailboxProvider provider : MethodKind.MAILBOXES.all()) {
-      MethodInfo policy = provider.methodInfo();
-      policy.options().forEach(option -> lines.add(describe(policy.name(), option)));
-    }
-    return lines.stream().map(line -> indent + "# " + line).collect(Collectors.joining("\n"));
-  }
-
-  private static String describe(String section, Option<?> option) {
-    return section + "." + option.name() + " = " + option.literal() + ": " + option.meaning();
-  }
-
-  private static String keys(String indent, MethodKind<?> kind) {
-    List<String> lines = new ArrayList<>();
-    options(kind)
-        .forEach((name, declarations) -> {
-          Option<?> common = declarations.getFirst();
-          for (String meaning : declarations.stream().map(Option::meaning).distinct().toList()) {
-            lines.add(indent + "# " + meaning);
-            String users = users(kind, common, meaning);
-            if (!users.isEmpty()) {
-              lines.add(indent + "# " + users);
-            }
-          }
-          lines.add(indent + name + " = " + common.literal());
-        });
-    return String.join("\n", lines);
   }
 
   /**

@@ -4,20 +4,57 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
-import com.typesafe.config.ConfigValueType;
-import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.OptionReader;
+import org.jspecify.annotations.Nullable;
 
-/** Reads values of one section. Errors say which key is wrong and where it was set. */
-final class SectionReader {
+/** Reads the section {@code estafette}. Errors say which key is wrong and where it was set. */
+final class SectionReader implements OptionReader {
   private final Config config;
 
   SectionReader(Config config) {
     this.config = config;
+  }
+
+  @Override
+  public <T> T get(Option<T> option) {
+    Object given = written(raw(option.name()));
+    // An option of text would take a list or a section as text too.
+    boolean fits = given instanceof String || !(option.defaultValue() instanceof String);
+    T value = given != null && fits ? option.read(given) : null;
+    if (value == null) {
+      throw invalid(option, option.expected());
+    }
+    return value;
+  }
+
+  /**
+   * Text, a list of such values, or a map; null for null. Numbers stay text, so that a folder named
+   * 1.10 does not become 1.1.
+   */
+  private static @Nullable Object written(ConfigValue value) {
+    Config alone = value.atKey("value");
+    return switch (value.valueType()) {
+      case NULL -> null;
+      case STRING, NUMBER, BOOLEAN -> alone.getString("value");
+      case LIST, OBJECT -> {
+        // HOCON takes a section with the keys 0, 1, … for a list: --set workers.speeds.0=1.
+        if (value instanceof ConfigObject section
+            && section.keySet().stream().noneMatch(key -> key.matches("[0-9]{1,9}"))) {
+          yield section.unwrapped();
+        }
+        yield alone.getList("value").stream().map(SectionReader::written).toList();
+      }
+    };
+  }
+
+  ConfigException invalid(Option<?> option, String expected) {
+    return invalid(option.name(), expected);
   }
 
   ConfigException invalid(String key, String expected) {
@@ -37,7 +74,7 @@ final class SectionReader {
   private ConfigValue raw(String key) {
     ConfigValue value = config.root();
     for (String name : ConfigUtil.splitPath(key)) {
-      value = java.util.Objects.requireNonNull(((ConfigObject) value).get(name), key);
+      value = Objects.requireNonNull(((ConfigObject) value).get(name), key);
     }
     return value;
   }
@@ -64,119 +101,7 @@ final class SectionReader {
     return get(key, "a string", () -> config.getString(key));
   }
 
-  boolean flag(String key) {
-    return get(key, "true or false", () -> config.getBoolean(key));
-  }
-
-  String oneOf(String key, String... allowed) {
-    String value = text(key).toLowerCase(Locale.ROOT);
-    for (String a : allowed) {
-      if (a.equals(value)) {
-        return value;
-      }
-    }
-    throw invalid(key, "one of " + String.join(", ", allowed));
-  }
-
-  long integer(String key, long least, long most) {
-    long value = get(key, "a whole number", () -> config.getLong(key));
-    boolean whole = config.getDouble(key) % 1 == 0; // getLong would cut the rest off.
-    if (!whole || value < least || value > most) {
-      throw invalid(key, "a whole number, " + least + " … " + most);
-    }
-    return value;
-  }
-
-  int count(String key, int least) {
-    return (int) integer(key, least, Integer.MAX_VALUE);
-  }
-
-  /** A number in [least, most]. */
-  double within(String key, double least, double most) {
-    double value = get(key, "a number", () -> config.getDouble(key));
-    if (!(value >= least && value <= most)) {
-      throw invalid(key, "a number, " + least + " … " + most);
-    }
-    return value;
-  }
-
-  /** A number in [least, below). */
-  double below(String key, double least, double below) {
-    double value = within(key, least, Double.MAX_VALUE);
-    if (!(value < below)) {
-      throw invalid(key, "a number, " + least + " <= " + key + " < " + below);
-    }
-    return value;
-  }
-
-  double above0(String key) {
-    double value = within(key, -Double.MAX_VALUE, Double.MAX_VALUE);
-    if (!(value > 0)) {
-      throw invalid(key, "a number > 0");
-    }
-    return value;
-  }
-
-  boolean is(String key, String word) {
-    return raw(key).valueType() == ConfigValueType.STRING && config.getString(key).equals(word);
-  }
-
-  Duration duration(String key) {
-    Duration value = get(key, "a duration, for example 30s", () -> config.getDuration(key));
-    if (value.isNegative()) {
-      throw invalid(key, "a duration >= 0");
-    }
-    return value;
-  }
-
-  Duration durationAbove0(String key) {
-    Duration value = duration(key);
-    if (value.isZero()) {
-      throw invalid(key, "a duration > 0, for example 30s");
-    }
-    return value;
-  }
-
-  double seconds(String key) {
-    return duration(key).toNanos() / 1e9;
-  }
-
-  long bytes(String key) {
-    return get(key, "a size, for example 64MiB", () -> config.getBytes(key));
-  }
-
-  List<Double> numbers(String key) {
-    return get(key, "a list of numbers, for example [1, 0.5]", () -> config.getDoubleList(key));
-  }
-
-  List<String> texts(String key) {
-    return get(
-        key, "a list of strings, for example [\"layers.1\"]", () -> config.getStringList(key));
-  }
-
-  /** Pairs of whole numbers from 0, as {@code [[0, 1], [1, 2]]}. */
-  List<List<Integer>> pairs(String key) {
-    String expected = "pairs of workers, for example [[0, 1], [1, 2]]";
-    List<List<Double>> pairs =
-        get(
-            key,
-            expected,
-            () ->
-                config.getList(key).stream()
-                    .map(pair -> pair.atKey("pair").getDoubleList("pair"))
-                    .toList());
-    for (List<Double> pair : pairs) {
-      if (pair.size() != 2 || pair.stream().anyMatch(i -> i < 0 || i % 1 != 0)) {
-        throw invalid(key, expected);
-      }
-    }
-    return pairs.stream().map(p -> p.stream().map(Double::intValue).toList()).toList();
-  }
-
-  List<? extends Config> sections(String key, String expected) {
-    return get(key, expected, () -> config.getConfigList(key));
-  }
-
+  /** A section in which users choose the keys. */
   Map<String, String> map(String key) {
     Map<String, String> map = new TreeMap<>();
     get(key, "a section { … }", () -> config.getConfig(key))
@@ -185,7 +110,7 @@ final class SectionReader {
     return map;
   }
 
-  <T> T get(String key, String expected, java.util.function.Supplier<T> value) {
+  private <T> T get(String key, String expected, Supplier<T> value) {
     try {
       return value.get();
     } catch (com.typesafe.config.ConfigException e) {

@@ -11,12 +11,21 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.estafette.algorithm.method.Option;
 
 /**
  * Applies {@link TuningRules} to the keys that the user left open. The defaults of the reference
  * configuration are those of the first release, so that files written for it keep their meaning.
  */
 final class Tuning {
+  static final Option<String> MODE =
+      Option.choice(
+          "tuning",
+          "auto",
+          List.of("auto", "on", "off"),
+          "Choose optimizer, local steps and merging where they are not set (docs/tuning.md):"
+              + " \"on\", \"off\", or \"auto\", which is on without a file.");
+
   private static final String ROOT = "estafette.";
   private static final String KEY = ROOT + "tuning";
   private static final String COUNT = ROOT + TuningRules.COUNT;
@@ -49,8 +58,7 @@ final class Tuning {
    * @param typed the part of it that is from the command line
    */
   static Config choose(Config given, Config typed, Source source) {
-    String tuning =
-        new SectionReader(given.getConfig("estafette")).oneOf("tuning", "auto", "on", "off");
+    String tuning = new SectionReader(given.getConfig("estafette")).get(MODE);
     boolean on = tuning.equals("on") || (tuning.equals("auto") && source == Source.SETTINGS);
     // "auto" is resolved even without tuning; other nodes and the run's folder get a number.
     Config counted = automaticSteps(given);

@@ -82,7 +82,7 @@ final class TuningDraft {
     return String.valueOf(values.getAnyRef(ROOT + key));
   }
 
-  /** Reads values with the checks and messages of the parser. */
+  /** Reads values with their checks and messages. */
   SectionReader values() {
     return new SectionReader(values.getConfig("estafette"));
   }

@@ -14,6 +14,7 @@ import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.outer.OuterProvider;
+import org.estafette.algorithm.train.Muon;
 import org.estafette.memory.Precision;
 
 /**
@@ -77,7 +78,8 @@ final class TuningRules {
               "inner.optimizer",
               run ->
                   resets(run)
-                      && run.values().count(COUNT, 1) < run.values().count("inner.period", 1),
+                      && run.values().get(LocalStepsSection.COUNT)
+                          < run.values().get(Muon.Provider.PERIOD.under("inner")),
               "Muon needs rounds of inner.period steps if its state is reset"),
           choose("inner.optimizer", "muon", run -> true, "needs at most half of AdamW's steps"),
           new TuningRule(
@@ -148,7 +150,7 @@ final class TuningRules {
           keep("exchange.codec", TuningRules::typedOwnStrategy, ""),
           keep(
               "exchange.codec",
-              run -> run.values().flag("privacy.secure-aggregation"),
+              run -> run.values().get(PrivacySection.MASKED),
               "masked pushes cannot be compressed"),
           keep("exchange.codec", TuningRules::mayExchangeInStages, ""),
           choose("exchange.codec", "auto", TuningRules::hasServer, "compresses only on slow links"),
@@ -198,7 +200,7 @@ final class TuningRules {
   }
 
   private static boolean resets(TuningDraft run) {
-    return run.values().oneOf("inner.state", "keep", "reset").equals("reset");
+    return run.values().get(InnerSection.RESET);
   }
 
   private static boolean tunesMuon(TuningDraft run) {
@@ -267,7 +269,7 @@ final class TuningRules {
   }
 
   private static int workers(TuningDraft run) {
-    return run.values().count("workers.count", 1);
+    return run.values().get(WorkersSection.COUNT);
   }
 
   private static int width(TuningDraft run) {

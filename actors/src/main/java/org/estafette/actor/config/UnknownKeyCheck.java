@@ -9,19 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.estafette.topology.NameSuggestion;
 
 /** Rejects keys that are not in the reference configuration. */
 final class UnknownKeyCheck {
-  /** Sections in which users may choose the keys. */
-  private static final Set<String> FREE =
-      Stream.concat(
-              MethodKind.ALL.stream().map(MethodKind::ownSection),
-              Stream.of("strategy-options", "mailboxes"))
-          .collect(Collectors.toSet());
-
   private UnknownKeyCheck() {}
 
   /**
@@ -44,30 +35,32 @@ final class UnknownKeyCheck {
   /** Quoted paths of the keys that are not in the reference. */
   static List<String> unknown(ConfigObject given, Config reference) {
     List<String> paths = new ArrayList<>();
-    unknown("", "", given, reference, paths);
+    unknown("", given, reference, paths);
     return paths;
   }
 
   private static void unknown(
-      String prefix, String plain, ConfigObject given, Config reference, List<String> into) {
+      String prefix, ConfigObject given, Config reference, List<String> into) {
     for (Map.Entry<String, ConfigValue> e : given.entrySet()) {
       String path = prefix + ConfigUtil.quoteString(e.getKey());
-      String name = plain + e.getKey();
       if (!reference.hasPathOrNull(path)) {
         into.add(path);
-      } else if (!FREE.contains(name)
-          && e.getValue() instanceof ConfigObject inner
-          && reference.getValue(path) instanceof ConfigObject) {
-        unknown(path + ".", name + ".", inner, reference, into);
+      } else if (e.getValue() instanceof ConfigObject inner && hasKeys(reference.getValue(path))) {
+        unknown(path + ".", inner, reference, into);
       }
     }
+  }
+
+  /** Whether it is a section with keys of its own. In an empty one, users choose the keys. */
+  private static boolean hasKeys(ConfigValue reference) {
+    return reference instanceof ConfigObject section && !section.isEmpty();
   }
 
   private static void collect(String prefix, ConfigObject object, Set<String> into) {
     for (Map.Entry<String, ConfigValue> e : object.entrySet()) {
       String path = prefix + e.getKey();
       into.add(path);
-      if (e.getValue() instanceof ConfigObject inner && !FREE.contains(path)) {
+      if (e.getValue() instanceof ConfigObject inner) {
         collect(path + ".", inner, into);
       }
     }
@@ -91,9 +84,10 @@ final class UnknownKeyCheck {
                 + "); did you mean "
                 + nearest(path, known)
                 + "?");
-      } else if (!FREE.contains(path)) {
-        boolean section = reference.getValue(path) instanceof ConfigObject;
-        if (section && !(value instanceof ConfigObject)) {
+      } else if (hasKeys(reference.getValue(path))) {
+        if (value instanceof ConfigObject inner) {
+          check(path + ".", inner, reference, known, problems);
+        } else {
           problems.add(
               "estafette."
                   + path
@@ -102,8 +96,6 @@ final class UnknownKeyCheck {
                   + " ("
                   + value.origin().description()
                   + "): this key is a section, not a value");
-        } else if (section) {
-          check(path + ".", (ConfigObject) value, reference, known, problems);
         }
       }
     }

@@ -1,6 +1,6 @@
 /**
- * Configuration: reads HOCON into checked records. {@code estafette-reference.conf} lists every key
- * with its default, unit and range; an unknown key is an error that names the nearest known one.
+ * Configuration: reads HOCON into checked records. Each section's record declares its keys, with
+ * default, unit and range; an unknown key is an error that names the nearest known one.
  *
  * <p>Allowed here: Typesafe Config. Not allowed: actors, and files other than configurations.
  */

@@ -7,7 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.ManagementSection;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.algorithm.data.UnicodeText;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +30,7 @@ record AccessPolicy(
    * @throws ConfigException if a non-loopback address would be open without password and TLS, or if
    *     the password or the keys cannot be read
    */
-  static AccessPolicy of(RunConfig.Management config, RunConfig.Security security) {
+  static AccessPolicy of(ManagementSection config, SecuritySection security) {
     boolean loopback = loopback(config.host());
     if (config.user().isEmpty() || config.user().indexOf(':') >= 0) {
       throw new ConfigException(

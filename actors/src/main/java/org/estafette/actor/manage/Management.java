@@ -26,7 +26,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.ManagementSection;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.security.SecretFilePermissions;
@@ -68,7 +69,7 @@ public final class Management implements AutoCloseable {
    * @throws ConfigException if a non-loopback address would be open without password and TLS, or if
    *     the password or the keys cannot be read
    */
-  public static void check(RunConfig.Management config, RunConfig.Security security) {
+  public static void check(ManagementSection config, SecuritySection security) {
     if (config.enabled()) {
       AccessPolicy.of(config, security);
     }
@@ -82,8 +83,8 @@ public final class Management implements AutoCloseable {
    */
   public static Management start(
       ActorSystem<?> system,
-      RunConfig.Management config,
-      RunConfig.Security security,
+      ManagementSection config,
+      SecuritySection security,
       ManagedNode managed) {
     AccessPolicy access = AccessPolicy.of(config, security);
     if (!config.passwordFile().isEmpty()) {
@@ -145,7 +146,7 @@ public final class Management implements AutoCloseable {
   }
 
   private static ServerBinding bind(
-      ActorSystem<?> system, RunConfig.Management config, AccessPolicy access, Router router) {
+      ActorSystem<?> system, ManagementSection config, AccessPolicy access, Router router) {
     if (config.port().isPresent()) {
       return bind(system, config.host(), config.port().getAsInt(), access, router);
     }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.ModelFolder;
@@ -46,7 +47,7 @@ public final class BaseSettings {
    * @param resumed whether the run has begun; if so, what it trains stays as it is
    */
   public static Map<String, String> recorded(RunConfig config, boolean resumed) throws IOException {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     Map<String, String> settings = new LinkedHashMap<>();
     Path init = Path.of(m.init());
     // A resumed run without adapters has all weights in its checkpoint.
@@ -85,7 +86,7 @@ public final class BaseSettings {
   }
 
   /** Whether {@code model.init} names the run's adapter, not the model below it. */
-  private static boolean initIsTheAdapter(RunConfig.ModelChoice m) {
+  private static boolean initIsTheAdapter(ModelSection m) {
     return (m.adapter().isEmpty() || m.adapter().equals(m.init()))
         && ModelFolder.hasAdapters(Path.of(m.init()));
   }
@@ -114,7 +115,7 @@ public final class BaseSettings {
 
   /** The settings that say where a run's base model is now, and with it its tokenizer. */
   public static Map<String, String> moved(RunConfig config, Path base) {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     Map<String, String> settings = new LinkedHashMap<>();
     Path folder = base.toAbsolutePath().normalize();
     put(settings, INIT, folder);

@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.TopologySection;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.topology.Edge;
 import org.estafette.topology.Graph;
@@ -33,7 +34,7 @@ final class ConfiguredGraph {
    * @throws ConfigException if the configured topology is impossible for that number of workers
    */
   static Graph graph(RunConfig config) {
-    RunConfig.Topology t = config.topology();
+    TopologySection t = config.topology();
     int n = config.workers().count();
     try {
       List<Edge> edges = t.edges().stream().map(p -> new Edge(p.get(0), p.get(1))).toList();
@@ -58,7 +59,7 @@ final class ConfiguredGraph {
    * @throws ConfigException if the configured edge weight is too large for the graph
    */
   static MixingMatrix mixing(RunConfig config, Graph graph) {
-    RunConfig.Topology t = config.topology();
+    TopologySection t = config.topology();
     try {
       MixingMatrix w =
           switch (t.weights()) {

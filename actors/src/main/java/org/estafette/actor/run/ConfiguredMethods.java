@@ -4,11 +4,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.InnerSection;
+import org.estafette.actor.config.LocalStepsSection;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.OuterSection;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.ScheduleSection;
+import org.estafette.actor.config.StalenessSection;
 import org.estafette.actor.config.UserClasses;
-import org.estafette.algorithm.guard.Clipping;
 import org.estafette.algorithm.guard.GuardPlan;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.Model;
@@ -55,7 +60,7 @@ final class ConfiguredMethods {
   }
 
   private static OuterOptimizer rule(RunConfig config, long length, Precision precision) {
-    RunConfig.Outer o = config.outer();
+    OuterSection o = config.outer();
     OuterProvider rule = MethodKind.OUTER.provider(o.rule());
     OuterProvider.Request request =
         new OuterProvider.Request(
@@ -130,23 +135,13 @@ final class ConfiguredMethods {
   }
 
   private static GuardPlan guard(RunConfig config) {
-    RunConfig.Guard g = config.guard();
-    RunConfig.Clip c = config.outer().clip();
     // Vectors from different stages of a round have no common norm or direction. And with privacy,
     // judging one push by the others would leak information about them.
     boolean comparable =
         stages(config, 1, Precision.FLOAT32).isEmpty()
             && !config.privacy().differentiallyPrivate()
             && !config.privacy().masked();
-    return new GuardPlan(
-        comparable ? g.normFactor() : Double.POSITIVE_INFINITY,
-        g.window(),
-        g.warmup(),
-        new Clipping(c.median(), c.norm()),
-        g.refusals(),
-        g.within(),
-        g.probation(),
-        comparable && g.outliers());
+    return comparable ? config.guard() : config.guard().withoutComparing();
   }
 
   /** The user's own strategy. */
@@ -156,7 +151,7 @@ final class ConfiguredMethods {
   }
 
   static ServerPlan plan(RunConfig config, long run, long budget, long[] shardSizes) {
-    RunConfig.Staleness s = config.staleness();
+    StalenessSection s = config.staleness();
     StalenessPolicy policy = s.policy();
     if (s.max().isPresent()) {
       policy = new StalenessPolicy.Threshold(s.max().getAsLong(), policy);
@@ -178,9 +173,7 @@ final class ConfiguredMethods {
         choice,
         shardSizes,
         budget,
-        config.schedule().perShard()
-            ? ServerPlan.ScheduleScope.SHARD
-            : ServerPlan.ScheduleScope.RUN,
+        config.schedule().scope(),
         config.seed(),
         guard(config),
         switch (config.exchange().overlap()) {
@@ -192,7 +185,7 @@ final class ConfiguredMethods {
   }
 
   static LocalSteps localSteps(RunConfig config) {
-    RunConfig.Steps h = config.localSteps();
+    LocalStepsSection h = config.localSteps();
     return MethodKind.LOCAL_STEPS.make(
         h.schedule(),
         provider ->
@@ -201,7 +194,7 @@ final class ConfiguredMethods {
 
   static TrainerOptions trainer(
       RunConfig config, long budget, @Nullable PushPreparation preparation) {
-    RunConfig.Inner i = config.inner();
+    InnerSection i = config.inner();
     return new TrainerOptions(
         optimizer(config),
         rate(config, budget),
@@ -294,7 +287,7 @@ final class ConfiguredMethods {
   }
 
   private static LearningRate rate(RunConfig config, long budget) {
-    RunConfig.Schedule s = config.schedule();
+    ScheduleSection s = config.schedule();
     double total = Math.max(2, s.perShard() ? (double) budget / config.shards().count() : budget);
     return MethodKind.LEARNING_RATE.make(
         s.kind(),
@@ -348,7 +341,7 @@ final class ConfiguredMethods {
     if (config.model().external()) {
       return "model.kind = process (expected a model that runs inside the workers)";
     }
-    RunConfig.Privacy privacy = config.privacy();
+    PrivacySection privacy = config.privacy();
     if (privacy.differentiallyPrivate() || privacy.masked() || !privacy.personal().isEmpty()) {
       return "the privacy settings (expected their defaults)";
     }

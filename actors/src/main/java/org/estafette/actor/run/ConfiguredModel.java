@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.LanguageModel;
@@ -78,7 +79,7 @@ final class ConfiguredModel {
   }
 
   private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     return new ModelProvider.Request(
         on,
         dataset,
@@ -111,7 +112,7 @@ final class ConfiguredModel {
   }
 
   String describe() {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     Object type = transformersConfig().get("model_type");
     StringBuilder text = new StringBuilder(m.kind().name());
     if (m.kind().name().equals(PretrainedProvider.KIND) && type != null) {
@@ -153,7 +154,7 @@ final class ConfiguredModel {
 
   /** The content of config.json; empty if transformers does not support the model. */
   private Map<String, Object> transformersConfig() {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     if (m.external()) {
       return m.init().isEmpty() ? Map.of() : InitialModel.siblingConfig(Path.of(m.init()));
     }
@@ -188,7 +189,7 @@ final class ConfiguredModel {
 
   /** See {@link RunFactory#initialParameters}. */
   Float32Vector initialParameters() {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     if (frozen == null && !m.init().isEmpty()) {
       return InitialModel.read(m, layout, names(transformersConfig()), Set.of());
     }

@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RegionsSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.outer.LinearOuter;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfiguredRegions {
   private final RunFactory factory;
   private final RunConfig config;
-  private final RunConfig.Simulation.Regions regions;
+  private final RegionsSection regions;
 
   /**
    * The servers of a run.

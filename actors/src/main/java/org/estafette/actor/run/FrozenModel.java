@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.LanguageModel;
@@ -37,7 +38,7 @@ record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weigh
       Model model,
       UnaryOperator<String> names,
       Consumer<String> notices) {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     if (m.init().isEmpty()) {
       throw new IllegalArgumentException(
           String.format(
@@ -100,7 +101,7 @@ record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weigh
   }
 
   /** The files that describe the adapter and its base model in a checkpoint. */
-  Map<String, byte[]> files(RunConfig.ModelChoice m) {
+  Map<String, byte[]> files(ModelSection m) {
     // A run of release 1e0611e0 may have put a second adapter on top of the given one.
     boolean stacked = !m.adapter().isEmpty() && m.loraConfig().isEmpty();
     byte[] config = adapter.content(Path.of(stacked ? m.adapter() : m.init()).toAbsolutePath());

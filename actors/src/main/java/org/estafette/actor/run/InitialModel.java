@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.checkpoint.CheckpointException;
+import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.FileDigests;
@@ -83,7 +84,7 @@ public final class InitialModel {
    * @throws UncheckedIOException if it cannot be read, or is a different model
    */
   static Float32Vector read(
-      RunConfig.ModelChoice m, Layout layout, UnaryOperator<String> names, Set<String> replaced) {
+      ModelSection m, Layout layout, UnaryOperator<String> names, Set<String> replaced) {
     Path init = Path.of(m.init());
     try {
       if (!Files.exists(init)) {
@@ -117,8 +118,7 @@ public final class InitialModel {
     }
   }
 
-  private static void check(ModelFolder folder, Layout layout, RunConfig.ModelChoice m)
-      throws IOException {
+  private static void check(ModelFolder folder, Layout layout, ModelSection m) throws IOException {
     // Runs of release 1e0611e0 took config.json's word that a model is tied, and stay so.
     boolean asBegun =
         m.kind().name().equals(PretrainedProvider.KIND)
@@ -134,7 +134,7 @@ public final class InitialModel {
     }
   }
 
-  private static ModelFolder adapter(RunConfig.ModelChoice m) throws IOException {
+  private static ModelFolder adapter(ModelSection m) throws IOException {
     if (!ModelFolder.hasAdapters(Path.of(m.adapter()))) {
       throw new CheckpointException(
           "model.adapter=" + m.adapter() + " (expected a folder with " + AdapterConfig.NAME + ")");
@@ -148,7 +148,7 @@ public final class InitialModel {
    * @param model the layout of the run's model, which the adapted one must have
    * @throws UncheckedIOException if they cannot be read, or are not those of the layout
    */
-  static Float32Vector readAdapter(RunConfig.ModelChoice m, Layout model, Layout layout) {
+  static Float32Vector readAdapter(ModelSection m, Layout model, Layout layout) {
     try {
       ModelFolder folder = adapter(m);
       check(folder, model, m);

@@ -3,6 +3,7 @@ package org.estafette.actor.run;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.privacy.PrivacyAccount;
 import org.estafette.algorithm.privacy.PrivacyAccount.Rounds;
@@ -76,7 +77,7 @@ public final class PrivacyBudget {
 
   /** The plan of a configuration with this noise. */
   public static PrivateMean.Plan plan(RunConfig config, double noise) {
-    RunConfig.Privacy p = config.privacy();
+    PrivacySection p = config.privacy();
     int workers = config.workers().count();
     // Workers that change shards keep traces of each in their optimizers: all share everything.
     int shards = config.shards().choice().equals("own") ? config.shards().count() : 1;

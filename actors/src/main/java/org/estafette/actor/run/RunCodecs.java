@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
@@ -83,15 +84,15 @@ final class RunCodecs {
 
   private boolean feedback(CodecProvider provider) {
     FeedbackUse use = provider.feedback();
-    RunConfig.ErrorFeedback wanted = config.exchange().feedback();
-    if (wanted == RunConfig.ErrorFeedback.OFF && use == FeedbackUse.NEEDED) {
+    ExchangeSection.ErrorFeedback wanted = config.exchange().feedback();
+    if (wanted == ExchangeSection.ErrorFeedback.OFF && use == FeedbackUse.NEEDED) {
       throw invalidFeedback(
           "off", "without error feedback, the values that this codec drops are never applied");
     }
-    if (wanted == RunConfig.ErrorFeedback.ON && use == FeedbackUse.OWN) {
+    if (wanted == ExchangeSection.ErrorFeedback.ON && use == FeedbackUse.OWN) {
       throw invalidFeedback("on", "this codec is lossless or keeps its own residual");
     }
-    return use == FeedbackUse.NEEDED || wanted == RunConfig.ErrorFeedback.ON;
+    return use == FeedbackUse.NEEDED || wanted == ExchangeSection.ErrorFeedback.ON;
   }
 
   private ConfigException invalidFeedback(String given, String why) {

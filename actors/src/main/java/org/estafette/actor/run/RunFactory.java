@@ -13,7 +13,12 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.ExchangeSection;
+import org.estafette.actor.config.InnerSection;
 import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.PrivacySection;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
 import org.estafette.actor.process.Processes;
@@ -152,8 +157,7 @@ public final class RunFactory implements AutoCloseable {
     UnusedKeys.report(config, notices);
     ConfigAdvice.advise(config, notices);
     WorkerDevices devices =
-        WorkerDevices.open(
-            config.model().external() ? RunConfig.Processors.CPU : config.device(), notices);
+        WorkerDevices.open(config.model().external() ? Processors.CPU : config.device(), notices);
     try {
       return new RunFactory(
           config, dataset(config, validationOnly, progress, notices), devices, notices, processes);
@@ -169,7 +173,7 @@ public final class RunFactory implements AutoCloseable {
   private static Dataset dataset(
       RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
-    RunConfig.DataChoice data = config.data();
+    DataSection data = config.data();
     Map<String, String> options = new TreeMap<>(data.kind().options());
     if (!data.path().isEmpty()) {
       options.putIfAbsent("path", data.path());
@@ -302,11 +306,11 @@ public final class RunFactory implements AutoCloseable {
    * @param encoder of the worker; null if its pushes are not encoded
    */
   public DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
-    RunConfig.Overlap overlap = config.exchange().overlap();
+    ExchangeSection.Overlap overlap = config.exchange().overlap();
     // Copies on the CPU take place between two steps, and need no buffer.
     boolean asyncCopies =
-        overlap == RunConfig.Overlap.ON
-            || overlap == RunConfig.Overlap.AUTO && !devices.of(index).name().equals("cpu");
+        overlap == ExchangeSection.Overlap.ON
+            || overlap == ExchangeSection.Overlap.AUTO && !devices.of(index).name().equals("cpu");
     return newTrainer(index, encoder, asyncCopies);
   }
 
@@ -519,7 +523,7 @@ public final class RunFactory implements AutoCloseable {
       @Nullable PushEncoder encoder,
       byte[] secret) {
     ServerWorker plain = newWorker(run, timeout, secondsPerStep);
-    RunConfig.Privacy privacy = config.privacy();
+    PrivacySection privacy = config.privacy();
     ServerWorker worker =
         encoder != null
             ? new EncodingWorker(plain, encoder, config.exchange().stepAhead())
@@ -623,7 +627,7 @@ public final class RunFactory implements AutoCloseable {
     } else {
       facts.put("process", processes.toString());
     }
-    RunConfig.Inner inner = config.inner();
+    InnerSection inner = config.inner();
     facts.put(
         "training",
         String.format(

@@ -3,6 +3,7 @@ package org.estafette.actor.run;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.memory.Layout;
@@ -23,7 +24,7 @@ final class RunPrivacy {
     if (!config.privacy().differentiallyPrivate() && !masked) {
       return;
     }
-    RunConfig.Privacy p = config.privacy();
+    PrivacySection p = config.privacy();
     if (p.differentiallyPrivate() && p.epsilon() < PrivacyAccountant.minEpsilon(p.delta())) {
       throw new ConfigException(
           String.format(

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Processors;
 import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceUse;
@@ -36,7 +36,7 @@ final class WorkerDevices implements AutoCloseable {
    * @param notices receives hints for the user, one sentence each
    * @throws ConfigException if a device is missing
    */
-  static WorkerDevices open(RunConfig.Processors config, Consumer<String> notices) {
+  static WorkerDevices open(Processors config, Consumer<String> notices) {
     try {
       WorkerDevices devices = new WorkerDevices(Devices.named(config.names()), config.precision());
       Device first = devices.of(0);

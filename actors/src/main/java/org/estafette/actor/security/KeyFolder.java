@@ -14,7 +14,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.channel.FrameKey;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ public final class KeyFolder {
   }
 
   /** The configured folder; empty if there is none. */
-  public static Optional<KeyFolder> of(RunConfig.Security security) {
+  public static Optional<KeyFolder> of(SecuritySection security) {
     return security.keys().isEmpty()
         ? Optional.empty()
         : Optional.of(open(Path.of(security.keys())));

@@ -3,7 +3,7 @@ package org.estafette.actor.server;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.EvaluationSection;
 import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.model.Score;
@@ -34,7 +34,7 @@ final class Evaluator implements ModelEvaluator {
 
   @Override
   public CompletionStage<@Nullable Validation> validate(
-      Lease parameters, RunConfig.Evaluation plan, boolean last) {
+      Lease parameters, EvaluationSection plan, boolean last) {
     return CompletableFuture.supplyAsync(
         () -> {
           try (parameters) {
@@ -45,7 +45,7 @@ final class Evaluator implements ModelEvaluator {
   }
 
   private synchronized Validation validate(
-      FlatVector parameters, RunConfig.Evaluation plan, boolean last) {
+      FlatVector parameters, EvaluationSection plan, boolean last) {
     if (closed) {
       throw new IllegalStateException("the run is over");
     }

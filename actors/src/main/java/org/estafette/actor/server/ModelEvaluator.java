@@ -1,7 +1,7 @@
 package org.estafette.actor.server;
 
 import java.util.concurrent.CompletionStage;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.EvaluationSection;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ interface ModelEvaluator extends AutoCloseable {
    * @param last whether these are the run's final parameters
    */
   CompletionStage<@Nullable Validation> validate(
-      Lease parameters, RunConfig.Evaluation plan, boolean last);
+      Lease parameters, EvaluationSection plan, boolean last);
 
   @Override
   void close();

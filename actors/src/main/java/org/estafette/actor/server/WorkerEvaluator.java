@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.EvaluationSection;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.transport.TensorPort;
@@ -57,7 +57,7 @@ final class WorkerEvaluator implements ModelEvaluator {
 
   @Override
   public CompletionStage<@Nullable Validation> validate(
-      Lease parameters, RunConfig.Evaluation plan, boolean last) {
+      Lease parameters, EvaluationSection plan, boolean last) {
     CompletableFuture<@Nullable Validation> result = new CompletableFuture<>();
     ask(parameters, result);
     return result;

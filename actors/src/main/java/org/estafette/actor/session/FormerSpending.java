@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.MetricsLog;
@@ -38,7 +39,7 @@ final class FormerSpending {
   private boolean withoutNoise;
 
   private FormerSpending(RunConfig config, long steps) {
-    RunConfig.Privacy p = config.privacy();
+    PrivacySection p = config.privacy();
     double perRound = p.sampling() * config.workers().count() * config.localSteps().count();
     long rounds = Math.max(1, (long) Math.ceil(steps / perRound));
     this.config = config;
@@ -90,7 +91,7 @@ final class FormerSpending {
   }
 
   private double noise() {
-    RunConfig.Privacy p = config.privacy();
+    PrivacySection p = config.privacy();
     if (reached == 0) {
       return configuredNoise;
     }

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.PrivacyBudget;
@@ -137,7 +138,7 @@ final class PrivateRun {
     if (!Files.exists(run.config()) || !model.normalize().startsWith(run.checkpoints())) {
       return SavedPrivacy.in(CheckpointStore.open(model));
     }
-    RunConfig.Privacy privacy = PrivacyHistory.recordedConfig(run).privacy();
+    PrivacySection privacy = PrivacyHistory.recordedConfig(run).privacy();
     if (!privacy.differentiallyPrivate()) {
       return null;
     }

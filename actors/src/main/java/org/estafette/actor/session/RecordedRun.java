@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RunContext;
 import org.estafette.actor.monitor.RunMonitor;
@@ -182,7 +183,7 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   private @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
-    RunConfig.Privacy limits = config.privacy();
+    PrivacySection limits = config.privacy();
     long rounds = factory.privacyBudget().account().rounds();
     return end.epsilon() == null
         ? null

@@ -1,6 +1,7 @@
 package org.estafette.actor.transport;
 
 import java.nio.file.Path;
+import org.estafette.actor.config.ChannelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.wire.UpdateCodec;
@@ -26,7 +27,7 @@ public final class ChannelSettings {
 
   /** The common settings, which suffice to run a media driver for other processes. */
   public static ChannelConfig.Builder driver(RunConfig config, long run, String name) {
-    RunConfig.Channel c = config.channel();
+    ChannelSection c = config.channel();
     return ChannelConfig.builder(name, run)
         .udp(c.host(), c.port())
         .key(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.HistorySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.fault.FrameFaultListener;
 import org.estafette.actor.history.HistoryRecorder;
@@ -30,7 +31,7 @@ public final class PortHistory implements FrameFaultListener, AutoCloseable {
    * @param folder for the files of all nodes, used if {@code history.folder} is empty
    */
   public void begin(RunConfig config, long run, String who, @Nullable Path folder) {
-    RunConfig.History wanted = config.history();
+    HistorySection wanted = config.history();
     if (!wanted.record() || config.withoutServer()) {
       return;
     }

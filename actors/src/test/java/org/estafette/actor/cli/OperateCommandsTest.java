@@ -16,7 +16,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.cli.client.ManagementFile;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.manage.FakeNode;
 import org.estafette.actor.manage.FakeRun;
 import org.estafette.actor.monitor.RunControl.Reply;
@@ -225,7 +225,7 @@ final class OperateCommandsTest {
     try (FakeNode secured =
         FakeNode.of(
             FakeNode.settings(true, OptionalInt.of(0), ""),
-            new RunConfig.Security(keys.toString()),
+            new SecuritySection(keys.toString()),
             run)) {
       String url = secured.management.url();
       Result untrusted = call("status", "--url", url);

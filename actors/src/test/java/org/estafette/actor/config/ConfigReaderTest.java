@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.estafette.algorithm.guard.Clipping;
+import org.estafette.algorithm.guard.GuardPlan;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,7 +99,7 @@ final class ConfigReaderTest {
   @Test
   void shouldReadWhatIsDoneAgainstBadPushes() {
     RunConfig plain = with();
-    assertThat(plain.guard()).isEqualTo(new RunConfig.Guard(30, 128, 16, 3, 20, 5, true));
+    assertThat(plain.guard()).isEqualTo(new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true));
     assertThat(plain.outer().mean()).isTrue();
     assertThat(plain.outer().clip().active()).isFalse();
     RunConfig config =
@@ -136,7 +138,7 @@ final class ConfigReaderTest {
       delimiter = '|',
       value = {
         "tokens | many | a whole number",
-        "tokens | 0 | a whole number, 1",
+        "tokens | 0 | a whole number >= 1",
         "tokens | null | a whole number",
         "outer.weight | null | a number",
         "outer.rate | 0 | a number > 0",
@@ -150,7 +152,7 @@ final class ConfigReaderTest {
         "simulation.regions.momentum | 1 | < 1",
         "local-steps.least | 21 | 1 … 20",
         "local-steps.dynamic | 3 | true or false",
-        "staleness.max | -1 | a whole number, 0",
+        "staleness.max | -1 | a whole number >= 0",
         "tokens | 2.5 | a whole number",
         "tokens | 4X | a whole number",
         "model.batch | 2.9 | a whole number",
@@ -158,7 +160,7 @@ final class ConfigReaderTest {
         "simulation.deaths | [{ at = 1, slot = 0.5 }] | a list of { at",
         "workers.speeds | x | a list of numbers",
         "workers.speeds | [1, x] | a list of numbers",
-        "workers.speeds | [1, 2] | 0 < speed <= 1",
+        "workers.speeds | [1, 2] | 0 < each <= 1",
         "workers.speeds | [1] | one per worker, with workers.count = 2",
         "workers.timeout | 0s | a duration > 0",
         "checkpoint.every | 0s | a duration > 0",
@@ -369,9 +371,9 @@ final class ConfigReaderTest {
 
   @Test
   void overlapShouldBeOffAndForTheAsynchronousServerOnly() {
-    assertThat(with("tuning", "off").exchange().overlap()).isEqualTo(RunConfig.Overlap.OFF);
+    assertThat(with("tuning", "off").exchange().overlap()).isEqualTo(ExchangeSection.Overlap.OFF);
     RunConfig on = with("exchange.overlap", "true");
-    assertThat(on.exchange().overlap()).isEqualTo(RunConfig.Overlap.ON);
+    assertThat(on.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.ON);
     assertThat(on.strategy()).endsWith(" overlapped");
     for (String strategy : new String[] {"sync", "relay", "gossip"}) {
       assertThatThrownBy(() -> with("exchange.overlap", "true", "strategy", strategy))

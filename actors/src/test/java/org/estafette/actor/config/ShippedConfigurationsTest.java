@@ -59,7 +59,7 @@ final class ShippedConfigurationsTest {
 
   @Test
   void shouldGiveTheToyItsPublishedStepTimes() {
-    RunConfig.Workers workers =
+    WorkersSection workers =
         ConfigReader.read(CONF.resolve("sim/mixture.conf"), Map.of()).workers();
     double[] published = {0.58, 0.75, 1.51, 3.33};
     for (int i = 0; i < published.length; i++) {

@@ -43,8 +43,8 @@ final class TuningTest {
     assertThat(config.outer().rule().name()).isEqualTo("sgd");
     assertThat(config.localSteps().schedule().name()).isEqualTo("by-cost");
     assertThat(config.grace().window().open()).isTrue();
-    assertThat(config.exchange().overlap()).isEqualTo(RunConfig.Overlap.AUTO);
-    assertThat(with("strategy=sync").exchange().overlap()).isEqualTo(RunConfig.Overlap.OFF);
+    assertThat(config.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
+    assertThat(with("strategy=sync").exchange().overlap()).isEqualTo(ExchangeSection.Overlap.OFF);
   }
 
   @ParameterizedTest

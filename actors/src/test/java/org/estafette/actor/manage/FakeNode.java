@@ -12,7 +12,8 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.ManagementSection;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.monitor.NodeHealth;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunView;
@@ -20,7 +21,7 @@ import org.estafette.channel.ChannelStats;
 
 /** A node with nothing but its management, on a free port. */
 public final class FakeNode implements AutoCloseable {
-  public static final RunConfig.Security NO_KEYS = new RunConfig.Security("");
+  public static final SecuritySection NO_KEYS = new SecuritySection("");
 
   final ActorSystem<Void> system;
   public final Management management;
@@ -62,8 +63,8 @@ public final class FakeNode implements AutoCloseable {
       };
 
   private FakeNode(
-      RunConfig.Management config,
-      RunConfig.Security security,
+      ManagementSection config,
+      SecuritySection security,
       java.util.function.Function<Health, ManagedNode> managed) {
     system =
         ActorSystem.create(
@@ -86,11 +87,11 @@ public final class FakeNode implements AutoCloseable {
     }
   }
 
-  public static FakeNode of(RunConfig.Management config, RunConfig.Security security, FakeRun run) {
+  public static FakeNode of(ManagementSection config, SecuritySection security, FakeRun run) {
     return new FakeNode(config, security, health -> ManagedNode.run(health, GAUGES, run, run));
   }
 
-  static FakeNode of(RunConfig.Management config, RunView view, RunControl control) {
+  static FakeNode of(ManagementSection config, RunView view, RunControl control) {
     return new FakeNode(config, NO_KEYS, health -> ManagedNode.run(health, GAUGES, view, control));
   }
 
@@ -119,9 +120,8 @@ public final class FakeNode implements AutoCloseable {
                         : ManagedNode.Elsewhere.from(host, elsewhere, "10.0.0.5")));
   }
 
-  public static RunConfig.Management settings(
-      boolean writes, OptionalInt port, String passwordFile) {
-    return new RunConfig.Management(true, "127.0.0.1", port, writes, "estafette", passwordFile);
+  public static ManagementSection settings(boolean writes, OptionalInt port, String passwordFile) {
+    return new ManagementSection(true, "127.0.0.1", port, writes, "estafette", passwordFile);
   }
 
   URI uri(String path) {

@@ -17,7 +17,8 @@ import java.util.Base64;
 import java.util.OptionalInt;
 import javax.net.ssl.SSLHandshakeException;
 import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.ManagementSection;
+import org.estafette.actor.config.SecuritySection;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyFolderGenerator;
@@ -73,10 +74,10 @@ final class SecurityTest {
   void shouldSpeakTlsAndAskForThePasswordOfTheKeyFolder() throws Exception {
     Path keys = folder.resolve("keys");
     KeyFolderGenerator.create(keys, java.util.List.of("127.0.0.1"), 30, false);
-    RunConfig.Management all =
-        new RunConfig.Management(true, "0.0.0.0", OptionalInt.of(0), true, "estafette", "");
+    ManagementSection all =
+        new ManagementSection(true, "0.0.0.0", OptionalInt.of(0), true, "estafette", "");
     FakeRun run = new FakeRun();
-    try (FakeNode node = FakeNode.of(all, new RunConfig.Security(keys.toString()), run)) {
+    try (FakeNode node = FakeNode.of(all, new SecuritySection(keys.toString()), run)) {
       assertThat(node.management.url()).startsWith("https://127.0.0.1:");
       try (HttpClient trusting =
           HttpClient.newBuilder().sslContext(KeyFolder.open(keys).client()).build()) {
@@ -102,8 +103,8 @@ final class SecurityTest {
   @Test
   void shouldRefuseANonLoopbackAddressWithoutKeys() {
     for (String host : new String[] {"0.0.0.0", "::", "192.0.2.7"}) {
-      RunConfig.Management config =
-          new RunConfig.Management(true, host, OptionalInt.of(0), false, "estafette", "");
+      ManagementSection config =
+          new ManagementSection(true, host, OptionalInt.of(0), false, "estafette", "");
       assertThatThrownBy(() -> Management.check(config, FakeNode.NO_KEYS))
           .isInstanceOf(ConfigException.class)
           .hasMessageContaining("management.host = " + host)
@@ -113,8 +114,8 @@ final class SecurityTest {
 
   @Test
   void shouldRefuseAUserNameThatIsInvalidInBasicAuthentication() {
-    RunConfig.Management config =
-        new RunConfig.Management(true, "127.0.0.1", OptionalInt.of(0), false, "a:b", "");
+    ManagementSection config =
+        new ManagementSection(true, "127.0.0.1", OptionalInt.of(0), false, "a:b", "");
     assertThatThrownBy(() -> Management.check(config, FakeNode.NO_KEYS))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("management.user = a:b");
@@ -144,7 +145,7 @@ final class SecurityTest {
           .hasMessageContaining("port " + taken.getLocalPort())
           .hasMessageContaining("management.port");
     }
-    RunConfig.Management auto = FakeNode.settings(false, OptionalInt.empty(), "");
+    ManagementSection auto = FakeNode.settings(false, OptionalInt.empty(), "");
     try (FakeNode first = FakeNode.of(auto, FakeNode.NO_KEYS, new FakeRun());
         FakeNode second = FakeNode.of(auto, FakeNode.NO_KEYS, new FakeRun())) {
       assertThat(first.management.url()).isNotEqualTo(second.management.url());

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.Processors;
 import org.estafette.device.ComputePrecision;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
@@ -18,7 +18,7 @@ class WorkerDevicesTest {
   private final List<String> notices = new ArrayList<>();
 
   private WorkerDevices open(String names, ComputePrecision precision) {
-    return WorkerDevices.open(new RunConfig.Processors(names, precision), notices::add);
+    return WorkerDevices.open(new Processors(names, precision), notices::add);
   }
 
   @Test
@@ -61,7 +61,7 @@ class WorkerDevicesTest {
   @Test
   void precisionShouldBeReadFromTheConfiguration() {
     assertThat(ConfigReader.read(null, Map.of("compute.precision", "bfloat16")).device())
-        .isEqualTo(new RunConfig.Processors("auto", ComputePrecision.BFLOAT16));
+        .isEqualTo(new Processors("auto", ComputePrecision.BFLOAT16));
     assertThatThrownBy(() -> ConfigReader.read(null, Map.of("compute.precision", "float16")))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("compute.precision")

@@ -1,5 +1,11 @@
 package org.estafette.algorithm.guard;
 
+import java.util.List;
+import java.util.Optional;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.OptionReader;
+import org.estafette.algorithm.method.Range;
+
 /**
  * Norm clipping: a push whose norm exceeds the limit is scaled down to it. This reduces the push's
  * weight; the vector is not modified.
@@ -8,6 +14,19 @@ package org.estafette.algorithm.guard;
  * @param norm the limit as an L2 norm; infinite for none
  */
 public record Clipping(double median, double norm) {
+  private static final Option<Optional<Double>> MEDIAN =
+      Option.number(
+              "outer.clip.median",
+              1,
+              Range.above(0),
+              "As a multiple of the median in the round, or of recent pushes.")
+          .or("off");
+  private static final Option<Optional<Double>> NORM =
+      Option.number("outer.clip.norm", 1, Range.above(0), "As an L2 norm.").or("off");
+
+  /** The keys of {@code estafette.outer.clip}. */
+  public static final List<Option<?>> OPTIONS = List.of(MEDIAN, NORM);
+
   /** No clipping. */
   public static final Clipping NONE =
       new Clipping(Double.POSITIVE_INFINITY, Double.POSITIVE_INFINITY);
@@ -21,6 +40,13 @@ public record Clipping(double median, double norm) {
     if (!(norm > 0)) {
       throw new IllegalArgumentException("clipping at norm=" + norm + " (expected > 0)");
     }
+  }
+
+  /** The limits that a configuration sets. */
+  public static Clipping read(OptionReader values) {
+    return new Clipping(
+        values.get(MEDIAN).orElse(Double.POSITIVE_INFINITY),
+        values.get(NORM).orElse(Double.POSITIVE_INFINITY));
   }
 
   /** Whether there is a limit. */

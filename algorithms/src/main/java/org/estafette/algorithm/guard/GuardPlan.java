@@ -1,5 +1,10 @@
 package org.estafette.algorithm.guard;
 
+import java.util.List;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.OptionReader;
+import org.estafette.algorithm.method.Range;
+
 /**
  * Settings for a server's validation of pushes.
  *
@@ -22,9 +27,50 @@ public record GuardPlan(
     int within,
     int probation,
     boolean outliers) {
+  private static final Option<Double> NORM_FACTOR =
+      Option.number(
+              "guard.norm-factor",
+              30,
+              Range.above(1),
+              "Refuse pushes with this many times the usual L2 norm.")
+          .or("off", Double.POSITIVE_INFINITY);
+  private static final Option<Integer> WINDOW =
+      Option.integer(
+          "guard.norm-window",
+          128,
+          Range.within(1, 100_000),
+          "Accepted pushes whose median is the usual norm.");
+  private static final Option<Integer> WARMUP =
+      Option.integer(
+          "guard.norm-warmup",
+          16,
+          Range.atLeast(1),
+          "Accepted pushes before that applies; at most norm-window.");
+  private static final Option<Integer> REFUSALS =
+      Option.integer(
+          "guard.quarantine-after",
+          3,
+          Range.atLeast(0),
+          "Unusable pushes that put a worker into quarantine, at most quarantine-within; 0:"
+              + " never.");
+  private static final Option<Integer> WITHIN =
+      Option.integer(
+          "guard.quarantine-within",
+          20,
+          Range.within(1, Long.SIZE),
+          "Latest pushes in which they are counted.");
+  private static final Option<Integer> PROBATION =
+      Option.integer(
+          "guard.probation", 5, Range.atLeast(1), "Good pushes in a row that release it.");
+  private static final Option<Boolean> OUTLIERS =
+      Option.flag("guard.outliers", true, "Mark workers whose accepted pushes look wrong.");
+
+  /** The keys of {@code estafette.guard}. */
+  public static final List<Option<?>> OPTIONS =
+      List.of(NORM_FACTOR, WINDOW, WARMUP, REFUSALS, WITHIN, PROBATION, OUTLIERS);
+
   /** The default. */
-  public static final GuardPlan STANDARD =
-      new GuardPlan(30, 128, 16, Clipping.NONE, 3, 20, 5, true);
+  public static final GuardPlan STANDARD = read(Option::defaultValue);
 
   /** Refuses only what cannot be applied, never quarantines, and marks outliers. */
   public static final GuardPlan LENIENT =
@@ -50,6 +96,27 @@ public record GuardPlan(
     if (probation < 1) {
       throw new IllegalArgumentException("probation=" + probation + " pushes (expected >= 1)");
     }
+  }
+
+  /** The plan that a configuration describes, with its {@link Clipping}. */
+  public static GuardPlan read(OptionReader values) {
+    int window = values.get(WINDOW);
+    int within = values.get(WITHIN);
+    return new GuardPlan(
+        values.get(NORM_FACTOR),
+        window,
+        values.get(WARMUP.atMost(window)),
+        Clipping.read(values),
+        values.get(REFUSALS.atMost(within)),
+        within,
+        values.get(PROBATION),
+        values.get(OUTLIERS));
+  }
+
+  /** This plan without the checks that judge a push by the others: its norm, and outliers. */
+  public GuardPlan withoutComparing() {
+    return new GuardPlan(
+        Double.POSITIVE_INFINITY, window, warmup, clip, refusals, within, probation, false);
   }
 
   /** This plan with other clipping. */

@@ -1,5 +1,6 @@
 package org.estafette.algorithm.method;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,12 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An option of a method: its name in the configuration, default, allowed values, and a sentence for
- * the reference. Declared as a constant in the method's class, which also uses it to read the
- * {@linkplain OptionValues#get value}.
+ * A key of the configuration: its name, default, allowed values, and a sentence for the reference.
+ * Declared as a constant in the method or record that uses it, which also {@linkplain
+ * OptionValues#get reads} its value with it.
  *
  * @param <T> type of the value
  */
@@ -24,6 +26,7 @@ public final class Option<T> {
   private final String range;
   private final String meaning;
   private final Function<Object, @Nullable T> reader;
+  private final Range bounds;
   private final boolean overridesDefault;
 
   private Option(
@@ -34,7 +37,7 @@ public final class Option<T> {
       String range,
       String meaning,
       Function<Object, @Nullable T> reader) {
-    this(name, defaultValue, literal, expected, range, meaning, reader, false);
+    this(name, defaultValue, literal, expected, range, meaning, reader, Range.ANY, false);
   }
 
   private Option(
@@ -45,8 +48,8 @@ public final class Option<T> {
       String range,
       String meaning,
       Function<Object, @Nullable T> reader,
+      Range bounds,
       boolean overridesDefault) {
-    this.overridesDefault = overridesDefault;
     this.name = name;
     this.defaultValue = defaultValue;
     this.literal = literal;
@@ -54,6 +57,8 @@ public final class Option<T> {
     this.range = range;
     this.meaning = meaning;
     this.reader = reader;
+    this.bounds = bounds;
+    this.overridesDefault = overridesDefault;
   }
 
   /** A number. */
@@ -84,7 +89,51 @@ public final class Option<T> {
         expected("a whole number", in),
         in,
         meaning,
-        given -> asInteger(given, range));
+        given -> asInteger(given, range),
+        range,
+        false);
+  }
+
+  /** An integer of 64 bits. */
+  public static Option<Long> longInteger(
+      String name, long defaultValue, Range range, String meaning) {
+    String in = range.of(last(name));
+    return new Option<>(
+        name,
+        defaultValue,
+        literal(defaultValue),
+        expected("a whole number", in),
+        in,
+        meaning,
+        given -> {
+          Long n = asLong(given);
+          return n != null && range.contains((double) n) ? n : null;
+        });
+  }
+
+  /**
+   * A duration, such as 30s; without a unit it is in seconds.
+   *
+   * @param range in seconds
+   */
+  public static Option<Duration> duration(
+      String name, String defaultValue, Range range, String meaning) {
+    Duration duration = DurationText.parse(defaultValue);
+    if (duration == null) {
+      throw new IllegalArgumentException(name + "=" + defaultValue + " (expected a duration)");
+    }
+    String in = range.of(last(name));
+    return new Option<>(
+        name,
+        duration,
+        defaultValue,
+        expected("a duration", in) + ", for example 30s",
+        in,
+        meaning,
+        given -> {
+          Duration value = DurationText.parse(given);
+          return value != null && range.contains(value.toNanos() / 1e9) ? value : null;
+        });
   }
 
   /** True or false. */
@@ -161,19 +210,46 @@ public final class Option<T> {
         "",
         meaning,
         given -> {
-          if (!(given instanceof List<?> list) || list.size() < size) {
-            return null;
-          }
-          List<Integer> numbers = new ArrayList<>();
-          for (Object element : list) {
-            Integer n = element == null ? null : asInteger(element, each);
-            if (n == null) {
-              return null;
-            }
-            numbers.add(n);
-          }
-          return List.copyOf(numbers);
+          List<Integer> numbers = asList(given, integer(name, 0, each, "")::read);
+          return numbers != null && numbers.size() >= size ? numbers : null;
         });
+  }
+
+  /**
+   * A list that is empty by default.
+   *
+   * @param expected describes the whole list
+   * @param element converts an element; null if it is not allowed
+   */
+  public static <E> Option<List<E>> list(
+      String name, String expected, Function<Object, @Nullable E> element, String meaning) {
+    return new Option<>(
+        name, List.of(), "[]", expected, "", meaning, given -> asList(given, element));
+  }
+
+  /** A list of numbers that is empty by default. */
+  public static Option<List<Double>> numbers(String name, Range each, String meaning) {
+    String in = each.of("each");
+    return new Option<>(
+        name,
+        List.of(),
+        "[]",
+        expected("a list of numbers", in) + ", for example [1, 0.5]",
+        in,
+        meaning,
+        given -> asList(given, number(name, 0, each, "")::read));
+  }
+
+  /** The same option, which also accepts a word that stands for this value. The default stays. */
+  public Option<T> or(String word, T value) {
+    return new Option<>(
+        name,
+        defaultValue,
+        literal,
+        expected + ", or " + word,
+        rangeWith(word),
+        meaning,
+        given -> isWord(given, word) ? value : reader.apply(given));
   }
 
   /** The same option, which also accepts a word such as "auto" or "off" and defaults to it. */
@@ -183,10 +259,10 @@ public final class Option<T> {
         Optional.empty(),
         literal(word),
         expected + ", or " + word,
-        range.isEmpty() ? "" : "\"" + word + "\", " + range,
+        rangeWith(word),
         meaning,
         given -> {
-          if (given instanceof String text && text.equalsIgnoreCase(word)) {
+          if (isWord(given, word)) {
             return Optional.empty();
           }
           T value = reader.apply(given);
@@ -219,7 +295,64 @@ public final class Option<T> {
 
   /** The same option with another default. */
   public Option<T> withDefault(T other) {
-    return new Option<>(name, other, literal(other), expected, range, meaning, reader, true);
+    return new Option<>(
+        name, other, literal(other), expected, range, meaning, reader, bounds, true);
+  }
+
+  /** The same option, whose values are converted. */
+  public <U> Option<U> map(Function<T, U> convert) {
+    return new Option<>(
+        name,
+        convert.apply(defaultValue),
+        literal,
+        expected,
+        range,
+        meaning,
+        given -> {
+          T value = reader.apply(given);
+          return value == null ? null : convert.apply(value);
+        });
+  }
+
+  /**
+   * The same option, which accepts only some of its values.
+   *
+   * @param allowed describes them, in errors and in the reference
+   */
+  public Option<T> where(String allowed, Predicate<T> test) {
+    return new Option<>(
+        name,
+        defaultValue,
+        literal,
+        allowed,
+        allowed,
+        meaning,
+        given -> {
+          T value = reader.apply(given);
+          return value != null && test.test(value) ? value : null;
+        });
+  }
+
+  /** The same {@linkplain #integer integer}, with an upper limit that another key sets. */
+  public Option<T> atMost(int most) {
+    Range narrow = new Range(bounds.least(), bounds.above(), most, false);
+    return where(
+        expected("a whole number", narrow.of(last(name))),
+        value -> narrow.contains(((Number) value).doubleValue()));
+  }
+
+  /** A method's option by its whole key, such as {@code outer.rate} for {@code rate}. */
+  public Option<T> under(String section) {
+    return new Option<>(
+        section + "." + name,
+        defaultValue,
+        literal,
+        expected,
+        range,
+        meaning,
+        reader,
+        bounds,
+        false);
   }
 
   /** Whether it is another method's option {@linkplain #withDefault with another default}. */
@@ -227,7 +360,10 @@ public final class Option<T> {
     return overridesDefault;
   }
 
-  /** Its key below the section of its kind, such as {@code momentum} or {@code gpt.width}. */
+  /**
+   * Its key: for a method, below the section of its kind, such as {@code momentum} or {@code
+   * gpt.width}; otherwise below {@code estafette}, such as {@code guard.probation}.
+   */
   public String name() {
     return name;
   }
@@ -267,6 +403,14 @@ public final class Option<T> {
     return name;
   }
 
+  private String rangeWith(String word) {
+    return range.isEmpty() ? "" : "\"" + word + "\", " + range;
+  }
+
+  private static boolean isWord(Object given, String word) {
+    return given instanceof String text && text.equalsIgnoreCase(word);
+  }
+
   private static String expected(String what, String range) {
     return range.isEmpty() ? what : what + (range.matches("[<>].*") ? " " : ", ") + range;
   }
@@ -297,6 +441,30 @@ public final class Option<T> {
     return x != null && x == Math.rint(x) && Math.abs(x) <= Integer.MAX_VALUE && range.contains(x)
         ? Integer.valueOf(x.intValue())
         : null;
+  }
+
+  private static @Nullable Long asLong(Object given) {
+    try {
+      return Long.valueOf(String.valueOf(given).strip()); // A double would drop digits of a seed.
+    } catch (NumberFormatException e) {
+      Double x = asNumber(given);
+      return x != null && x % 1 == 0 ? Long.valueOf(x.longValue()) : null;
+    }
+  }
+
+  private static <E> @Nullable List<E> asList(Object given, Function<Object, @Nullable E> element) {
+    if (!(given instanceof List<?> list)) {
+      return null;
+    }
+    List<E> values = new ArrayList<>();
+    for (Object each : list) {
+      E value = each == null ? null : element.apply(each);
+      if (value == null) {
+        return null;
+      }
+      values.add(value);
+    }
+    return List.copyOf(values);
   }
 
   private static @Nullable Boolean asFlag(Object given) {

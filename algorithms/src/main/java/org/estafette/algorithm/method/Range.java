@@ -39,6 +39,11 @@ public record Range(double least, boolean above, double most, boolean below) {
     return new Range(least, true, below, true);
   }
 
+  /** least &lt; x ≤ most. */
+  public static Range aboveUpTo(double least, double most) {
+    return new Range(least, true, most, false);
+  }
+
   boolean contains(double x) {
     return (above ? x > least : x >= least) && (below ? x < most : x <= most);
   }

@@ -172,7 +172,8 @@ public interface LocalSteps {
     /** {@code local-steps.schedule = "dylu"}. */
     @AutoService(LocalStepsProvider.class)
     public static final class Provider implements LocalStepsProvider {
-      private static final Option<Integer> LEAST =
+      /** At most {@code local-steps.count}. */
+      public static final Option<Integer> LEAST =
           Option.integer("least", 1, Range.atLeast(1), "Fewest steps.");
 
       @Override

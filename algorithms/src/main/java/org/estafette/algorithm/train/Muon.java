@@ -226,12 +226,15 @@ public record Muon(
             5,
             Range.within(1, NewtonSchulz.MAX_ITERATIONS),
             "Newton–Schulz iterations: fewer leave small singular values small.");
-    private static final Option<Integer> PERIOD =
+
+    /** Steps in which each matrix moves once. */
+    public static final Option<Integer> PERIOD =
         Option.integer(
             "period",
             5,
             Range.within(1, 100),
             "Hidden matrices take turns: each moves every N steps, N times as far.");
+
     private static final List<Option<?>> OPTIONS =
         List.of(
             Momentum.DECAY,

@@ -10,7 +10,9 @@ import java.util.function.DoubleConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.SimulationSection;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.ConfiguredFaults;
 import org.estafette.actor.run.ConfiguredRegions;
@@ -161,7 +163,7 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private SimulationPlan plan() {
-    RunConfig.Simulation s = config.simulation();
+    SimulationSection s = config.simulation();
     double perElement = s.bandwidth() == 0 ? 0 : Float.BYTES / s.bandwidth();
     Link link = new Link(s.latency(), perElement);
     Links links =
@@ -402,7 +404,7 @@ public final class SimulatedRun implements AutoCloseable {
   public boolean cannotResume() {
     return !faults.isEmpty()
         || overlapped
-        || config.exchange().overlap() == RunConfig.Overlap.ON
+        || config.exchange().overlap() == ExchangeSection.Overlap.ON
         || config.privacy().masked()
         || regions != null
         || config.withoutServer();

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.estafette.algorithm.PeerId;
 
 /** One section of a fault plan. Unknown keys are errors. */
-final class FaultSection {
+final class FaultEntry {
   private final String path;
   private final ConfigObject section;
   private final Config values;
@@ -22,7 +22,7 @@ final class FaultSection {
    * @param known keys that the section may have
    * @throws ConfigException naming each unknown key and the nearest known one
    */
-  FaultSection(String path, ConfigObject section, Set<String> known) {
+  FaultEntry(String path, ConfigObject section, Set<String> known) {
     this.path = path;
     this.section = section;
     this.values = section.toConfig();

@@ -1,0 +1,29 @@
+package org.estafette.actor.config;
+
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.server.ServerPlan;
+
+/** {@code estafette.schedule}. */
+public record ScheduleSection(MethodChoice kind, ServerPlan.ScheduleScope scope) {
+  private static final Option<ServerPlan.ScheduleScope> SCOPE =
+      Option.choice(
+          "schedule.scope",
+          ServerPlan.ScheduleScope.RUN,
+          "\"run\": all workers decay together; \"shard\": one schedule per shard, as published.");
+
+  static final Keys KEYS =
+      new Keys()
+          .section("schedule", "The learning-rate schedule.")
+          .method(MethodKind.LEARNING_RATE, "cosine", "")
+          .add(SCOPE);
+
+  static ScheduleSection read(SectionReader v, StrategyKind strategy) {
+    return new ScheduleSection(MethodKind.LEARNING_RATE.choose(v, strategy), v.get(SCOPE));
+  }
+
+  /** Whether each shard has a schedule of its own. */
+  public boolean perShard() {
+    return scope == ServerPlan.ScheduleScope.SHARD;
+  }
+}

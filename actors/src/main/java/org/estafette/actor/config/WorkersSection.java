@@ -1,0 +1,45 @@
+package org.estafette.actor.config;
+
+import java.time.Duration;
+import java.util.List;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
+
+/** {@code estafette.workers}. */
+public record WorkersSection(int count, List<Double> speeds, double stepSeconds, Duration timeout) {
+  static final Option<Integer> COUNT =
+      Option.integer("workers.count", 2, Range.within(1, 100_000), "Workers started by `train`.");
+  private static final Option<List<Double>> SPEEDS =
+      Option.numbers(
+          "workers.speeds",
+          Range.aboveUpTo(0, 1),
+          "Relative speed of each worker, the fastest 1; others wait after each step.");
+  private static final Option<Double> STEP_SECONDS =
+      Option.number(
+          "workers.step-seconds",
+          1,
+          Range.above(0),
+          "Seconds of the fastest worker's step in `simulate`.");
+  private static final Option<Duration> TIMEOUT =
+      Option.duration(
+          "workers.timeout",
+          "60s",
+          Range.above(0),
+          "Timeout before a worker resends, beyond what its link needs for the tensors.");
+
+  static final Keys KEYS = new Keys().add(COUNT, SPEEDS, STEP_SECONDS, TIMEOUT);
+
+  static WorkersSection read(SectionReader v) {
+    int count = v.get(COUNT);
+    List<Double> speeds = v.get(SPEEDS);
+    if (!speeds.isEmpty() && speeds.size() != count) {
+      throw v.invalid(SPEEDS, "one per worker, with workers.count = " + count + ", or none");
+    }
+    return new WorkersSection(count, speeds, v.get(STEP_SECONDS), v.get(TIMEOUT));
+  }
+
+  /** Relative speed of the worker in that slot; 1 if none is configured. */
+  public double speed(int slot) {
+    return speeds.isEmpty() ? 1 : speeds.get(slot % speeds.size());
+  }
+}
