@@ -1,33 +1,26 @@
 package org.estafette.actor.config;
 
-import java.util.List;
-import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.Partitions;
 import org.estafette.algorithm.method.Option;
-import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 
 /** {@code estafette.data}. */
-public record DataSection(MethodChoice kind, String path, Partition partition) {
+public record DataSection(MethodChoice kind, String path, MethodChoice partition) {
   private static final Option<String> PATH =
       Option.text("data.path", "", "File, folder or zip (docs/text.md).");
-  private static final Option<String> PARTITION =
-      Option.choice(
-          "data.partition",
-          "iid",
-          List.of("iid", "by-source", "dirichlet", "balanced-dirichlet"),
-          "");
-  private static final Option<Double> ALPHA = Option.number("data.alpha", 0.3, Range.above(0), "");
+  private static final Option<Double> ALPHA = Partitions.ALPHA.under("data");
 
   static final Keys KEYS =
       new Keys()
           .section("data", "What it is trained on.")
           .method(MethodKind.DATA, "text", "")
-          .add(PATH, PARTITION, ALPHA);
+          .add(PATH)
+          .method(MethodKind.PARTITION, "iid", "Which shard gets which data.")
+          .add(ALPHA);
 
   static DataSection read(SectionReader v, StrategyKind strategy) {
+    v.get(ALPHA); // Checked whichever partition is chosen.
     return new DataSection(
-        MethodKind.DATA.choose(v, strategy),
-        v.get(PATH),
-        Partition.named(v.get(PARTITION), v.get(ALPHA)));
+        MethodKind.DATA.choose(v, strategy), v.get(PATH), MethodKind.PARTITION.choose(v, strategy));
   }
 }

@@ -56,7 +56,8 @@ final class Keys {
   }
 
   Keys include(Keys other) {
-    other.entries.forEach(this::put);
+    // A section that the other keys only lie in keeps its comment.
+    other.entries.forEach(entries::putIfAbsent);
     return this;
   }
 

@@ -81,9 +81,8 @@ final class SectionReader implements OptionReader {
 
   /** Checks a method's option and returns it as written. */
   Object check(String key, Option<?> option) {
-    Object given = raw(key).unwrapped();
-    Object value = given == null ? null : option.read(given);
-    if (value == null) {
+    Object given = forMethod(key);
+    if (given == null || option.read(given) == null) {
       throw invalid(key, option.expected());
     }
     return given;
@@ -91,10 +90,16 @@ final class SectionReader implements OptionReader {
 
   /** Checks that one of these options accepts the value; the message is that of the first. */
   void checkAny(String key, List<Option<?>> options) {
-    Object given = raw(key).unwrapped();
+    Object given = forMethod(key);
     if (given == null || options.stream().allMatch(option -> option.read(given) == null)) {
       throw invalid(key, options.getFirst().expected());
     }
+  }
+
+  /** Methods get numbers and flags as such. A section may stand for a list here too. */
+  private @Nullable Object forMethod(String key) {
+    ConfigValue value = raw(key);
+    return value instanceof ConfigObject ? written(value) : value.unwrapped();
   }
 
   String text(String key) {

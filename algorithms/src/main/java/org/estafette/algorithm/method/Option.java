@@ -240,6 +240,13 @@ public final class Option<T> {
         given -> asList(given, number(name, 0, each, "")::read));
   }
 
+  /** Pairs of workers, as {@code [[0, 1], [1, 2]]}; none by default. */
+  public static Option<List<List<Integer>>> pairs(String name, String meaning) {
+    Option<List<Integer>> pair =
+        integers(name, List.of(), Range.atLeast(0), 2, "").where("two", both -> both.size() == 2);
+    return list(name, "pairs of workers, for example [[0, 1], [1, 2]]", pair::read, meaning);
+  }
+
   /** The same option, which also accepts a word that stands for this value. The default stays. */
   public Option<T> or(String word, T value) {
     return new Option<>(
