@@ -34,15 +34,7 @@ final class KeysTest {
   void everyDeclaredKeyShouldBeChecked() {
     for (var entry : ConfigFactory.parseString(RunConfig.KEYS.hocon()).entrySet()) {
       String key = entry.getKey();
-      Config broken = ConfigFactory.parseString(key + " = [[]]").withFallback(Reference.CONFIG);
-      assertThatThrownBy(
-              () -> {
-                if (key.equals("estafette.tuning")) {
-                  Tuning.choose(broken, ConfigFactory.empty(), Tuning.Source.RUN);
-                }
-                RunConfig.read(broken);
-              },
-              key)
+      assertThatThrownBy(() -> ConfigReader.read(null, Map.of(key, "[[]]")), key)
           .isInstanceOf(ConfigException.class)
           .hasMessageStartingWith(key + " = ");
     }
