@@ -6,6 +6,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.TopologySection;
 import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.topology.Graph;
@@ -55,7 +56,7 @@ final class ConfiguredGraph {
    * @throws ConfigException if the configured edge weight is too large for the graph
    */
   static MixingMatrix mixing(RunConfig config, Graph graph) {
-    RunConfig.Topology t = config.topology();
+    TopologySection t = config.topology();
     try {
       MixingMatrix w =
           switch (t.weights()) {

@@ -8,7 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.LanguageModel;
@@ -80,7 +82,7 @@ public final class ConfiguredModel {
   }
 
   private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     return new ModelProvider.Request(
         on,
         dataset,
@@ -114,7 +116,7 @@ public final class ConfiguredModel {
   }
 
   String describe() {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     Object type = transformersConfig().get("model_type");
     StringBuilder text = new StringBuilder(m.kind().name());
     if (m.kind().name().equals(PretrainedProvider.KIND) && type != null) {
@@ -158,7 +160,7 @@ public final class ConfiguredModel {
 
   /** The content of config.json; empty if transformers does not support the model. */
   private Map<String, Object> transformersConfig() {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     if (m.external()) {
       return m.init().isEmpty() ? Map.of() : InitialModel.siblingConfig(Path.of(m.init()));
     }
@@ -206,7 +208,7 @@ public final class ConfiguredModel {
    * @throws java.io.UncheckedIOException if the file cannot be read, or holds a different model
    */
   public Float32Vector initialParameters() {
-    RunConfig.ModelChoice m = config.model();
+    ModelSection m = config.model();
     if (frozen == null && !m.init().isEmpty()) {
       return InitialModel.read(m, layout, names(transformersConfig()), Set.of());
     }

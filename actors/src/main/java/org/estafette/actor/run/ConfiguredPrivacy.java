@@ -4,6 +4,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.privacy.PrivacyAccountant;
 import org.estafette.algorithm.random.KeyedNoise;
@@ -25,7 +26,7 @@ final class ConfiguredPrivacy {
     if (!config.privacy().differentiallyPrivate() && !masked) {
       return;
     }
-    RunConfig.Privacy p = config.privacy();
+    PrivacySection p = config.privacy();
     if (p.differentiallyPrivate() && p.epsilon() < PrivacyAccountant.minEpsilon(p.delta())) {
       throw new ConfigException(
           String.format(

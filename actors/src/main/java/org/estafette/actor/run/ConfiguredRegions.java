@@ -1,7 +1,9 @@
 package org.estafette.actor.run;
 
 import java.util.stream.IntStream;
+import org.estafette.actor.config.RegionsSection;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RegionsSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
@@ -32,7 +34,7 @@ public final class ConfiguredRegions {
   private final Layout layout;
   private final StepBudget budget;
   private final ConfiguredCodecs codecs;
-  private final RunConfig.Simulation.Regions regions;
+  private final RegionsSection regions;
 
   ConfiguredRegions(
       RunConfig config,

@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.process.TrainerPlan;
@@ -96,11 +97,11 @@ public final class ConfiguredTrainers {
    * @param encoder of the worker; null if its pushes are not encoded
    */
   public DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
-    RunConfig.Overlap overlap = config.exchange().overlap();
+    ExchangeSection.Overlap overlap = config.exchange().overlap();
     // Copies on the CPU take place between two steps, and need no buffer.
     boolean asyncCopies =
-        overlap == RunConfig.Overlap.ON
-            || overlap == RunConfig.Overlap.AUTO && !devices.of(index).name().equals("cpu");
+        overlap == ExchangeSection.Overlap.ON
+            || overlap == ExchangeSection.Overlap.AUTO && !devices.of(index).name().equals("cpu");
     return newTrainer(index, encoder, asyncCopies);
   }
 

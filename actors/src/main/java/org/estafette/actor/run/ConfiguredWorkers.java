@@ -1,6 +1,7 @@
 package org.estafette.actor.run;
 
 import java.util.List;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
@@ -72,7 +73,7 @@ public final class ConfiguredWorkers {
       @Nullable PushEncoder encoder,
       byte[] secret) {
     ServerWorker plain = plainWorker(run, timeout, secondsPerStep);
-    RunConfig.Privacy privacy = config.privacy();
+    PrivacySection privacy = config.privacy();
     ServerWorker worker =
         encoder != null
             ? new EncodingWorker(plain, encoder, config.exchange().stepAhead())

@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.actor.config.InnerSection;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
@@ -48,7 +49,7 @@ public final class TrainingOverview {
     } else {
       facts.put("process", processes.toString());
     }
-    RunConfig.Inner inner = config.inner();
+    InnerSection inner = config.inner();
     facts.put(
         "training",
         String.format(

@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.estafette.actor.config.DataSection;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
@@ -116,7 +118,7 @@ public final class TrainingParts implements AutoCloseable {
     ConfigAdvice.advise(config, notices);
     WorkerDevices devices =
         WorkerDevices.open(
-            config.model().external() ? RunConfig.Processors.CPU : config.device(), notices);
+            config.model().external() ? Processors.CPU : config.device(), notices);
     try {
       return new TrainingParts(
           config, dataset(config, validationOnly, progress, notices), devices, notices, processes);
@@ -132,7 +134,7 @@ public final class TrainingParts implements AutoCloseable {
   private static Dataset dataset(
       RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
-    RunConfig.DataChoice data = config.data();
+    DataSection data = config.data();
     Map<String, String> options = new TreeMap<>(data.kind().options());
     if (!data.path().isEmpty()) {
       options.putIfAbsent("path", data.path());

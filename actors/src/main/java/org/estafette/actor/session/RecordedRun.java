@@ -3,7 +3,9 @@ package org.estafette.actor.session;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunMonitor;
@@ -189,7 +191,7 @@ public final class RecordedRun implements AutoCloseable {
   }
 
   private @Nullable PrivacySpent privacy(RunConfig config, RunMonitor.Snapshot end) {
-    RunConfig.Privacy limits = config.privacy();
+    PrivacySection limits = config.privacy();
     long rounds = parts.privacy().account().rounds();
     return end.epsilon() == null
         ? null
