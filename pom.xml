@@ -20,6 +20,7 @@
     <module>algorithms</module>
     <module>formats</module>
     <module>actors</module>
+    <module>lab</module>
     <module>bench</module>
   </modules>
 
@@ -69,6 +70,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <jgrapht.version>1.5.3</jgrapht.version>
+    <snakeyaml.version>2.4</snakeyaml.version>
     <hipparchus.version>4.0.2</hipparchus.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -131,6 +133,12 @@
       </dependency>
       <dependency>
         <groupId>org.estafette</groupId>
+        <artifactId>estafette-algorithms</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
         <artifactId>estafette-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -143,6 +151,17 @@
       <dependency>
         <groupId>org.estafette</groupId>
         <artifactId>estafette-actors</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-actors</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.estafette</groupId>
+        <artifactId>estafette-lab</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -314,6 +333,11 @@
         <groupId>org.jgrapht</groupId>
         <artifactId>jgrapht-core</artifactId>
         <version>${jgrapht.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
+        <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>
         <groupId>org.hipparchus</groupId>

@@ -168,19 +168,15 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <!-- What a release ships, for THIRD-PARTY.txt and its test. -->
-            <id>shipped</id>
-            <phase>generate-test-resources</phase>
+            <!-- Tiny runs and the command line in process, for the tests of lab. Maven needs the jar even if it skips tests. -->
             <goals>
-              <goal>build-classpath</goal>
+              <goal>test-jar</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeGroupIds>org.estafette</excludeGroupIds>
-              <outputFile>${project.build.directory}/shipped.classpath</outputFile>
+              <skip>false</skip>
             </configuration>
           </execution>
         </executions>

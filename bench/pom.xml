@@ -13,6 +13,11 @@
       <groupId>org.estafette</groupId>
       <artifactId>estafette-actors</artifactId>
     </dependency>
+    <!-- Two benchmarks run its experiments and problems, and the architecture test reads it. -->
+    <dependency>
+      <groupId>org.estafette</groupId>
+      <artifactId>estafette-lab</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

@@ -52,7 +52,7 @@ public final class HistoryChecker {
   }
 
   /** The applied pushes that no server restart has rolled back. */
-  static List<HistoryEvent.Applied> lineage(History history) {
+  public static List<HistoryEvent.Applied> lineage(History history) {
     HistoryChecker checker = new HistoryChecker(false);
     history.events().forEach(checker::accept);
     return List.copyOf(checker.lineage);

@@ -4,20 +4,20 @@ import java.util.List;
 import org.estafette.memory.FlatVector;
 
 /** Mean and spread of the workers' parameters. */
-final class Consensus {
+public final class Consensus {
   private final FlatVector mean;
   private final FlatVector difference;
 
   /**
    * @param template a vector of the model's length and precision
    */
-  Consensus(FlatVector template) {
+  public Consensus(FlatVector template) {
     this.mean = template.precision().zeros(template.length());
     this.difference = template.precision().zeros(template.length());
   }
 
   /** x̄, the mean of the workers' parameters; valid until the next call. */
-  FlatVector mean(List<FlatVector> all) {
+  public FlatVector mean(List<FlatVector> all) {
     mean.fill(0);
     for (FlatVector x : all) {
       mean.axpy(1.0 / all.size(), x);
@@ -26,7 +26,7 @@ final class Consensus {
   }
 
   /** Ξ² = (1/n)·Σ_i ‖x̄ − x_i‖². */
-  double distance2(List<FlatVector> all) {
+  public double distance2(List<FlatVector> all) {
     FlatVector centre = mean(all);
     double sum = 0;
     for (FlatVector x : all) {

@@ -8,6 +8,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -51,7 +52,23 @@ final class ArchitectureTest {
             "simulation",
             "format",
             "actor",
+            "lab",
             "bench");
+  }
+
+  @Test
+  void buildLauncherAndPageShouldListTheModulesInOrder() throws IOException {
+    List<String> modules = Stream.of(MavenModule.values()).map(MavenModule::folder).toList();
+    assertThat(found("<module>(\\w+)</module>", "pom.xml")).isEqualTo(modules);
+    assertThat(found("(?m)^\\| `(\\w+)/` \\|", "docs/architecture.md")).isEqualTo(modules);
+    // The launcher would not notice changes in a module that is missing there.
+    assertThat(found("for module in ([\\w ]+);", "dev/build.sh"))
+        .containsExactly(String.join(" ", modules));
+  }
+
+  private static List<String> found(String pattern, String file) throws IOException {
+    String text = Files.readString(Path.of(System.getProperty("estafette.root", ".."), file));
+    return Pattern.compile(pattern).matcher(text).results().map(r -> r.group(1)).toList();
   }
 
   /** The page has the packages of {@code actors} in the order that the rules enforce. */

@@ -24,12 +24,21 @@ import com.tngtech.archunit.lang.conditions.ArchConditions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The architecture rules, by name. */
 final class Rules {
   private static final String[] PURE = {
-    "org.estafette.topology..", "org.estafette.algorithm..", "org.estafette.simulation.."
+    "org.estafette.topology..",
+    "org.estafette.algorithm..",
+    "org.estafette.simulation..",
+    "org.estafette.history..",
+    "org.estafette.fault..",
+    "org.estafette.lab.quadratic..",
+    "org.estafette.lab.experiment..",
+    "org.estafette.lab.history..",
+    "org.estafette.lab.chaos.."
   };
   private static final String[] NATIVE = {
     "org.estafette.memory..",
@@ -100,10 +109,8 @@ final class Rules {
           "manage",
           "cluster",
           "session",
-          // The laboratory.
-          "lab.simulation",
-          "lab.reproduce",
-          "lab.soak",
+          // Runs in virtual time.
+          "simulation",
           // The command line.
           "cli.progress",
           "cli.topology",
@@ -114,6 +121,12 @@ final class Rules {
 
   static Map<String, ArchRule> all() {
     Map<String, ArchRule> rules = new LinkedHashMap<>();
+    rules.put(
+        "every package is in its module",
+        classes().that().resideInAPackage("org.estafette..").should(new InItsModule()));
+    rules.put(
+        "modules use only those below them",
+        classes().that().resideInAPackage("org.estafette..").should(new OnlyModulesBelow()));
     rules.put(
         "packages have no cycles",
         slices().matching("org.estafette.(**)").should().beFreeOfCycles());
@@ -210,17 +223,17 @@ final class Rules {
         "packages of actors use only those before them",
         classes().that().resideInAPackage("org.estafette.actor..").should(new OnlyThoseBefore()));
     rules.put(
-        "only the command line knows the laboratory",
+        "the product knows nothing of the lab",
         onlyIn(
-            resideInAnyPackage("org.estafette.actor.lab.."),
-            "org.estafette.actor.lab..",
-            "org.estafette.actor.cli..",
+            resideInAnyPackage("org.estafette.lab.."),
+            "org.estafette.lab..",
             "org.estafette.bench.."));
     rules.put(
-        "nothing knows the command line",
+        "only commands know the command line",
         onlyIn(
-            resideInAnyPackage("org.estafette.actor.cli.."),
+            resideInAnyPackage("org.estafette.actor.cli..", "org.estafette.lab.cli.."),
             "org.estafette.actor.cli..",
+            "org.estafette.lab.cli..",
             "org.estafette.bench.."));
     rules.put(
         "text does not depend on the locale",
@@ -287,6 +300,43 @@ final class Rules {
 
   private static String target(JavaAccess<?> call) {
     return call.getTargetOwner().getName() + "." + call.getName();
+  }
+
+  /** The packages of {@link MavenModule}. */
+  private static final class InItsModule extends ArchCondition<JavaClass> {
+    InItsModule() {
+      super("be in the module that holds their package");
+    }
+
+    @Override
+    public void check(JavaClass item, ConditionEvents events) {
+      Optional<MavenModule> module = MavenModule.of(item);
+      if (module.filter(m -> m.built(item)).isEmpty()) {
+        String expected =
+            module.map(m -> "in " + m.folder() + "/").orElse("a package that MavenModule lists");
+        events.add(
+            SimpleConditionEvent.violated(
+                item, item.getName() + " is misplaced (expected " + expected + ")"));
+      }
+    }
+  }
+
+  /** The directions of {@link MavenModule}. */
+  private static final class OnlyModulesBelow extends ArchCondition<JavaClass> {
+    OnlyModulesBelow() {
+      super("use only their own module and those that it may use");
+    }
+
+    @Override
+    public void check(JavaClass item, ConditionEvents events) {
+      Optional<MavenModule> own = MavenModule.of(item);
+      for (Dependency use : item.getDirectDependenciesFromSelf()) {
+        Optional<MavenModule> used = MavenModule.of(use.getTargetClass());
+        if (own.isPresent() && used.isPresent() && !own.get().mayUse(used.get())) {
+          events.add(SimpleConditionEvent.violated(item, use.getDescription()));
+        }
+      }
+    }
   }
 
   /** The order of {@link #ACTORS}. */

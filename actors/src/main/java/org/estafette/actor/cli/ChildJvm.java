@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 
 /** Child processes, which use the same java, JVM options and class path as this process. */
-final class ChildJvm {
+public final class ChildJvm {
   /** Names the file of flags with which the launcher has started this JVM. */
   private static final String OPTIONS = "estafette.options";
 
@@ -23,7 +23,7 @@ final class ChildJvm {
    * @param log the child's log file
    * @param flags additional JVM options
    */
-  static List<String> command(Path log, List<String> flags) {
+  public static List<String> command(Path log, List<String> flags) {
     List<String> command = new ArrayList<>();
     command.add(
         ProcessHandle.current()

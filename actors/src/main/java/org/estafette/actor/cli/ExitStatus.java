@@ -1,7 +1,7 @@
 package org.estafette.actor.cli;
 
 /** Exit statuses of the process; docs/exit-statuses.md says what to do for each. */
-enum ExitStatus {
+public enum ExitStatus {
   /** Success. */
   OK(0),
   /** An unexpected error in Estafette or in a user's class. */
@@ -34,7 +34,7 @@ enum ExitStatus {
   }
 
   /** The status that the process returns. */
-  int code() {
+  public int code() {
     return code;
   }
 

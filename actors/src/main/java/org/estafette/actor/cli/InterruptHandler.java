@@ -8,7 +8,7 @@ import sun.misc.Signal;
  * run properly, the third ends the process at once. A signal that was ignored when the process
  * started, as SIGHUP is under {@code nohup}, remains so.
  */
-final class InterruptHandler {
+public final class InterruptHandler {
   private InterruptHandler() {}
 
   /**
@@ -22,7 +22,7 @@ final class InterruptHandler {
   }
 
   /** Calls {@code stop} at the first SIGINT, SIGTERM or SIGHUP. */
-  static void onFirst(Runnable stop) {
+  public static void onFirst(Runnable stop) {
     AtomicInteger seen = new AtomicInteger();
     sun.misc.SignalHandler handler =
         signal -> {

@@ -1,6 +1,8 @@
 package org.estafette.actor.cli;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.ServiceLoader;
 import org.estafette.actor.config.WholeNumber;
 import org.estafette.actor.session.SoftwareVersions;
 import org.estafette.kernel.VectorModule;
@@ -27,7 +29,7 @@ import picocli.CommandLine.IVersionProvider;
       "  estafette COMMAND --help                 details of a command",
     })
 public final class Main {
-  private static final List<Class<?>> COMMANDS =
+  private static final List<Class<?>> BUILT_IN =
       List.of(
           TrainCommand.class,
           NodeCommand.class,
@@ -39,10 +41,8 @@ public final class Main {
           KeysCommand.class,
           ReportCommand.class,
           RunsCommand.class,
-          ReproduceCommand.class,
           TopologyCommand.class,
           TokenizerCommand.class,
-          SoakCommand.class,
           HistoryCommand.class,
           DoctorCommand.class,
           CompileCommand.class,
@@ -71,20 +71,40 @@ public final class Main {
   }
 
   /**
-   * Runs a command and returns its status. Only that command's options are loaded, which speeds up
-   * startup.
+   * Runs a command and returns its status. Only that command's options are loaded, and a built-in
+   * command looks for no others, which speeds up startup.
    */
   static int execute(String... args) {
-    List<Class<?>> named =
-        COMMANDS.stream()
-            .filter(c -> args.length > 0 && c.getAnnotation(Command.class).name().equals(args[0]))
-            .toList();
-    return commandLine(named.isEmpty() ? COMMANDS : named).execute(args);
+    String name = args.length > 0 ? args[0] : "";
+    List<Class<?>> commands = named(name, BUILT_IN);
+    if (commands.isEmpty()) {
+      List<Class<?>> all = allCommands();
+      List<Class<?>> provided = named(name, all);
+      commands = provided.isEmpty() ? all : provided;
+    }
+    return commandLine(commands).execute(args);
+  }
+
+  /** The built-in commands and those of other modules, in the order of {@code --help}. */
+  private static List<Class<?>> allCommands() {
+    List<Class<?>> all = new ArrayList<>(BUILT_IN);
+    for (CommandProvider command : ServiceLoader.load(CommandProvider.class)) {
+      List<Class<?>> before = named(command.after(), BUILT_IN);
+      all.add(
+          before.isEmpty() ? all.size() : all.indexOf(before.getFirst()) + 1, command.getClass());
+    }
+    return all;
+  }
+
+  private static List<Class<?>> named(String name, List<Class<?>> commands) {
+    return commands.stream()
+        .filter(c -> c.getAnnotation(Command.class).name().equals(name))
+        .toList();
   }
 
   /** The command line, with exceptions mapped to exit statuses. */
   public static CommandLine commandLine() {
-    return commandLine(COMMANDS);
+    return commandLine(allCommands());
   }
 
   private static CommandLine commandLine(List<Class<?>> commands) {

@@ -8,7 +8,7 @@ import org.estafette.algorithm.data.ReadProgress;
  * Shows the progress of reading the data: in a terminal as one line that is updated, elsewhere as a
  * line now and then.
  */
-final class ReadProgressPrinter implements ReadProgress {
+public final class ReadProgressPrinter implements ReadProgress {
   private static final long IN_PLACE_NANOS = 200_000_000;
   private static final long PLAIN_NANOS = 10_000_000_000L;
 
@@ -17,7 +17,7 @@ final class ReadProgressPrinter implements ReadProgress {
   private final long began = System.nanoTime();
   private long printedAt = began;
 
-  ReadProgressPrinter(PrintStream out, boolean plain) {
+  public ReadProgressPrinter(PrintStream out, boolean plain) {
     this.out = out;
     this.inPlace = !plain && System.console() != null && System.console().isTerminal();
   }

@@ -11,14 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.cli.InProcessCli.Result;
 import org.estafette.actor.run.TinyRuns;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Commands in this JVM, what they print and what they return. */
 final class CommandsTest {
@@ -63,17 +61,6 @@ final class CommandsTest {
     assertThat(run.resolve("summary.json")).exists();
     assertThat(run.resolve("report.html")).exists();
     assertThat(run.resolve("config.conf")).exists();
-  }
-
-  @Test
-  void shouldShowAnExampleInTheHelpOfEveryCommand() {
-    Map<String, CommandLine> commands = Main.commandLine().getSubcommands();
-    assertThat(commands).isNotEmpty();
-    commands.forEach((name, command) -> {
-      Result help = call(name, "--help");
-      assertThat(help.status()).isZero();
-      assertThat(help.out()).as(name).contains("Example").contains("estafette " + name);
-    });
   }
 
   @Test

@@ -4,11 +4,11 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.estafette.actor.lab.reproduce.Experiments;
-import org.estafette.actor.lab.reproduce.ResultFolder;
 import org.estafette.bench.Benchmarks;
-import org.estafette.simulation.experiment.Experiment;
-import org.estafette.simulation.experiment.ExperimentResult;
+import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.ExperimentResult;
+import org.estafette.lab.reproduce.Experiments;
+import org.estafette.lab.reproduce.ResultFolder;
 
 /** Measures the speedup from several workers, for {@code docs/results/speedup}. */
 public final class SpeedupBench {

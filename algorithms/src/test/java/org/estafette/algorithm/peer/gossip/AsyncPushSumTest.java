@@ -8,11 +8,11 @@ import java.util.List;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.random.RandomStream;
-import org.estafette.conformance.Mixing;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
+import org.estafette.testing.Mixing;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 

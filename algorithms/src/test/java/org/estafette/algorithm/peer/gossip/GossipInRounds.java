@@ -20,7 +20,7 @@ import org.estafette.topology.Topologies;
 import org.estafette.topology.TopologyOptions;
 
 /** Every registered gossip method that can run in synchronous rounds, with its default options. */
-record GossipInRounds(PeerMethodProvider provider) {
+public record GossipInRounds(PeerMethodProvider provider) {
   private static final Methods<PeerProvider> METHODS =
       Methods.of(PeerProvider.class, StrategyKind.GOSSIP);
 
@@ -31,7 +31,7 @@ record GossipInRounds(PeerMethodProvider provider) {
         .toList();
   }
 
-  static GossipInRounds of(String name) {
+  public static GossipInRounds of(String name) {
     return new GossipInRounds((PeerMethodProvider) METHODS.get(name));
   }
 
@@ -40,7 +40,7 @@ record GossipInRounds(PeerMethodProvider provider) {
         PeerPlan.of(1, 1, 1), 0, OptionValues.of(provider.methodInfo().options(), Map.of()));
   }
 
-  PeerMethod make(Layout layout, Precision precision) {
+  public PeerMethod make(Layout layout, Precision precision) {
     return provider.method(request(), layout, precision);
   }
 

@@ -13,12 +13,12 @@ import org.estafette.algorithm.peer.PeerMethod;
 import org.estafette.algorithm.peer.PeerPlan;
 import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.algorithm.train.ReferenceTrainer;
-import org.estafette.conformance.MethodsInStep;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 import org.estafette.testing.LockStep;
+import org.estafette.testing.MethodsInStep;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 

@@ -1,8 +1,8 @@
 package org.estafette.actor.config.wrong;
 
-import org.estafette.actor.lab.soak.SoakVerdict;
+import org.estafette.lab.soak.SoakVerdict;
 
-/** Configuration that depends on the laboratory, a later package. Never run. */
+/** Configuration that depends on the laboratory, a later module. Never run. */
 public final class KnowsTheLaboratory {
   SoakVerdict verdict;
 }

@@ -1,0 +1,10 @@
+package org.estafette.actor.cli;
+
+/**
+ * A command of another module, found as a service. The implementing class is the command itself,
+ * annotated with picocli's {@code @Command}.
+ */
+public interface CommandProvider {
+  /** The name of the built-in command that this one follows in {@code --help}. */
+  String after();
+}

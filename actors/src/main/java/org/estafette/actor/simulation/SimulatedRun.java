@@ -1,0 +1,491 @@
+package org.estafette.actor.simulation;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleConsumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.run.ConfiguredFaults;
+import org.estafette.actor.run.ConfiguredRegions;
+import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.run.TextSampler;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerPaces;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.random.KeyedNoise;
+import org.estafette.algorithm.server.RegionWorker;
+import org.estafette.algorithm.server.Server;
+import org.estafette.algorithm.server.ServerState;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.algorithm.server.WorkerRecord;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.fault.FaultPlan;
+import org.estafette.history.HistoryListener;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
+import org.estafette.simulation.Link;
+import org.estafette.simulation.Links;
+import org.estafette.simulation.MessageLoss;
+import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.ServerSimulator;
+import org.estafette.simulation.SimulatedServerParts;
+import org.estafette.simulation.SimulatedWorkerParts;
+import org.estafette.simulation.SimulationPlan;
+import org.estafette.simulation.SimulationState;
+import org.estafette.simulation.Simulator;
+import org.estafette.simulation.StepTime;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A configured run in virtual time, with or without a server: real models and gradients, a
+ * simulated clock.
+ */
+public final class SimulatedRun implements AutoCloseable {
+  private static final long RUN = 1;
+
+  /** Training tokens per token of sample text. */
+  private static final long TOKENS_PER_SAMPLED_TOKEN = 100;
+
+  private final RunConfig config;
+  private final RunFactory factory;
+  private final RunMonitor monitor;
+  private final FaultPlan faults;
+  private final VectorPool pool;
+  private final Simulator<?> simulator;
+  private final DeviceTrainer evaluator;
+  private final @Nullable DeviceTrainer[] trainers;
+
+  /** A worker's replacement inherits the state of its codec. */
+  private final @Nullable PushEncoder[] encoders;
+
+  private final PeerPaces paces;
+
+  /** Creates the regional servers; null if there are none. */
+  private final @Nullable ConfiguredRegions regions;
+
+  /** Slots of the regions' servers, which come before the workers'. */
+  private final int servers;
+
+  private long graph;
+  private long nextValidation;
+
+  /** Whether a worker has kept training while its push was in flight. */
+  private boolean overlapped;
+
+  /**
+   * A run that has not started, with the configured faults.
+   *
+   * @param monitor receives the decisions of the server or, without one, of the workers
+   * @throws IllegalArgumentException if a fault names the server in a run without one
+   * @throws ConfigException if regions cannot have servers in this run
+   */
+  public SimulatedRun(RunFactory factory, RunMonitor monitor) {
+    this.config = factory.config();
+    this.factory = factory;
+    this.monitor = monitor;
+    this.faults = ConfiguredFaults.plan(config);
+    this.regions = config.simulation().regions().servers() ? new ConfiguredRegions(factory) : null;
+    this.servers = regions == null ? 0 : config.simulation().regions().count();
+    if (servers > 0 && !faults.isEmpty()) {
+      throw new ConfigException(
+          "estafette.simulation.regions.servers = true with a fault plan (expected only one of the"
+              + " two: fault plans assume a single server)");
+    }
+    this.pool = VectorPool.unbounded("simulation", Precision.FLOAT32, factory.layout().length());
+    this.evaluator = factory.newTrainer();
+    this.trainers = new DeviceTrainer[config.workers().count()];
+    this.encoders = new PushEncoder[servers + config.workers().count()];
+    this.nextValidation = validationTokens();
+    this.paces = factory.newPaces();
+    this.simulator = config.withoutServer() ? peerSimulator() : serverSimulator();
+  }
+
+  private ServerSimulator serverSimulator() {
+    return new ServerSimulator(
+        plan(),
+        new SimulatedServerParts(
+            () ->
+                regions == null
+                    ? factory.newServer(RUN, factory.initialParameters(), key(-1, 0))
+                    : regions.globalServer(RUN, factory.initialParameters()),
+            factory.newMailbox(),
+            config.simulation().serverSeconds(),
+            faults.isEmpty()
+                ? Double.POSITIVE_INFINITY
+                : config.checkpoint().every().toNanos() / 1e9),
+        this::participant,
+        pool::lease,
+        (at, who, decision) -> {
+          overlapped |= decision instanceof Decision.Assigned a && a.assignment().ahead() != null;
+          if (who.isServer() || decision instanceof Decision.Wasted) {
+            if (decision instanceof Decision.Applied) {
+              exchanged();
+            }
+            monitor.decided(at, decision);
+          }
+        },
+        HistoryListener.NONE,
+        monitor::fault);
+  }
+
+  /** Secrets of server and workers are derived from the seed, so that runs are reproducible. */
+  private byte[] key(int slot, int incarnation) {
+    long seed = CounterRandom.key(config.seed(), slot, incarnation);
+    byte[] key = new byte[KeyedNoise.KEY_BYTES];
+    for (int i = 0; i < key.length; i++) {
+      key[i] = (byte) CounterRandom.bits(seed, i);
+    }
+    return key;
+  }
+
+  private void exchanged() {
+    monitor.exchanged(simulator.pushBytes(), simulator.answerBytes());
+  }
+
+  private PeerSimulator peerSimulator() {
+    return new PeerSimulator(
+        plan(), this::peer, pool::lease, this::decided, HistoryListener.NONE, monitor::fault);
+  }
+
+  private SimulationPlan plan() {
+    RunConfig.Simulation s = config.simulation();
+    double perElement = s.bandwidth() == 0 ? 0 : Float.BYTES / s.bandwidth();
+    Link link = new Link(s.latency(), perElement);
+    Links links =
+        s.regions().count() == 1
+            ? Links.uniform(link)
+            : (from, to) -> region(from) == region(to) ? Link.INSTANT : link;
+    return new SimulationPlan(
+        servers + config.workers().count(),
+        links,
+        MessageLoss.NONE,
+        0,
+        s.deaths().stream()
+            .map(d -> new SimulationPlan.Death(d.at(), servers + d.slot(), d.downtime()))
+            .toList(),
+        List.of(),
+        faults);
+  }
+
+  /** The region of a slot; the run's server is in the first region. */
+  private int region(int slot) {
+    return slot < servers
+        ? Math.max(0, slot)
+        : (slot - servers) * config.simulation().regions().count() / config.workers().count();
+  }
+
+  private SimulatedWorkerParts<ServerWorker> participant(int slot, int incarnation) {
+    if (regions == null) {
+      return worker(slot, incarnation);
+    }
+    if (slot >= servers) {
+      SimulatedWorkerParts<ServerWorker> worker = worker(slot - servers, incarnation);
+      return new SimulatedWorkerParts<>(
+          new RegionWorker(worker.participant(), PeerId.worker(region(slot))),
+          worker.trainer(),
+          worker.stepTime());
+    }
+    return new SimulatedWorkerParts<>(
+        regions.region(RUN, slot, Double.POSITIVE_INFINITY, encoder(slot)),
+        evaluator, // Unused: the region's workers do the training.
+        StepTime.constant(1));
+  }
+
+  private SimulatedWorkerParts<ServerWorker> worker(int slot, int incarnation) {
+    double seconds = config.workers().stepSeconds() / config.workers().speed(slot);
+    // Without faults no message is lost, so no timeouts are needed, and the simulation has no timer
+    // events.
+    double timeout =
+        faults.isEmpty() ? Double.POSITIVE_INFINITY : config.workers().timeout().toNanos() / 1e9;
+    // Within a region, links are fast.
+    PushEncoder encoder = regions == null ? encoder(slot) : null;
+    return new SimulatedWorkerParts<>(
+        factory.newWorker(RUN, timeout, seconds, encoder, key(slot, incarnation)),
+        trainer(slot, encoder),
+        stepTime(slot, incarnation));
+  }
+
+  private @Nullable PushEncoder encoder(int slot) {
+    PushEncoder encoder = encoders[slot];
+    if (encoder == null) {
+      encoder = factory.newEncoder();
+      encoders[slot] = encoder;
+    }
+    if (encoder != null && config.simulation().bandwidth() > 0) {
+      encoder.link(config.simulation().bandwidth());
+    }
+    return encoder;
+  }
+
+  private SimulatedWorkerParts<Peer> peer(int slot, int incarnation) {
+    return new SimulatedWorkerParts<>(
+        factory.newPeer(RUN, factory.initialParameters(), incarnation > 1),
+        factory.newMailbox(),
+        trainer(slot, null),
+        stepTime(slot, incarnation));
+  }
+
+  private DeviceTrainer trainer(int slot, @Nullable PushEncoder encoder) {
+    DeviceTrainer former = trainers[slot];
+    if (former != null) {
+      former.close();
+    }
+    DeviceTrainer trainer = factory.newTrainer(0, encoder);
+    trainers[slot] = trainer;
+    return trainer;
+  }
+
+  /** A constant duration, or one drawn for each round from a log-normal distribution. */
+  private StepTime stepTime(int slot, int incarnation) {
+    double seconds = config.workers().stepSeconds() / config.workers().speed(slot);
+    double jitter = config.simulation().jitter();
+    if (jitter == 0) {
+      return StepTime.constant(seconds);
+    }
+    long key = config.seed() * 0x9E3779B97F4A7C15L + slot * 31L + incarnation;
+    return (round, steps) -> {
+      double z = new SplittableRandom(key ^ (round * 0xD1B54A32D192ED03L)).nextGaussian();
+      return steps * seconds * Math.exp(jitter * z - jitter * jitter / 2);
+    };
+  }
+
+  /** A decision of a worker without a server. */
+  private void decided(double at, PeerId who, Decision decision) {
+    switch (decision) {
+      case Decision.Mixed m -> {
+        monitor.decided(at, m);
+        adaptPaces(at, m);
+      }
+      case Decision.Refused r -> monitor.decided(at, r);
+      case Decision.Rewired r -> {
+        if (r.epoch() > graph) {
+          graph = r.epoch();
+          monitor.graph(at, graph, false);
+          workers().filter(w -> !simulator.live(w.slot())).forEach(paces::left);
+        }
+        monitor.decided(at, r);
+      }
+      default -> {}
+    }
+  }
+
+  private void adaptPaces(double at, Decision.Mixed m) {
+    PeerSimulator peers = (PeerSimulator) simulator;
+    int live = (int) workers().filter(w -> peers.live(w.slot())).count();
+    long reached = monitor.now().localSteps();
+    paces
+        .finished(m.worker(), m.report(), live, at)
+        .forEach((worker, pace) -> peers.peer(worker.slot()).pace(pace, reached));
+  }
+
+  private Stream<PeerId> workers() {
+    return IntStream.range(0, config.workers().count()).mapToObj(PeerId::worker);
+  }
+
+  private long validationTokens() {
+    return Math.max(1, (long) (config.evaluation().every() * config.tokens()));
+  }
+
+  /** Starts the participants. */
+  public void start() {
+    simulator.start();
+    if (simulator instanceof PeerSimulator) {
+      for (int slot = 0; slot < config.workers().count(); slot++) {
+        if (simulator.live(slot)) {
+          monitor.present(PeerId.worker(slot));
+        }
+      }
+    }
+  }
+
+  /** Whether the token budget is used up. */
+  public boolean finished() {
+    return switch (simulator) {
+      case ServerSimulator s -> s.server().finished();
+      case PeerSimulator p -> monitor.now().localSteps() >= factory.budget();
+    };
+  }
+
+  /**
+   * Runs until the budget is used up or {@code stop} returns true.
+   *
+   * @param progress receives the virtual time regularly
+   */
+  public void run(BooleanSupplier stop, DoubleConsumer progress) {
+    while (!finished() && !stop.getAsBoolean()) {
+      long version = monitor.now().version();
+      long handled =
+          simulator.run(
+              Double.POSITIVE_INFINITY,
+              () -> finished() || monitor.now().version() != version || stop.getAsBoolean());
+      if (monitor.now().tokens() >= nextValidation) {
+        nextValidation = monitor.now().tokens() + validationTokens();
+        validate(textIsDue());
+      }
+      progress.accept(simulator.now());
+      if (handled == 0) {
+        break; // No events are left: all workers are gone.
+      }
+    }
+  }
+
+  /**
+   * Whether this validation should also sample a text, which slows the simulation. It depends on
+   * the tokens alone, so that runs can be repeated and resumed.
+   */
+  private boolean textIsDue() {
+    long tokens = monitor.now().tokens();
+    long period = TOKENS_PER_SAMPLED_TOKEN * config.evaluation().sample();
+    return period > 0 && tokens / period > (tokens - validationTokens()) / period;
+  }
+
+  /**
+   * Validates the current parameters, and samples a text from a language model. Without a server,
+   * validates the workers' mean and also measures Ξ.
+   */
+  public void validate() {
+    validate(true);
+  }
+
+  private void validate(boolean sample) {
+    if (simulator instanceof PeerSimulator p) {
+      monitor.consensus(p.now(), Math.sqrt(p.consensusDistance2()));
+    }
+    evaluator.load(parameters());
+    Score score = evaluator.score(config.evaluation().batches());
+    String text =
+        sample
+            ? TextSampler.write(
+                evaluator,
+                factory.dataset().tokenizer(),
+                config.evaluation().sample(),
+                config.seed())
+            : null;
+    monitor.validated(simulator.now(), score, text);
+  }
+
+  private FlatVector parameters() {
+    return switch (simulator) {
+      case ServerSimulator s -> s.server().parameters();
+      case PeerSimulator p -> p.mean();
+    };
+  }
+
+  /** Whether {@link #state} may be called. */
+  public boolean atRest() {
+    return !cannotResume() && simulation().atRest();
+  }
+
+  /** The run has ended: reports the effects of faults that are still active. */
+  public void endFaults() {
+    simulator.endFaults();
+  }
+
+  /**
+   * Whether the simulation cannot be saved and resumed. This is the case with faults, without a
+   * server, with overlapped exchange or servers of regions (the workers are never at rest), and
+   * with secure aggregation (which keeps secrets).
+   */
+  public boolean cannotResume() {
+    return !faults.isEmpty()
+        || overlapped
+        || config.exchange().overlap() == RunConfig.Overlap.ON
+        || config.privacy().masked()
+        || regions != null
+        || config.withoutServer();
+  }
+
+  private ServerSimulator simulation() {
+    return (ServerSimulator) simulator;
+  }
+
+  /** Runs until {@link #state} may be called. */
+  public void runToRest() {
+    simulator.run(Double.POSITIVE_INFINITY, simulation()::atRest);
+  }
+
+  /** The complete state between two events. It is not a copy: write it before the next event. */
+  public SimulationState state() {
+    return simulation().state();
+  }
+
+  /** Restores a saved state; called instead of {@link #start}. */
+  public void restore(SimulationState state) {
+    simulation().restore(state);
+    monitor.resume(state.server().tokens(), state.server().localSteps(), state.server().version());
+    state.server().workers().stream()
+        .filter(WorkerRecord::live)
+        .forEach(w -> monitor.present(PeerId.worker(w.slot())));
+    nextValidation = (monitor.now().tokens() / validationTokens() + 1) * validationTokens();
+  }
+
+  /** A lease for a vector of a saved state. */
+  public Lease lease() {
+    return pool.lease();
+  }
+
+  /** The server, in a run with one; use it only between events. */
+  public Server server() {
+    return simulation().server();
+  }
+
+  /** The state from which a cluster could continue. It is not a copy. */
+  public ServerState model() {
+    if (simulator instanceof ServerSimulator s) {
+      return s.server().state();
+    }
+    RunMonitor.Snapshot now = monitor.now();
+    SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
+    vectors.put(ServerState.PARAMETERS, parameters());
+    long[] progress = new long[factory.dataset().shards()];
+    Arrays.fill(progress, now.localSteps() / config.workers().count());
+    return new ServerState(
+        ServerState.SCHEMA,
+        graph,
+        now.version(),
+        0,
+        now.localSteps(),
+        now.tokens(),
+        0,
+        finished(),
+        progress,
+        List.of(),
+        List.of(),
+        Double.NaN,
+        vectors);
+  }
+
+  /** The virtual time in seconds. */
+  public double now() {
+    return simulator.now();
+  }
+
+  @Override
+  public void close() {
+    simulator.close();
+    for (DeviceTrainer trainer : trainers) {
+      if (trainer != null) {
+        trainer.close();
+      }
+    }
+    evaluator.close();
+  }
+
+  /** Describes vectors that were not released, null if there are none; for tests. */
+  @Nullable String leaks() {
+    return pool.outstanding() == 0 ? null : pool.toString();
+  }
+}

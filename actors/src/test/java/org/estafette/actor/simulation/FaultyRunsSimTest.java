@@ -1,0 +1,23 @@
+package org.estafette.actor.simulation;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.FaultyRuns;
+import org.estafette.actor.run.RunFactory;
+
+/** In virtual time. */
+final class FaultyRunsSimTest extends FaultyRuns {
+  @Override
+  protected Ended run(RunFactory factory) {
+    List<Metric> metrics = new ArrayList<>();
+    RunMonitor monitor = new RunMonitor(factory.config().tokens(), metrics::add);
+    try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+      run.start();
+      run.run(() -> false, at -> {});
+      run.endFaults();
+      return new Ended(metrics, monitor.now(), run.server().finished());
+    }
+  }
+}

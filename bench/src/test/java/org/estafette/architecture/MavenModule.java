@@ -1,0 +1,60 @@
+package org.estafette.architecture;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The modules from the ground up, each with its packages and the modules that it may use. */
+@SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
+enum MavenModule {
+  TOPOLOGY(List.of("topology")),
+  NATIVE(List.of("memory", "kernel", "device", "channel")),
+  ALGORITHMS(List.of("algorithm", "simulation", "history", "fault"), TOPOLOGY, NATIVE),
+  FORMATS(List.of("format"), ALGORITHMS),
+  ACTORS(List.of("actor", ""), FORMATS),
+  LAB(List.of("lab"), ACTORS),
+  BENCH(List.of("bench"), LAB);
+
+  private final List<String> packages;
+  private final List<MavenModule> uses;
+
+  /**
+   * @param packages those directly below {@code org.estafette}; "" is that package itself
+   * @param uses it may also use what these use
+   */
+  MavenModule(List<String> packages, MavenModule... uses) {
+    this.packages = packages;
+    this.uses = List.of(uses);
+  }
+
+  /** The module that a class belongs in, by its package; empty for other people's classes. */
+  static Optional<MavenModule> of(JavaClass type) {
+    String name = type.getBaseComponentType().getPackageName();
+    return Stream.of(values()).filter(m -> m.holds(name)).findFirst();
+  }
+
+  private boolean holds(String name) {
+    return packages.stream()
+        .anyMatch(p ->
+            p.isEmpty()
+                ? name.equals("org.estafette")
+                : (name + ".").startsWith("org.estafette." + p + "."));
+  }
+
+  String folder() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  boolean mayUse(MavenModule other) {
+    return other == this || uses.stream().anyMatch(m -> m.mayUse(other));
+  }
+
+  /** Whether a class was read from this module's build, or from its installed jar. */
+  boolean built(JavaClass type) {
+    String source = type.getSource().orElseThrow().getUri().toString();
+    return source.contains("/" + folder() + "/target/")
+        || source.contains("/org/estafette/estafette-" + folder() + "/");
+  }
+}

@@ -1,0 +1,199 @@
+package org.estafette.lab.chaos;
+
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.mailbox.UpdateQueue;
+import org.estafette.algorithm.peer.Peer;
+import org.estafette.algorithm.peer.PeerMethod;
+import org.estafette.algorithm.peer.PeerMethodProvider;
+import org.estafette.algorithm.peer.PeerProvider;
+import org.estafette.algorithm.peer.PeerWorker;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.fault.FaultEvent;
+import org.estafette.lab.history.peer.PeerChecker;
+import org.estafette.lab.history.peer.PeerHistory;
+import org.estafette.lab.history.peer.WorkerIncarnation;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Precision;
+import org.estafette.memory.VectorPool;
+import org.estafette.simulation.PeerSimulator;
+import org.estafette.simulation.SimulatedWorkerParts;
+import org.estafette.simulation.StepTime;
+
+/**
+ * Runs a case without a server and checks its history. The same seed gives the same verdict, bit
+ * for bit.
+ */
+public final class PeerChaosRun {
+  private static final double HORIZON = 20_000;
+
+  /** Seconds after the end of a run by which no message is in flight any more. */
+  private static final double DRAIN_SECONDS = 200;
+
+  private final PeerChaosCase run;
+  private final Mutation mutation;
+  private final VectorPool pool =
+      VectorPool.unbounded("peer-chaos", Precision.FLOAT64, PeerChaosCase.LAYOUT.length());
+  private final PeerHistory history = new PeerHistory();
+  private final Map<Integer, LocalTrainer> trainers = new HashMap<>();
+  private final Map<Refusal, Integer> refused = new EnumMap<>(Refusal.class);
+  private int incarnations;
+  private int averages;
+
+  /**
+   * Puts a deliberate bug into workers or their parts, to test the checker.
+   *
+   * @param replayed whether the replay's method has the same bug
+   */
+  record Mutation(
+      UnaryOperator<PeerMethod> method,
+      UnaryOperator<UpdateQueue> mailbox,
+      UnaryOperator<Peer> peer,
+      boolean replayed) {
+    static final Mutation NOTHING = new Mutation(m -> m, q -> q, p -> p, true);
+
+    static Mutation method(UnaryOperator<PeerMethod> mutation) {
+      return new Mutation(mutation, q -> q, p -> p, true);
+    }
+
+    static Mutation mailbox(UnaryOperator<UpdateQueue> mutation) {
+      return new Mutation(m -> m, mutation, p -> p, true);
+    }
+
+    static Mutation peer(UnaryOperator<Peer> mutation) {
+      return new Mutation(m -> m, q -> q, mutation, true);
+    }
+  }
+
+  private PeerChaosRun(PeerChaosCase run, Mutation mutation) {
+    this.run = run;
+    this.mutation = mutation;
+  }
+
+  /** Runs the case of that seed. */
+  public static Verdict of(long seed) {
+    return of(PeerChaosCase.of(seed), Mutation.NOTHING);
+  }
+
+  static Verdict of(PeerChaosCase run, Mutation mutation) {
+    return new PeerChaosRun(run, mutation).verdict();
+  }
+
+  private Verdict verdict() {
+    Map<WorkerIncarnation, Integer> held = new HashMap<>();
+    boolean finished;
+    double loss;
+    PeerSimulator simulator =
+        new PeerSimulator(
+            run.network(),
+            this::worker,
+            pool::lease,
+            this::decided,
+            history,
+            FaultEvent.Listener.NONE);
+    try (simulator) {
+      simulator.start();
+      simulator.run(HORIZON, simulator::finished);
+      simulator.run(
+          Math.max(simulator.now(), PeerChaosCase.FAULTY_SECONDS) + DRAIN_SECONDS, () -> false);
+      simulator.run(HORIZON, simulator::finished); // Late joiners have rounds left.
+      simulator.run(simulator.now() + DRAIN_SECONDS, () -> false);
+      finished = simulator.finished();
+      loss = loss(simulator.mean());
+      for (int slot = 0; slot < run.network().workers(); slot++) {
+        if (simulator.live(slot)) {
+          held.put(
+              new WorkerIncarnation(PeerId.worker(slot), simulator.incarnation(slot)),
+              simulator.held(slot));
+        }
+      }
+    } finally {
+      trainers.values().forEach(LocalTrainer::close);
+    }
+    PeerChecker.Result result =
+        PeerChecker.check(
+            history.events(),
+            new PeerChecker.Run(
+                run.kind().invariant(),
+                run.kind().provider() instanceof PeerMethodProvider methodProvider
+                    ? who -> method(methodProvider, mutation.replayed())
+                    : null,
+                held,
+                run.stableFrom()));
+    return new Verdict(
+        run.seed(),
+        run.kind().name(),
+        finished,
+        run.network().faults().faults().size(),
+        incarnations - run.network().workers() + run.network().joins().size(),
+        averages,
+        refused,
+        0,
+        loss,
+        result.checks(),
+        Verdict.withLeaks(result.violations(), pool));
+  }
+
+  private SimulatedWorkerParts<Peer> worker(int slot, int incarnation) {
+    incarnations++;
+    LocalTrainer trainer = run.trainer();
+    trainers.put(slot, trainer);
+    boolean late =
+        incarnation > 1 || run.network().joins().stream().anyMatch(j -> j.slot() == slot);
+    Float64Vector x = Float64Vector.zeros(PeerChaosCase.LAYOUT.length());
+    x.fill(5);
+    StepTime time = StepTime.constant(0.1 + 0.05 * slot);
+    PeerProvider provider = run.kind().provider();
+    if (!(provider instanceof PeerMethodProvider methodProvider)) {
+      return new SimulatedWorkerParts<>(
+          mutation
+              .peer()
+              .apply(provider.create(run.request(), run.graph(), PeerChaosCase.LAYOUT, x, late)),
+          provider.delivery(run.request()).newMailbox(64),
+          trainer,
+          time);
+    }
+    PeerMethod method =
+        history.recording(PeerId.worker(slot), incarnation, method(methodProvider, true));
+    Peer peer =
+        late
+            ? PeerWorker.joining(run.request().plan(), run.graph(), method, x)
+            : PeerWorker.starting(run.request().plan(), run.graph(), method, x);
+    return new SimulatedWorkerParts<>(
+        mutation.peer().apply(peer),
+        mutation.mailbox().apply(method.delivery(run.kind().pace()).newMailbox(64)),
+        trainer,
+        time);
+  }
+
+  private PeerMethod method(PeerMethodProvider provider, boolean mutated) {
+    PeerMethod method = provider.method(run.request(), PeerChaosCase.LAYOUT, Precision.FLOAT64);
+    return mutated ? mutation.method().apply(method) : method;
+  }
+
+  private void decided(double at, PeerId who, Decision decision) {
+    if (decision instanceof Decision.Refused r) {
+      refused.merge(r.reason(), 1, Integer::sum);
+    } else if (decision instanceof Decision.Mixed) {
+      averages++;
+    }
+  }
+
+  private double loss(FlatVector x) {
+    double loss = 0;
+    int n = run.network().workers();
+    for (int slot = 0; slot < n; slot++) {
+      for (int j = 0; j < x.length(); j++) {
+        double d = x.get(j) - slot % 2;
+        loss += (j + 1) * d * d / 4 / n;
+      }
+    }
+    return loss;
+  }
+}

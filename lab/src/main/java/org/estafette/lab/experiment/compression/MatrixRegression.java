@@ -1,0 +1,103 @@
+package org.estafette.lab.experiment.compression;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.estafette.algorithm.outer.LinearOuter;
+import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.train.ReferenceTrainer;
+import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Precision;
+
+/**
+ * Workers that learn a matrix W from its products with random vectors, some directions of which are
+ * much rarer than others. The server has Nesterov's momentum.
+ */
+final class MatrixRegression {
+  static final int ROWS = 40;
+  static final int COLUMNS = 30;
+  static final Layout LAYOUT = Layout.builder().add("w", ROWS, COLUMNS).build();
+  private static final int WORKERS = 4;
+  private static final int STEPS = 300;
+  private static final int BATCH = 32;
+  private static final double DECAY = 0.85;
+  private static final double[] RATES = {0.01, 0.02, 0.05, 0.1};
+
+  private final double[] truth = new double[ROWS * COLUMNS];
+
+  /** Standard deviation of each element of the random vectors. */
+  private final double[] sizes = new double[COLUMNS];
+
+  private final long key;
+
+  MatrixRegression(long seed) {
+    this.key = CounterRandom.key(seed, 24);
+    Arrays.setAll(truth, i -> CounterRandom.gaussian(key, i));
+    Arrays.setAll(sizes, j -> Math.pow(DECAY, j));
+  }
+
+  /** The lowest final loss over several learning rates, relative to the initial loss. */
+  double best(IntFunction<? extends Sender> senders) {
+    double best = Double.POSITIVE_INFINITY;
+    for (double rate : RATES) {
+      double loss = loss(senders, rate);
+      best = loss < best ? loss : best;
+    }
+    return best;
+  }
+
+  private double loss(IntFunction<? extends Sender> senders, double rate) {
+    Float64Vector x = Float64Vector.zeros(LAYOUT.length());
+    List<ReferenceTrainer> workers = new ArrayList<>();
+    List<Sender> each = new ArrayList<>();
+    for (int k = 0; k < WORKERS; k++) {
+      workers.add(new ReferenceTrainer((int) x.length(), this::gradient, t -> rate));
+      each.add(senders.apply(k));
+    }
+    LinearOuter server = new LinearOuter(new Rules.Nesterov(1, 0.9), x.length(), Precision.FLOAT64);
+    return new CompressedRounds(x, workers, each, server)
+        .rounds(STEPS, 1, STEPS / 10, () -> loss(x));
+  }
+
+  private double loss(Float64Vector x) {
+    double left = 0;
+    double all = 0;
+    for (int i = 0; i < truth.length; i++) {
+      double weight = sizes[i % COLUMNS] * sizes[i % COLUMNS];
+      left += weight * (x.get(i) - truth[i]) * (x.get(i) - truth[i]);
+      all += weight * truth[i] * truth[i];
+    }
+    return left / all;
+  }
+
+  private double gradient(int worker, long step, Float64Vector x, Float64Vector gradient) {
+    gradient.fill(0);
+    double[] at = x.toArray();
+    double[] sum = new double[truth.length];
+    double[] input = new double[COLUMNS];
+    double loss = 0;
+    for (int sample = 0; sample < BATCH; sample++) {
+      long drawn = CounterRandom.key(key, 2 + worker, step, sample);
+      for (int j = 0; j < COLUMNS; j++) {
+        input[j] = sizes[j] * CounterRandom.gaussian(drawn, j);
+      }
+      for (int i = 0; i < ROWS; i++) {
+        double off = 0;
+        for (int j = 0; j < COLUMNS; j++) {
+          off += (at[i * COLUMNS + j] - truth[i * COLUMNS + j]) * input[j];
+        }
+        loss += 0.5 * off * off / BATCH;
+        for (int j = 0; j < COLUMNS; j++) {
+          sum[i * COLUMNS + j] += off * input[j] / BATCH;
+        }
+      }
+    }
+    for (int i = 0; i < sum.length; i++) {
+      gradient.set(i, sum[i]);
+    }
+    return loss;
+  }
+}

@@ -1,0 +1,46 @@
+package org.estafette.lab.experiment.compression;
+
+import com.google.auto.service.AutoService;
+import java.util.List;
+import java.util.Map;
+import org.estafette.algorithm.codec.PowerProvider;
+import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.memory.Float64Vector;
+
+/** Rank-2 approximation, with and without error feedback, each at its best learning rate. */
+@AutoService(CompressionClaims.class)
+public final class PowerSgdClaims implements CompressionClaims {
+  @Override
+  public String method() {
+    return "PowerSGD";
+  }
+
+  @Override
+  public List<Claim> measure(Effort effort) {
+    MatrixRegression task = new MatrixRegression(effort.seed());
+    double exact = task.best(k -> Sender.UNCOMPRESSED);
+    EncodedSender first = sender(true, 0);
+    double rank2 = task.best(k -> sender(true, k));
+    double withoutFeedback = task.best(k -> sender(false, k));
+    first.send(Float64Vector.zeros(MatrixRegression.LAYOUT.length()), 0);
+    return List.of(
+        Claim.of(
+            "rank 2 with error feedback ends within 3 % of exact gradients, at 12 % of their size",
+            rank2 <= 1.03 * exact,
+            "relative loss %.5f against %.5f, at %.1f %% of the bytes",
+            rank2,
+            exact,
+            100 * first.share()),
+        Claim.of(
+            "without error feedback the loss is 1.5 times higher",
+            withoutFeedback >= 1.5 * rank2,
+            "%.5f",
+            withoutFeedback));
+  }
+
+  private static EncodedSender sender(boolean feedback, int k) {
+    return new EncodedSender(
+        new PowerProvider(), Map.of("rank", 2), feedback, MatrixRegression.LAYOUT, k);
+  }
+}

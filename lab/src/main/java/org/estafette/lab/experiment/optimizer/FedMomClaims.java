@@ -1,0 +1,68 @@
+package org.estafette.lab.experiment.optimizer;
+
+import static org.estafette.lab.experiment.optimizer.Rounds.text;
+
+import com.google.auto.service.AutoService;
+import java.util.List;
+import org.estafette.algorithm.outer.LinearOuter;
+import org.estafette.algorithm.outer.OuterRule;
+import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.train.Sgd;
+import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Precision;
+
+/** FedMom against FedAvg: rounds to a loss on clients whose data differ. */
+@AutoService(OptimizerClaims.class)
+public final class FedMomClaims implements OptimizerClaims {
+  private static final int CLIENTS = 20;
+  private static final int LIMIT = 600;
+  private static final double[] RATES = {0.03, 0.1};
+
+  @Override
+  public String method() {
+    return "FedMom";
+  }
+
+  @Override
+  public List<Claim> measure(Effort effort) {
+    LogisticClients task = new LogisticClients(CLIENTS, 40, 0.3, effort.seed());
+    double start = task.loss(Float64Vector.zeros(LogisticClients.WIDTH));
+    double target = task.minLoss() + 0.1 * (start - task.minLoss());
+    double fewest = Double.POSITIVE_INFINITY;
+    StringBuilder seen = new StringBuilder();
+    for (double rate : RATES) {
+      int plain = rounds(task, target, rate, new Rules.Sgd(1), effort.seed());
+      int momentum = rounds(task, target, rate, new Rules.Nesterov(1, 0.9), effort.seed());
+      fewest = Math.min(fewest, (double) plain / momentum);
+      seen.append(
+          text(
+              "%s%s%d against %d rounds at client rate %s",
+              seen.isEmpty() ? "" : ", ", plain == LIMIT ? "> " : "", plain, momentum, rate));
+    }
+    return List.of(
+        new Claim("needs 3 times fewer rounds than FedAvg", seen.toString(), fewest >= 3));
+  }
+
+  private static int rounds(
+      LogisticClients task, double target, double rate, OuterRule rule, long seed) {
+    Rounds run =
+        new Rounds(
+            Float64Vector.zeros(LogisticClients.WIDTH),
+            CLIENTS,
+            task,
+            new Sgd(0),
+            rate,
+            5,
+            new LinearOuter(rule, LogisticClients.WIDTH, Precision.FLOAT64));
+    for (int round = 1; round <= LIMIT; round++) {
+      run.round(Rounds.draw(CounterRandom.key(seed, 4, round), CLIENTS, 5));
+      if (task.loss(run.x) <= target) {
+        return round;
+      }
+    }
+    return LIMIT;
+  }
+}

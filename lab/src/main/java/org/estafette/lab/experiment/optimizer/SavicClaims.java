@@ -1,0 +1,83 @@
+package org.estafette.lab.experiment.optimizer;
+
+import static org.estafette.lab.experiment.optimizer.Rounds.text;
+
+import com.google.auto.service.AutoService;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.estafette.algorithm.outer.LinearOuter;
+import org.estafette.algorithm.outer.OuterOptimizer;
+import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.train.InnerOptimizer;
+import org.estafette.algorithm.train.Savic;
+import org.estafette.algorithm.train.Sgd;
+import org.estafette.lab.experiment.DiagonalQuadratics;
+import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Precision;
+
+/** Local SGD with a global scaling, a local one and none, each at its best rate. */
+@AutoService(OptimizerClaims.class)
+public final class SavicClaims implements OptimizerClaims {
+  private static final int WORKERS = 4;
+  private static final int ROUNDS = 60;
+
+  @Override
+  public String method() {
+    return "SAVIC";
+  }
+
+  @Override
+  public List<Claim> measure(Effort effort) {
+    DiagonalQuadratics task = DiagonalQuadratics.draw(WORKERS, 20, 1e3, 0.1, effort.seed());
+    double plain = best(task, new Sgd(0), false);
+    List<Claim> claims = new ArrayList<>();
+    for (Savic.Family family : List.of(Savic.Family.ADAM, Savic.Family.OASIS)) {
+      double local = best(task, savic(family, false), false);
+      double global = best(task, savic(family, true), true);
+      claims.add(
+          new Claim(
+              text(
+                  "%s: global scaling gets 5 times closer to the optimum than local scaling, and"
+                      + " local scaling 5 times closer than none",
+                  family.name().toLowerCase(Locale.ROOT)),
+              text("excess loss %.1e, %.1e, %.1e", global, local, plain),
+              5 * global <= local && 5 * local <= plain));
+    }
+    return claims;
+  }
+
+  private static Savic savic(Savic.Family family, boolean global) {
+    long key = CounterRandom.key("signs");
+    return new Savic(
+        family,
+        0.99,
+        1e-8,
+        0,
+        1,
+        global,
+        (shard, batch, i) -> CounterRandom.bits(CounterRandom.key(key, batch), i) < 0 ? -1 : 1);
+  }
+
+  private static double best(DiagonalQuadratics task, InnerOptimizer inner, boolean global) {
+    int n = task.dimension();
+    double best = Double.POSITIVE_INFINITY;
+    for (int k = -20; k <= 2; k++) {
+      OuterOptimizer mean = new LinearOuter(new Rules.Sgd(1), n, Precision.FLOAT64);
+      OuterOptimizer outer =
+          global ? new StagedOuter(((Savic) inner).server(n, Precision.FLOAT64), mean) : mean;
+      Float64Vector start = Float64Vector.zeros(n);
+      Rounds run = new Rounds(start, WORKERS, task, inner, Math.pow(2, k / 2.0), 5, outer);
+      for (int round = 0; round < ROUNDS; round++) {
+        run.round();
+      }
+      double excess = task.excess(run.x);
+      best = excess < best ? excess : best;
+    }
+    return best;
+  }
+}

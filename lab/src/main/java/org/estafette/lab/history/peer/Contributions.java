@@ -1,0 +1,92 @@
+package org.estafette.lab.history.peer;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.estafette.memory.FlatVector;
+
+/** The workers' contributions to relayed sums, and which of them each message contains. */
+final class Contributions {
+  private final Map<Name, FlatVector> vectors = new HashMap<>();
+  private final Map<WorkerIncarnation, Name> newest = new HashMap<>();
+  private final Map<MessageId, List<Name>> byMessage = new HashMap<>();
+
+  /** Identifies a contribution by its worker's incarnation and its number, counted from 0. */
+  record Name(WorkerIncarnation who, long number) {
+    @Override
+    public String toString() {
+      return who + "/" + number;
+    }
+  }
+
+  /** A worker's next contribution. */
+  void add(WorkerIncarnation who, FlatVector vector) {
+    Name before = newest.get(who);
+    Name next = new Name(who, before == null ? 0 : before.number() + 1);
+    newest.put(who, next);
+    vectors.put(next, vector);
+  }
+
+  boolean known(WorkerIncarnation who) {
+    return newest.containsKey(who);
+  }
+
+  /** A worker's newest contribution. */
+  Name newest(WorkerIncarnation who) {
+    Name name = newest.get(who);
+    if (name == null) {
+      throw new IllegalArgumentException(who + " has contributed nothing");
+    }
+    return name;
+  }
+
+  FlatVector vector(Name name) {
+    FlatVector vector = vectors.get(name);
+    if (vector == null) {
+      throw new IllegalArgumentException(name + " is unknown");
+    }
+    return vector;
+  }
+
+  /** Records the contributions in a message. */
+  void put(MessageId messageId, Collection<Name> names) {
+    byMessage.put(messageId, List.copyOf(names));
+  }
+
+  /** The contributions in a message; empty if it is not a relayed sum. */
+  List<Name> in(MessageId messageId) {
+    return byMessage.getOrDefault(messageId, List.of());
+  }
+
+  /** Their sum. */
+  FlatVector sum(Collection<Name> names, FlatVector template) {
+    FlatVector sum = template.precision().zeros(template.length());
+    names.forEach(name -> sum.axpy(1, vector(name)));
+    return sum;
+  }
+
+  /** The largest element of any of them. */
+  double scale(Collection<Name> names) {
+    double scale = 0;
+    for (Name name : names) {
+      scale = Math.max(scale, PeerHistoryCheck.largest(vector(name)));
+    }
+    return scale;
+  }
+
+  /** Workers that contribute more than once. */
+  static List<Integer> duplicates(Collection<Name> names) {
+    Set<Integer> seen = new HashSet<>();
+    List<Integer> duplicates = new ArrayList<>();
+    for (Name n : names) {
+      if (!seen.add(n.who().id().slot())) {
+        duplicates.add(n.who().id().slot());
+      }
+    }
+    return duplicates;
+  }
+}

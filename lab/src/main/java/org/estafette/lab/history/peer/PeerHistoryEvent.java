@@ -1,0 +1,109 @@
+package org.estafette.lab.history.peer;
+
+import org.estafette.algorithm.Ending;
+import org.estafette.algorithm.ExchangeTag;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.peer.Neighbourhood;
+import org.estafette.memory.FlatVector;
+
+/**
+ * Something that happened to a message between workers, or that a worker computed. Vectors are
+ * snapshots. Times are seconds since the run began.
+ */
+public sealed interface PeerHistoryEvent {
+  /** The time of the event. */
+  double at();
+
+  /** An event that concerns one message. */
+  sealed interface OfMessage extends PeerHistoryEvent {
+    /** The message concerned. */
+    MessageId messageId();
+  }
+
+  /** An event that concerns one worker. */
+  sealed interface OfWorker extends PeerHistoryEvent {
+    /** The worker and its incarnation. */
+    WorkerIncarnation who();
+  }
+
+  /**
+   * A worker passed the message to the channel.
+   *
+   * @param conflatable whether a newer one may supersede it
+   */
+  record Sent(
+      double at,
+      MessageId messageId,
+      Header header,
+      ExchangeTag tag,
+      boolean conflatable,
+      FlatVector vector)
+      implements OfMessage {
+    /** The worker that sent it. */
+    public WorkerIncarnation who() {
+      return new WorkerIncarnation(header.sender(), header.incarnation());
+    }
+  }
+
+  /** The network duplicated the message. */
+  record Duplicated(double at, MessageId messageId) implements OfMessage {}
+
+  /** The message was lost. */
+  record Lost(double at, MessageId messageId, String why) implements OfMessage {}
+
+  /** The message reached a worker's mailbox. */
+  record Received(double at, MessageId messageId, WorkerIncarnation by, long digest)
+      implements OfMessage {}
+
+  /** The recipient refused the message. */
+  record Refused(double at, MessageId messageId, WorkerIncarnation by, Refusal reason)
+      implements OfMessage {}
+
+  /** The recipient has finished with a message that was neither refused nor lost. */
+  record Ended(double at, MessageId messageId, WorkerIncarnation by, Ending ending)
+      implements OfMessage {}
+
+  /** The method begins from these parameters. */
+  record Began(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
+
+  /** The method's graph. */
+  record Wired(double at, WorkerIncarnation who, long epoch, Neighbourhood around)
+      implements OfWorker {}
+
+  /**
+   * Local steps are done.
+   *
+   * @param x the method's parameters before them
+   * @param delta Δ
+   * @param rate sum of the steps' learning rates
+   */
+  record Trained(double at, WorkerIncarnation who, FlatVector x, FlatVector delta, double rate)
+      implements OfWorker {}
+
+  /** The method takes the message of the {@link Ended} before it. */
+  record Taken(double at, WorkerIncarnation who, PeerId from, int part, double mass, long digest)
+      implements OfWorker {}
+
+  /**
+   * The method has averaged.
+   *
+   * @param mass the total weight in its average
+   * @param more whether it wants another exchange in this round
+   */
+  record Averaged(double at, WorkerIncarnation who, FlatVector x, double mass, boolean more)
+      implements OfWorker {}
+
+  /** An event has changed the parameters of a worker without rounds. */
+  record ParametersChanged(double at, WorkerIncarnation who, FlatVector x) implements OfWorker {}
+
+  /** A worker without rounds took local steps. */
+  record Stepped(double at, WorkerIncarnation who, FlatVector delta) implements OfWorker {}
+
+  /** A worker without rounds took over another's parameters. */
+  record Joined(double at, WorkerIncarnation who) implements OfWorker {}
+
+  /** An incarnation has ended, and its queued messages are lost. */
+  record Gone(double at, WorkerIncarnation who) implements OfWorker {}
+}

@@ -1,0 +1,12 @@
+/**
+ * Histories of runs without a server: what happened to each message and what each worker computed,
+ * and the checks of both. A check relies only on a method's invariant, never on its code; the
+ * replay relies only on its code.
+ *
+ * <p>Allowed here: messages, the inputs and outputs of methods, vectors. Not allowed: simulators,
+ * clocks, files, and the inside of a participant.
+ */
+@NullMarked
+package org.estafette.lab.history.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,150 @@
+package org.estafette.lab.reproduce;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.Augmentation;
+import org.estafette.algorithm.data.Cifar10;
+import org.estafette.algorithm.data.ImageDataset;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.device.Devices;
+import org.estafette.format.data.CifarReader;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.lab.experiment.ClaimsExperiment;
+import org.estafette.lab.experiment.Experiment;
+import org.estafette.lab.experiment.RelayCifar;
+import org.estafette.lab.experiment.RelayFailure;
+import org.estafette.lab.experiment.RelayLoss;
+import org.estafette.lab.experiment.RelayNeighbours;
+import org.estafette.lab.experiment.RelayQuadratics;
+import org.estafette.lab.experiment.RelaySpeeds;
+import org.estafette.lab.experiment.optimizer.OptimizerClaims;
+import org.jspecify.annotations.Nullable;
+
+/** The published experiments that can be reproduced. */
+public final class Experiments {
+  /** Creates an experiment that runs on the user's data. */
+  @FunctionalInterface
+  private interface DataLoader {
+    Experiment load(Path data, ReadProgress progress) throws UnreadableDataException;
+  }
+
+  /**
+   * @param experiment with its default data
+   * @param loader null if the experiment accepts no other data
+   */
+  private record Entry(Experiment experiment, @Nullable DataLoader loader) {
+    Entry(Experiment experiment) {
+      this(experiment, null);
+    }
+  }
+
+  private static final List<Entry> ALL =
+      List.of(
+          new Entry(new RelayQuadratics()),
+          new Entry(new RelayLoss()),
+          new Entry(new RelayFailure()),
+          new Entry(new RelaySpeeds()),
+          new Entry(new RelayNeighbours()),
+          new Entry(RelayCifar.generated(Devices.open("cpu")), Experiments::cifar),
+          new Entry(
+              new ClaimsExperiment(
+                  "optimizers",
+                  "Checks the published claims about optimizers and schedules, each on a small"
+                      + " problem.",
+                  OptimizerClaims.class)),
+          new Entry(new Regions()),
+          onText(text -> speedup(text, 2)),
+          onText(Experiments::largeSpeedup),
+          onText(text -> new Compression(text, false)),
+          onText(text -> new Compression(text, true)));
+
+  private Experiments() {}
+
+  /** All experiments with their default data, in the order in which they are listed. */
+  public static List<Experiment> all() {
+    return ALL.stream().map(Entry::experiment).toList();
+  }
+
+  /** The names of all experiments, separated by commas. */
+  public static String names() {
+    return names(ALL.stream());
+  }
+
+  private static String names(Stream<Entry> entries) {
+    return entries.map(e -> e.experiment().name()).collect(Collectors.joining(", "));
+  }
+
+  /**
+   * The experiment with that name.
+   *
+   * @param data replaces its default data; null to keep it
+   * @throws ConfigException if there is no such experiment, or it accepts no other data
+   * @throws UnreadableDataException if the data cannot be read
+   */
+  public static Experiment named(String name, @Nullable Path data, ReadProgress progress)
+      throws UnreadableDataException {
+    Entry entry =
+        ALL.stream()
+            .filter(e -> e.experiment().name().equals(name))
+            .findFirst()
+            .orElseThrow(() ->
+                new ConfigException(
+                    "reproduce "
+                        + name
+                        + ": no such experiment (expected one of "
+                        + names()
+                        + ")"));
+    if (data == null) {
+      return entry.experiment();
+    }
+    DataLoader loader = entry.loader();
+    if (loader == null) {
+      String others = names(ALL.stream().filter(e -> e.loader() != null));
+      throw new ConfigException("reproduce " + name + " takes no --data (only " + others + " do)");
+    }
+    return loader.load(data, progress);
+  }
+
+  /** Reads the binary version of CIFAR-10 from a folder. */
+  private static Experiment cifar(Path folder, ReadProgress progress)
+      throws UnreadableDataException {
+    CifarReader.Tables tables = new CifarReader(progress).read(folder);
+    return new RelayCifar(
+        Devices.open("cpu"),
+        (shards, partition, seed) ->
+            ImageDataset.of(
+                tables.training(),
+                tables.test(),
+                Cifar10.CLASSES,
+                Cifar10.SCALE,
+                Augmentation.NONE,
+                shards,
+                partition,
+                seed,
+                seed),
+        "CIFAR-10");
+  }
+
+  /**
+   * An experiment that trains a language model.
+   *
+   * @param create takes a file, folder or zip; empty for the JDK's sources
+   */
+  private static Entry onText(Function<String, Experiment> create) {
+    return new Entry(create.apply(""), (data, progress) -> create.apply(data.toString()));
+  }
+
+  /** {@code speedup}, with all runs repeated for that many seeds. */
+  public static Experiment speedup(String text, int seeds) {
+    return new Speedup(GptTask.small(600, text), false, seeds);
+  }
+
+  /** {@code speedup-large}. */
+  public static Experiment largeSpeedup(String text) {
+    return new Speedup(GptTask.large(977, text), true, 1);
+  }
+}

@@ -1,0 +1,95 @@
+package org.estafette.lab.reproduce;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.BytesPerToken;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.RunFactory;
+import org.estafette.actor.simulation.SimulatedRun;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
+import org.estafette.lab.experiment.ExperimentResult.Series;
+
+/**
+ * The result of a configured run in virtual time.
+ *
+ * @param loss on validation data at the end
+ * @param seconds it took
+ * @param bytesPerToken between workers and server, both ways; NaN without a server
+ * @param curve loss by time
+ */
+record VirtualRun(double loss, double seconds, double bytesPerToken, Series curve) {
+  /**
+   * Simulates a run.
+   *
+   * @param name of the curve
+   * @param settings overrides of the default configuration
+   */
+  static VirtualRun of(String name, Map<String, String> settings) throws UnreadableDataException {
+    RunConfig config = ConfigReader.read(null, settings);
+    List<Double> seconds = new ArrayList<>();
+    List<Double> losses = new ArrayList<>();
+    try (RunFactory factory = RunFactory.open(config, ReadProgress.NONE, notice -> {})) {
+      RunMonitor monitor =
+          new RunMonitor(
+              config.tokens(),
+              metric -> {
+                if (metric instanceof Metric.ProgressPoint p && p.validationLoss() != null) {
+                  seconds.add(p.seconds());
+                  losses.add(p.validationLoss());
+                }
+              });
+      try (SimulatedRun run = new SimulatedRun(factory, monitor)) {
+        run.start();
+        run.run(() -> false, at -> {});
+        run.validate();
+        BytesPerToken bytes = monitor.now().pushes().bytesPerToken();
+        return new VirtualRun(
+            Objects.requireNonNull(monitor.now().validationLoss()),
+            run.now(),
+            bytes == null ? Double.NaN : bytes.pushes() + bytes.answers(),
+            new Series(name, seconds, losses));
+      }
+    }
+  }
+
+  /** Waits for a run that another thread computes. */
+  static VirtualRun await(Future<VirtualRun> run) {
+    try {
+      return run.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    }
+  }
+
+  /** When the loss first reached that value, interpolated between validations; NaN if never. */
+  double secondsTo(double wanted) {
+    double before = Double.NaN;
+    for (int i = 0; i < curve.x().size(); i++) {
+      double here = curve.y().get(i);
+      if (here <= wanted) {
+        double share = Double.isNaN(before) ? 1 : (before - wanted) / (before - here);
+        double from = i == 0 ? 0 : curve.x().get(i - 1);
+        return from + share * (curve.x().get(i) - from);
+      }
+      before = here;
+    }
+    return loss <= wanted ? seconds : Double.NaN;
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "loss %.3f after %,.0f s", loss, seconds);
+  }
+}

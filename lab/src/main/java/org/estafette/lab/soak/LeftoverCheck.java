@@ -1,0 +1,75 @@
+package org.estafette.lab.soak;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.estafette.channel.ShmCheck;
+
+/** Finds processes and shared memory that a run has left behind. */
+final class LeftoverCheck {
+  private final Set<String> sharedMemory;
+  private final Path folder;
+
+  private LeftoverCheck(Set<String> sharedMemory, Path folder) {
+    this.sharedMemory = sharedMemory;
+    this.folder = folder;
+  }
+
+  /**
+   * Records the state before the run.
+   *
+   * @param folder of the run; its processes have it in their command line or are children of those
+   *     that do
+   */
+  static LeftoverCheck before(Path folder) throws IOException {
+    return new LeftoverCheck(sharedMemory(), folder);
+  }
+
+  /**
+   * What the run has left behind, as text; empty if nothing.
+   *
+   * @param processes of the run
+   * @param run its number in hexadecimal, which is part of the names of its shared memory; empty if
+   *     unknown
+   */
+  List<String> now(Set<ProcessHandle> processes, String run) throws IOException {
+    List<String> left = new ArrayList<>();
+    for (ProcessHandle p : processes) {
+      if (p.isAlive()) {
+        left.add("process " + p.pid());
+      }
+    }
+    String name = folder.toAbsolutePath().toString();
+    Set<ProcessHandle> own = new HashSet<>();
+    for (ProcessHandle p = ProcessHandle.current(); p != null; p = p.parent().orElse(null)) {
+      own.add(p); // These may have the folder in their command line, too.
+    }
+    ProcessHandle.allProcesses()
+        .filter(p -> !own.contains(p))
+        .filter(p -> p.info().commandLine().map(c -> c.contains(name)).orElse(false))
+        .forEach(p -> left.add("process " + p.pid() + " of " + name));
+    for (String entry : sharedMemory()) {
+      if (!sharedMemory.contains(entry) && entry.contains(run)) {
+        left.add(ShmCheck.sharedMemory().resolve(entry).toString());
+      }
+    }
+    return left;
+  }
+
+  private static Set<String> sharedMemory() throws IOException {
+    try (Stream<Path> files = Files.list(ShmCheck.sharedMemory())) {
+      Set<String> names = new TreeSet<>();
+      files
+          .map(f -> f.getFileName().toString())
+          .filter(n -> n.startsWith("estafette-"))
+          .forEach(names::add);
+      return names;
+    }
+  }
+}

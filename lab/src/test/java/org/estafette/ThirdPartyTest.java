@@ -1,0 +1,35 @@
+package org.estafette;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class ThirdPartyTest {
+  private static final Path ROOT = Path.of(System.getProperty("estafette.root"));
+
+  @Test
+  void theListShouldNameEveryLibraryOnTheRuntimeClassPath() throws IOException {
+    // Maven writes it before the tests run.
+    String expected = ThirdParty.text(ROOT.resolve("lab/target/shipped.classpath"));
+    assertThat(expected)
+        .contains("org.scala-lang:scala-library:", "    libgomp of GCC", "at.yawk.lz4:lz4-java:")
+        .doesNotContain("org.lz4:", "junit");
+    assertThat(ROOT.resolve("THIRD-PARTY.txt")).as("run dev/docs").content().isEqualTo(expected);
+  }
+
+  @Test
+  void aNativeLibraryThatNobodyHasLookedAtShouldBeAnError(@TempDir Path dir) throws IOException {
+    Path jar = dir.resolve("new.jar");
+    try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(jar))) {
+      out.putNextEntry(new ZipEntry("org/example/linux-x86_64/libmystery.so.2"));
+    }
+    assertThatThrownBy(() -> ThirdParty.inside(jar)).hasMessageContaining("libmystery.so.2");
+  }
+}

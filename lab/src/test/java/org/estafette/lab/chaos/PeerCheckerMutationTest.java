@@ -1,0 +1,143 @@
+package org.estafette.lab.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.estafette.history.Violation.Guarantee;
+import org.estafette.lab.chaos.PeerChaosRun.Mutation;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the checker itself, on methods, mailboxes and workers with deliberate bugs. It must report
+ * exactly the guarantee that each bug violates.
+ */
+class PeerCheckerMutationTest {
+  private static final int RUNS = 3;
+
+  private static final List<String> KINDS =
+      PeerScenario.ALL.stream().map(PeerScenario::name).toList();
+
+  private static Set<Guarantee> broken(String kind, Mutation mutation) {
+    Set<Guarantee> all = EnumSet.noneOf(Guarantee.class);
+    for (int i = 0; i < RUNS; i++) {
+      long seed = KINDS.indexOf(kind) + (long) i * KINDS.size();
+      PeerChaosRun.of(PeerChaosCase.of(seed), mutation)
+          .violations()
+          .forEach(v -> all.add(v.guarantee()));
+    }
+    return all;
+  }
+
+  @Test
+  void contributionsThatAreSentBackShouldBeDetectedAsCountedTwice() {
+    assertThat(broken("relay", Mutation.method(BuggyMethod.Echoing::new)))
+        .containsExactly(Guarantee.COUNTED_ONCE);
+    assertThat(broken("relay-overlapped", Mutation.method(BuggyMethod.Echoing::new)))
+        .containsExactly(Guarantee.COUNTED_ONCE);
+    assertThat(broken("gradients", Mutation.method(BuggyMethod.Echoing::new)))
+        .containsExactly(Guarantee.COUNTED_ONCE);
+  }
+
+  @Test
+  void sumsThatAreNotThoseOfTheirContributionsShouldBeDetected() {
+    for (String kind : new String[] {"relay", "relay-overlapped", "gradients"}) {
+      assertThat(broken(kind, Mutation.method(m -> new BuggyMethod.Padding(m, 0))))
+          .as("%s", kind)
+          .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
+    }
+    assertThat(broken("relay-half", Mutation.method(BuggyMethod.Drifting::new)))
+        .containsExactly(Guarantee.SUMS_OF_CONTRIBUTIONS);
+  }
+
+  @Test
+  void massThatIsTakenTwiceOrLostShouldBeDetected() {
+    for (String kind : new String[] {"push-sum-weighted", "push-sum"}) {
+      assertThat(broken(kind, Mutation.method(BuggyMethod.Doubling::new)))
+          .as("%s", kind)
+          .containsExactly(Guarantee.MASS_CONSERVED);
+    }
+    assertThat(broken("push-sum-weighted", Mutation.method(BuggyMethod.Leaking::new)))
+        .containsExactly(Guarantee.MASS_CONSERVED);
+    assertThat(broken("push-sum-asynchronous", Mutation.method(BuggyMethod.Leaking::new)))
+        .containsExactly(Guarantee.MASS_CONSERVED);
+    assertThat(broken("ad-psgd", Mutation.peer(BuggyPeer.Drifting::new)))
+        .containsExactly(Guarantee.MASS_CONSERVED);
+  }
+
+  @Test
+  void meansThatMoveShouldBeDetected() {
+    for (String kind : new String[] {"dp-sgd", "qg", "sgp"}) {
+      assertThat(broken(kind, Mutation.method(BuggyMethod.Drifting::new)))
+          .as("%s", kind)
+          .containsExactly(Guarantee.MEAN_CONSERVED);
+    }
+  }
+
+  @Test
+  void correctionsThatDoNotCancelShouldBeDetected() {
+    assertThat(broken("gradient-tracking", Mutation.method(m -> new BuggyMethod.Padding(m, 1))))
+        .containsExactly(Guarantee.CORRECTIONS_CANCEL);
+    assertThat(broken("exact-diffusion", Mutation.method(m -> new BuggyMethod.Padding(m, 0))))
+        .containsExactly(Guarantee.CORRECTIONS_CANCEL);
+  }
+
+  @Test
+  void parametersThatAreNotTheReplayShouldBeDetected() {
+    Mutation secretly = new Mutation(BuggyMethod.Drifting::new, q -> q, p -> p, false);
+    assertThat(broken("gossip-dp-sgd-asynchronous", secretly))
+        .containsExactly(Guarantee.PARAMETERS_ARE_THE_REPLAY);
+  }
+
+  @Test
+  void messagesThatVanishShouldBeDetected() {
+    for (String kind : new String[] {"dp-sgd", "push-sum-weighted", "ad-psgd"}) {
+      assertThat(broken(kind, Mutation.peer(BuggyPeer.Silent::new)))
+          .as("%s", kind)
+          .containsExactly(Guarantee.ACCOUNTED_FOR);
+    }
+    assertThat(broken("dp-sgd", Mutation.mailbox(BuggyMailbox.Dropping::new)))
+        .containsExactly(Guarantee.ACCOUNTED_FOR);
+  }
+
+  @Test
+  void messagesThatAreHandedOutOrAveragedTwiceShouldBeDetected() {
+    assertThat(broken("dp-sgd", Mutation.mailbox(BuggyMailbox.Repeating::new)))
+        .containsExactly(Guarantee.APPLIED_ONLY_WHAT_CAME);
+    assertThat(broken("push-sum-weighted", Mutation.peer(BuggyPeer.Repeating::new)))
+        .contains(Guarantee.APPLIED_AT_MOST_ONCE)
+        .doesNotContain(Guarantee.MASS_CONSERVED, Guarantee.ACCOUNTED_FOR);
+  }
+
+  @Test
+  void messagesThatAreAlteredShouldBeDetected() {
+    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.mailbox(BuggyMailbox.Altering::new)))
+        .containsExactly(Guarantee.UNALTERED);
+  }
+
+  @Test
+  void supersededSharesShouldBeDetected() {
+    assertThat(broken("push-sum-weighted", Mutation.mailbox(BuggyMailbox.Superseding::new)))
+        .containsExactly(Guarantee.SUPERSEDED_BY_NEWER);
+  }
+
+  @Test
+  void anOldEpochThatComesBackShouldBeDetected() {
+    assertThat(broken("dp-sgd", Mutation.peer(BuggyPeer.IgnoringEpochs::new)))
+        .containsExactly(Guarantee.EPOCHS_FENCE);
+  }
+
+  @Test
+  void roundsThatGoBackShouldBeDetected() {
+    assertThat(broken("gossip-dp-sgd-asynchronous", Mutation.peer(BuggyPeer.Misnumbering::new)))
+        .containsExactly(Guarantee.VERSIONS_INCREASE);
+  }
+
+  @Test
+  void correctMethodsShouldViolateNothing() {
+    for (String kind : KINDS) {
+      assertThat(broken(kind, Mutation.NOTHING)).as("%s", kind).isEmpty();
+    }
+  }
+}

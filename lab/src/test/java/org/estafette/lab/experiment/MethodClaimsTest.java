@@ -1,0 +1,68 @@
+package org.estafette.lab.experiment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
+import org.estafette.lab.experiment.Experiment.Effort;
+import org.estafette.lab.experiment.ExperimentResult.Claim;
+import org.estafette.lab.experiment.compression.CompressionClaims;
+import org.estafette.lab.experiment.optimizer.OptimizerClaims;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/** What is claimed of each method holds. */
+class MethodClaimsTest {
+  @TestFactory
+  Stream<DynamicTest> theClaimsOfOptimizersShouldHold() {
+    return holding(OptimizerClaims.class);
+  }
+
+  @TestFactory
+  @Tag("nightly")
+  Stream<DynamicTest> theClaimsOfCompressionShouldHold() {
+    return holding(CompressionClaims.class);
+  }
+
+  private static Stream<DynamicTest> holding(Class<? extends MethodClaims> kind) {
+    return ServiceLoader.load(kind).stream()
+        .map(ServiceLoader.Provider::get)
+        .map(method ->
+            DynamicTest.dynamicTest(
+                method.method(),
+                () ->
+                    assertThat(method.measure(Effort.QUICK))
+                        .isNotEmpty()
+                        .allSatisfy(c ->
+                            assertThat(c.holds()).as(c.text() + ": " + c.measured()).isTrue())));
+  }
+
+  @Test
+  void theTableShouldHaveEveryVerdict() {
+    ExperimentResult result =
+        new ClaimsExperiment("x", "about x", List.of(claiming("b", true), claiming("A", false)))
+            .run(Effort.QUICK, Experiment.Progress.SILENT);
+    assertThat(result.tables().getFirst().rows())
+        .containsExactly(
+            List.of("A", "is better", "1 against 2", "fails"),
+            List.of("b", "is better", "1 against 2", "holds"));
+    assertThat(result.claims()).extracting(Claim::holds).containsExactly(false, true);
+  }
+
+  private static MethodClaims claiming(String name, boolean holds) {
+    return new MethodClaims() {
+      @Override
+      public String method() {
+        return name;
+      }
+
+      @Override
+      public List<Claim> measure(Effort effort) {
+        return List.of(new Claim("is better", "1 against 2", holds));
+      }
+    };
+  }
+}

@@ -1,0 +1,38 @@
+package org.estafette.lab.reproduce;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.estafette.actor.run.TinyRuns;
+import org.estafette.lab.experiment.ExperimentResult.Series;
+import org.estafette.lab.reproduce.SpeedupCase.Machines;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SpeedupTest {
+  private static VirtualRun run(double seconds, double loss) {
+    return new VirtualRun(loss, seconds, 0, new Series("", List.of(), List.of()));
+  }
+
+  @Test
+  void theBaselineShouldInterpolateBetweenTheBestRunsAndNeverExtrapolate() {
+    Baseline alone = new Baseline();
+    List.of(run(400, 2.5), run(100, 3), run(400, 2), run(400, 2.2)).forEach(alone::add);
+
+    assertThat(alone.secondsTo(2.5)).isEqualTo(200);
+    assertThat(alone.secondsTo(1)).isEqualTo(400);
+    assertThat(alone.secondsTo(4)).isEqualTo(100);
+    assertThat(alone.secondsTo(Double.NaN)).as("a run that diverged").isEqualTo(100);
+  }
+
+  @Test
+  void workersAndTheirBoundShouldHaveTheSameTime(@TempDir Path dir) throws Exception {
+    GptTask task = new GptTask(1, 1, 8, 8, 12, TinyRuns.text(dir).toString());
+
+    assertThat(SpeedupCase.async(4, Machines.EQUAL).train(task, 1).seconds()).isEqualTo(12);
+    assertThat(SpeedupCase.bound(4, Machines.UNEQUAL).train(task, 1).seconds()).isEqualTo(12);
+    assertThat(SpeedupCase.async(4, Machines.SLOW_LINKS).train(task, 1).seconds())
+        .isGreaterThan(12);
+  }
+}
