@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * @param round number of the round, counted per worker
  * @param order what to train
  * @param reason how the number of steps was chosen, for the log and the worker statistics
- * @param ahead the order for round + 1 if the worker may start it before this round's push is
+ * @param overlapped the order for round + 1 if the worker may start it before this round's push is
  *     answered; null if it must wait for the answer
  */
-public record Assignment(long round, TrainOrder order, String reason, @Nullable TrainOrder ahead) {
+public record Assignment(long round, TrainOrder order, String reason, @Nullable TrainOrder overlapped) {
   /** A round after which the worker waits for the answer. */
   public Assignment(long round, TrainOrder order, String reason) {
     this(round, order, reason, null);
@@ -20,6 +20,16 @@ public record Assignment(long round, TrainOrder order, String reason, @Nullable 
 
   /** This assignment for one stage of a multi-exchange round. */
   public Assignment atStage(int stage) {
-    return new Assignment(round, order.atStage(stage), reason, ahead);
+    return new Assignment(round, order.atStage(stage), reason, overlapped);
+  }
+
+  /**
+   * The released name of {@link #overlapped}.
+   *
+   * @deprecated use {@link #overlapped}
+   */
+  @Deprecated
+  public @Nullable TrainOrder ahead() {
+    return overlapped;
   }
 }

@@ -32,34 +32,44 @@ public interface Effects {
 
   /**
    * Like {@link #train(long, TrainOrder)}, but the driver does not wait when the round's steps are
-   * done: it continues from the parameters it has reached with {@code ahead} as round + 1, and sets
-   * {@link Event.RoundTrained#goesOn}. That round is provisional: it cannot end before {@link
-   * #rebase} has set its base. If steps are missing or the loss is not finite, the driver does not
+   * done: it continues from the parameters it has reached with {@code overlapped} as round + 1, and sets
+   * {@link Event.RoundTrained#overlaps}. That round is overlapped: it cannot end before {@link
+   * #endOverlap} has set its base. If steps are missing or the loss is not finite, the driver does not
    * continue. For workers.
    *
    * @throws IllegalStateException if the driver's workers always wait
    */
-  default void train(long round, TrainOrder order, TrainOrder ahead) {
+  default void train(long round, TrainOrder order, TrainOrder overlapped) {
     throw new IllegalStateException(
-        "round " + round + " has a prefetched order, but this driver does not overlap rounds");
+        "round " + round + " has an overlapped round after it, but this driver does not overlap rounds");
   }
 
   /**
-   * Makes the loaded parameters x the base of the provisional round, which was started from y: at
+   * Makes the loaded parameters x the base of the overlapped round, which was started from y: at
    * the next step boundary the local parameters are shifted by x − y, which keeps the steps taken
    * in the meantime. For workers, after {@link #load}.
    *
-   * @param round the provisional round
-   * @param ahead order for round + 1, as in {@link #train(long, TrainOrder, TrainOrder)}; null if
+   * @param round the overlapped round
+   * @param overlapped order for round + 1, as in {@link #train(long, TrainOrder, TrainOrder)}; null if
    *     the driver is to wait after this round
    */
-  default void rebase(long round, @Nullable TrainOrder ahead) {
-    throw new IllegalStateException(
-        "round " + round + " cannot be rebased: this driver does not overlap rounds");
+  default void endOverlap(long round, @Nullable TrainOrder overlapped) {
+    rebase(round, overlapped); // A driver of an earlier release implements only that.
   }
 
   /**
-   * Aborts the training in progress. If it was a provisional round without a base, and steps were
+   * The released name of {@link #endOverlap}.
+   *
+   * @deprecated use {@link #endOverlap}
+   */
+  @Deprecated
+  default void rebase(long round, @Nullable TrainOrder overlapped) {
+    throw new IllegalStateException(
+        "round " + round + " cannot get a new base: this driver does not overlap rounds");
+  }
+
+  /**
+   * Aborts the training in progress. If it was an overlapped round without a base, and steps were
    * taken, {@link Event.RoundDropped} follows. For workers.
    *
    * @param why reason for the log

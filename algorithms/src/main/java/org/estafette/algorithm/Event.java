@@ -21,12 +21,12 @@ public sealed interface Event {
    * @param result what was done
    * @param seconds time that the steps took
    * @param delta the pseudo-gradient; the participant owns it
-   * @param goesOn whether the driver has started the next round provisionally, as requested by
+   * @param overlaps whether the driver has started the next round as an overlapped one, as requested by
    *     {@link Effects#train(long, org.estafette.algorithm.train.TrainOrder,
    *     org.estafette.algorithm.train.TrainOrder)}
    */
   record RoundTrained(
-      long round, TrainedRound result, double seconds, Lease delta, boolean goesOn, double at)
+      long round, TrainedRound result, double seconds, Lease delta, boolean overlaps, double at)
       implements Event {
     /** For a driver that waits after each round. */
     public RoundTrained(long round, TrainedRound result, double seconds, Lease delta, double at) {
@@ -42,10 +42,20 @@ public sealed interface Event {
     public boolean diverged() {
       return result.diverged() || !delta.vector().isFinite();
     }
+
+  /**
+   * The released name of {@link #overlaps}.
+   *
+   * @deprecated use {@link #overlaps}
+   */
+  @Deprecated
+  public boolean goesOn() {
+    return overlaps;
+  }
   }
 
   /**
-   * A provisional round was aborted; its steps are discarded.
+   * An overlapped round was aborted; its steps are discarded.
    *
    * @param round the round
    * @param result what was done

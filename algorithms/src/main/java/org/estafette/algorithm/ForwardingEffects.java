@@ -36,13 +36,24 @@ public class ForwardingEffects implements Effects {
   }
 
   @Override
-  public void train(long round, TrainOrder order, TrainOrder ahead) {
-    to.train(round, order, ahead);
+  public void train(long round, TrainOrder order, TrainOrder overlapped) {
+    to.train(round, order, overlapped);
   }
 
   @Override
-  public void rebase(long round, @Nullable TrainOrder ahead) {
-    to.rebase(round, ahead);
+  public void endOverlap(long round, @Nullable TrainOrder overlapped) {
+    rebase(round, overlapped); // A subclass of an earlier release overrides only that.
+  }
+
+  /**
+   * The released name of {@link #endOverlap}.
+   *
+   * @deprecated use {@link #endOverlap}
+   */
+  @Deprecated
+  @Override
+  public void rebase(long round, @Nullable TrainOrder overlapped) {
+    to.endOverlap(round, overlapped);
   }
 
   @Override

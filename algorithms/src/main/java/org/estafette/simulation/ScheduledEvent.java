@@ -29,7 +29,7 @@ public record ScheduledEvent(double time, long sequence, PeerId target, int life
   /** Local steps are done; {@code era} distinguishes them from abandoned ones. */
   public record Trained(long round, TrainOrder order, double seconds, int era) implements What {}
 
-  /** A provisional round has been abandoned. */
+  /** An overlapped round has been abandoned. */
   public record Dropped(long round, TrainedRound result, String why) implements What {}
 
   /** A timer is due; {@code setting} distinguishes it from earlier settings of the same timer. */

@@ -155,17 +155,17 @@ final class SimulatedNode<P extends Participant> implements Effects {
   }
 
   @Override
-  public void train(long round, TrainOrder order, TrainOrder prefetched) {
+  public void train(long round, TrainOrder order, TrainOrder next) {
     // The trainer now keeps its parameters between rounds, so rounds of a former server must not
     // run any more.
     era++;
-    begin(false, round, order, prefetched, Math.max(simulator.now, freeAt));
+    begin(false, round, order, next, Math.max(simulator.now, freeAt));
   }
 
-  /** Starts the prefetched round after an overlapped one; returns whether it was started. */
+  /** Starts the overlapped round that follows one, if it has any; returns whether it was started. */
   boolean continueFrom(SimulatedOverlap ended, TrainedRound result) {
     overlapped = null;
-    TrainOrder next = ended.prefetched;
+    TrainOrder next = ended.next;
     if (next == null || !Double.isFinite(result.meanLoss())) {
       return false;
     }
@@ -174,29 +174,36 @@ final class SimulatedNode<P extends Participant> implements Effects {
   }
 
   private void begin(
-      boolean provisional,
+      boolean overlaps,
       long round,
       TrainOrder order,
-      @Nullable TrainOrder prefetched,
+      @Nullable TrainOrder next,
       double at) {
     double seconds = seconds(round, order);
     SimulatedOverlap begun =
-        new SimulatedOverlap(provisional, round, order, prefetched, at, seconds, era);
+        new SimulatedOverlap(overlaps, round, order, next, at, seconds, era);
     simulator.schedule(at + seconds, id, incarnation, begun.end);
     overlapped = begun;
   }
 
+  /** Users' workers may call it by its released name. */
   @Override
-  public void rebase(long round, @Nullable TrainOrder prefetched) {
+  @SuppressWarnings("deprecation")
+  public void rebase(long round, @Nullable TrainOrder next) {
+    endOverlap(round, next);
+  }
+
+  @Override
+  public void endOverlap(long round, @Nullable TrainOrder next) {
     SimulatedOverlap c = overlapped;
     if (c == null || c.round != round || !c.awaitsBase()) {
       throw new IllegalStateException(
           id
               + " received the base parameters of round "
               + round
-              + ", which it has not started provisionally");
+              + ", which is not an overlapped round");
     }
-    c.baseArrived(simulator.now, prefetched);
+    c.baseArrived(simulator.now, next);
     if (c.stalled) {
       simulator.schedule(simulator.now, id, incarnation, c.end);
     }

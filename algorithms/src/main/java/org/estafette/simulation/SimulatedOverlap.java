@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A round of a worker that overlaps training and exchange. Like all simulated steps, its steps are
- * computed when it ends; the rebase is applied at the step at which the base parameters arrived.
+ * computed when it ends; the overlap ends at the step at which the base parameters arrived.
  */
 final class SimulatedOverlap {
   final long round;
@@ -17,10 +17,10 @@ final class SimulatedOverlap {
   private final double began;
 
   /** Whether it started from the previous round's result, before the server answered. */
-  private final boolean provisional;
+  private final boolean overlaps;
 
-  /** The prefetched next round; null if the worker has to wait for one. */
-  @Nullable TrainOrder prefetched;
+  /** The overlapped round after it; null if the worker has to wait for one. */
+  @Nullable TrainOrder next;
 
   /** Steps taken before the base arrived; −1 until it does. */
   private int stepsBeforeBase = -1;
@@ -29,30 +29,30 @@ final class SimulatedOverlap {
   boolean stalled;
 
   SimulatedOverlap(
-      boolean provisional,
+      boolean overlaps,
       long round,
       TrainOrder order,
-      @Nullable TrainOrder prefetched,
+      @Nullable TrainOrder next,
       double began,
       double seconds,
       int era) {
-    this.provisional = provisional;
+    this.overlaps = overlaps;
     this.round = round;
     this.order = order;
-    this.prefetched = prefetched;
+    this.next = next;
     this.began = began;
     this.end = new ScheduledEvent.Trained(round, order, seconds, era);
   }
 
   /** Whether it still waits for its base parameters. */
   boolean awaitsBase() {
-    return provisional && stepsBeforeBase < 0;
+    return overlaps && stepsBeforeBase < 0;
   }
 
   /** Records that its base parameters arrived at virtual second {@code now}. */
   void baseArrived(double now, @Nullable TrainOrder next) {
     stepsBeforeBase = stepsBy(now);
-    prefetched = next;
+    this.next = next;
   }
 
   /** Steps that are done at the first step boundary from {@code now} on. */
@@ -66,37 +66,37 @@ final class SimulatedOverlap {
     return began + end.seconds() * steps / order.steps();
   }
 
-  /** Takes all steps; {@code loaded} is the starting point or, if provisional, the base. */
+  /** Takes all steps; {@code loaded} is the starting point or, if it overlaps, the base. */
   TrainedRound train(LocalTrainer trainer, FlatVector loaded) {
-    if (!provisional) {
+    if (!overlaps) {
       trainer.load(loaded);
       return trainer.train(order, () -> false);
     }
-    trainer.startProvisionalRound();
+    trainer.startOverlap();
     int[] taken = {0};
     TrainedRound result =
         trainer.train(
             order,
             () -> {
               if (taken[0]++ == stepsBeforeBase) {
-                rebase(trainer, loaded);
+                endOverlap(trainer, loaded);
               }
               return false;
             });
     if (stepsBeforeBase == order.steps()) {
-      rebase(trainer, loaded);
+      endOverlap(trainer, loaded);
     }
     return result;
   }
 
-  private static void rebase(LocalTrainer trainer, FlatVector base) {
+  private static void endOverlap(LocalTrainer trainer, FlatVector base) {
     trainer.startBaseUpload(base).await();
-    trainer.rebase();
+    trainer.endOverlap();
   }
 
   /** Runs the first steps of an abandoned round, whose effect on the inner optimizer remains. */
   TrainedRound trainAbandoned(LocalTrainer trainer, int steps) {
-    trainer.startProvisionalRound();
+    trainer.startOverlap();
     int[] taken = {0};
     return trainer.train(order, () -> taken[0]++ == steps);
   }

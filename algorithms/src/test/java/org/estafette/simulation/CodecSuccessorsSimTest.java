@@ -185,7 +185,7 @@ class CodecSuccessorsSimTest {
     }
 
     @Override
-    public void startProvisionalRound() {}
+    public void startOverlap() {}
 
     @Override
     public PendingCopy startBaseUpload(FlatVector x) {
@@ -193,7 +193,7 @@ class CodecSuccessorsSimTest {
     }
 
     @Override
-    public void rebase() {}
+    public void endOverlap() {}
 
     @Override
     public TrainerState state() {

@@ -96,7 +96,7 @@ class EncodedPushesSimTest {
     }
 
     @Override
-    public void startProvisionalRound() {}
+    public void startOverlap() {}
 
     @Override
     public PendingCopy startBaseUpload(FlatVector x) {
@@ -104,7 +104,7 @@ class EncodedPushesSimTest {
     }
 
     @Override
-    public void rebase() {}
+    public void endOverlap() {}
 
     @Override
     public TrainerState state() {

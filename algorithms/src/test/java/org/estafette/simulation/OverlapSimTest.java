@@ -81,7 +81,7 @@ class OverlapSimTest {
                 run.budget(),
                 ServerPlan.ScheduleScope.SHARD,
                 3)
-            .withAhead(run.overlap());
+            .withOverlap(run.overlap());
     ParameterServer server =
         new ParameterServer(
             plan, first, new LinearOuter(new Rules.Sgd(outerRate), DIMENSION, Precision.FLOAT64));
@@ -186,13 +186,13 @@ class OverlapSimTest {
     double waiting = seconds;
     simulate(alone(true, 0.25));
     // Ten steps take 1 s, a round trip 0.5 s. The first pull, the last push and the rest of the
-    // budget, which is not prefetched, are waited for.
+    // budget, which is not overlapped, are waited for.
     assertThat(waiting).isCloseTo(10.3 + 11 * 0.5 + 0.25, within(0.3));
     assertThat(seconds).isCloseTo(10.3 + 3 * 0.5, within(0.5));
   }
 
   @Test
-  void aWorkerShouldBeOneRoundAheadAtMost() {
+  void aWorkerShouldOverlapOneRoundAtMost() {
     simulate(alone(true, 3));
     // Steps take 1 s, an answer 6 s: no round begins sooner than an answer comes.
     assertThat(seconds).isBetween(9 * 6.0, 11 * 7.5);

@@ -189,8 +189,8 @@ final class Tasks {
     }
 
     @Override
-    public void startProvisionalRound() {
-      inner.startProvisionalRound();
+    public void startOverlap() {
+      inner.startOverlap();
     }
 
     @Override
@@ -199,8 +199,8 @@ final class Tasks {
     }
 
     @Override
-    public void rebase() {
-      inner.rebase();
+    public void endOverlap() {
+      inner.endOverlap();
     }
 
     @Override

@@ -25,7 +25,7 @@ public final class PooledEffects implements Effects, AutoCloseable {
       return (GlobalModel) message;
     }
 
-    /** The prefetched round that came with it; null for none. */
+    /** The overlapped round that came with it; null for none. */
     public Assignment assignment() {
       return model().assignment();
     }
@@ -35,11 +35,11 @@ public final class PooledEffects implements Effects, AutoCloseable {
   public final List<Sent> sent = new ArrayList<>();
   public final List<Decision> decisions = new ArrayList<>();
   public final List<Long> trained = new ArrayList<>();
-  public final List<Long> rebased = new ArrayList<>();
+  public final List<Long> overlapsEnded = new ArrayList<>();
   public final List<String> givenUp = new ArrayList<>();
 
-  /** The prefetched order after each round, if the worker does not wait. */
-  public final Map<Long, TrainOrder> aheads = new LinkedHashMap<>();
+  /** The overlapped order after each round, if the worker does not wait. */
+  public final Map<Long, TrainOrder> overlappedOrders = new LinkedHashMap<>();
 
   public final Map<String, Double> timers = new LinkedHashMap<>();
 
@@ -61,15 +61,15 @@ public final class PooledEffects implements Effects, AutoCloseable {
   }
 
   @Override
-  public void train(long round, TrainOrder order, TrainOrder ahead) {
+  public void train(long round, TrainOrder order, TrainOrder overlapped) {
     trained.add(round);
-    aheads.put(round, ahead);
+    overlappedOrders.put(round, overlapped);
   }
 
   @Override
-  public void rebase(long round, TrainOrder ahead) {
-    rebased.add(round);
-    aheads.put(round, ahead);
+  public void endOverlap(long round, TrainOrder overlapped) {
+    overlapsEnded.add(round);
+    overlappedOrders.put(round, overlapped);
   }
 
   @Override

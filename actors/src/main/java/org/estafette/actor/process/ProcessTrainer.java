@@ -51,10 +51,10 @@ final class ProcessTrainer implements ExternalTrainer {
   private final Float32Vector out;
   private final @Nullable Device cpu;
 
-  /** Where the round's base x is: in {@link #in}, or in {@link #rebased} after an overlap. */
+  /** Where the round's base x is: in {@link #in}, or in {@link #overlapBase} after an overlap. */
   private Float32Vector base;
 
-  private @Nullable Float32Vector rebased;
+  private @Nullable Float32Vector overlapBase;
   private @Nullable Deferred deferred;
   private boolean diverged;
   private boolean last;
@@ -311,18 +311,18 @@ final class ProcessTrainer implements ExternalTrainer {
   }
 
   @Override
-  public void startProvisionalRound() {
-    // The parameters that the process has written are the provisional base y: rebase() needs them.
+  public void startOverlap() {
+    // The process has written the parameters y that the round starts from: endOverlap() needs them.
   }
 
   @Override
   public PendingCopy startBaseUpload(FlatVector x) {
     finishDeferred();
     return defer(() -> {
-      Float32Vector own = rebased;
+      Float32Vector own = overlapBase;
       if (own == null) {
         own = Float32Vector.allocate(in.length());
-        rebased = own;
+        overlapBase = own;
       }
       own.copyFrom(x);
       in.difference(own, out);
@@ -331,7 +331,7 @@ final class ProcessTrainer implements ExternalTrainer {
   }
 
   @Override
-  public void rebase() {
+  public void endOverlap() {
     finishDeferred();
     process.ask("add", READ);
   }

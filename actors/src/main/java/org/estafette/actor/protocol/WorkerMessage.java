@@ -228,7 +228,7 @@ public sealed interface WorkerMessage {
    * The assigned steps are done.
    *
    * @param registration the worker's registration in which they were assigned
-   * @param goesOn whether the next round has begun
+   * @param overlaps whether the next round has begun
    */
   record RoundDone(
       int registration,
@@ -236,10 +236,10 @@ public sealed interface WorkerMessage {
       TrainedRound result,
       double seconds,
       Lease delta,
-      boolean goesOn)
+      boolean overlaps)
       implements WorkerMessage {}
 
-  /** A provisional round was abandoned; {@code result} covers the steps that were taken. */
+  /** An overlapped round was abandoned; {@code result} covers the steps that were taken. */
   record RoundDropped(int registration, long round, TrainedRound result, String why)
       implements WorkerMessage {}
 

@@ -9,7 +9,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.wire.PayloadReader;
+import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
@@ -43,8 +43,8 @@ final class RunCodecs {
     return codecs;
   }
 
-  PayloadReader payloads() {
-    return new PayloadReader(layout, readable());
+  Payloads payloads() {
+    return new Payloads(layout, readable());
   }
 
   /**

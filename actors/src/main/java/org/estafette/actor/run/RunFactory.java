@@ -18,7 +18,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.process.TrainerPlan;
-import org.estafette.actor.wire.PayloadReader;
+import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
@@ -375,7 +375,7 @@ public final class RunFactory implements AutoCloseable {
   }
 
   /** Reads the payloads of this run's updates. */
-  public PayloadReader payloads() {
+  public Payloads payloads() {
     return codecs.payloads();
   }
 

@@ -1,5 +1,8 @@
 package org.estafette.actor.run;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.train.TrainOrder;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -36,6 +39,12 @@ final class SimulationCodec {
    */
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "kind")
   private interface Kinds {}
+
+  /** Saved assignments keep the field name that was released. */
+  interface SavedAssignment {
+    @JsonProperty("ahead")
+    TrainOrder overlapped();
+  }
 
   /** JSON and the vectors that it refers to. */
   record Encoded(byte[] json, List<FlatVector> vectors) {}
@@ -85,6 +94,7 @@ final class SimulationCodec {
     ObjectMapper mapper =
         JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
     mapper.registerModule(module);
+    mapper.addMixIn(Assignment.class, SavedAssignment.class);
     kinds(mapper, ScheduledEvent.What.class);
     kinds(mapper, Message.class);
     kinds(mapper, Outcome.class);

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.fault.FaultInjectingSender;
 import org.estafette.actor.fault.FrameSender;
 import org.estafette.actor.fault.NodeFaults;
-import org.estafette.actor.wire.PayloadReader;
+import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.wire.UnreadableUpdateException;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.algorithm.GlobalModel;
@@ -18,11 +18,8 @@ import org.estafette.algorithm.MergedPush;
 import org.estafette.algorithm.NeighbourModel;
 import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
-import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.codec.EncodedVector;
-import org.estafette.algorithm.codec.Encoding;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.ChannelStats;
@@ -50,7 +47,7 @@ public final class TensorPort implements AutoCloseable {
   private static final int EVALUATOR_OFFSET = 1 << 30;
 
   private final long run;
-  private final PayloadReader payloads;
+  private final Payloads payloads;
   private final VectorPool incoming;
   private final VectorPool outgoing;
   private final Map<Long, Consumer<Update>> sinks = new ConcurrentHashMap<>();
@@ -73,7 +70,7 @@ public final class TensorPort implements AutoCloseable {
    *
    * @param advertised {@code host:port} at which other nodes reach it; empty for the bound address
    * @param activeFaults faults to apply to sent updates; null if the run allows none
-   * @param payloads decodes incoming tensors
+   * @param payloads unpacks incoming tensors
    * @param expected maximum number of received updates held at once
    * @param lost called if the channel fails
    * @throws org.estafette.channel.ChannelException if it cannot be opened; the message says why
@@ -82,7 +79,7 @@ public final class TensorPort implements AutoCloseable {
       ChannelConfig config,
       String advertised,
       @Nullable NodeFaults activeFaults,
-      PayloadReader payloads,
+      Payloads payloads,
       int expected,
       Consumer<String> lost) {
     this.advertised = advertised;
@@ -167,13 +164,8 @@ public final class TensorPort implements AutoCloseable {
         new FrameHeader(run, h.sender().slot(), h.incarnation(), h.sequence(), destination.slot());
     byte[] head = UpdateCodec.write(update);
     history.sent(destination, update);
-    Lease tensor = UpdateCodec.payload(update);
-    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
-    Lease payload = encoded == null ? tensor : encoded.memory().retain();
-    if (encoded != null) {
-      tensor.close();
-    }
-    long bytes = encoded == null ? PrefixLease.bytes(tensor) : encoded.bytes();
+    long bytes = Payloads.packedBytes(update);
+    Lease payload = Payloads.pack(update);
     if (h.sender().isServer()) {
       answerBytes.addAndGet(bytes);
     } else {
@@ -304,25 +296,16 @@ public final class TensorPort implements AutoCloseable {
           throw new IllegalStateException("its sender or run differs from the frame's");
         }
         check(update, header.destination() == PeerId.SERVER.slot());
-        payloads.decode(update, read.encoding(), payloadBytes);
+        update = payloads.unpack(read, payloadBytes);
         if (header.destination() == PeerId.SERVER.slot()) {
           pushBytes.addAndGet(payloadBytes);
         }
-        update = withEncoding(update, read.encoding());
         history.received(header.destination(), update);
         sink.accept(update);
       } catch (UnreadableUpdateException | IllegalStateException e) {
         payload.close();
         drop(header, String.valueOf(e.getMessage()));
       }
-    }
-
-    /** The server answers a push in the encoding that the push arrived in. */
-    private static Update withEncoding(Update update, @Nullable Encoding encoding) {
-      return encoding != null && update instanceof PseudoGradient push
-          ? new PseudoGradient(
-              push.header(), EncodedVector.arrived(push.delta(), encoding), push.report())
-          : update;
     }
 
     private static void check(Update update, boolean toServer) {

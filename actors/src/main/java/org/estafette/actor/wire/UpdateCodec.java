@@ -255,7 +255,7 @@ public final class UpdateCodec {
   private static byte kind(@Nullable Assignment a) {
     return a == null
         ? NO_WORK
-        : a.order().stage() > 0 ? STAGE : a.ahead() == null ? ONE_ROUND : TWO_ROUNDS;
+        : a.order().stage() > 0 ? STAGE : a.overlapped() == null ? ONE_ROUND : TWO_ROUNDS;
   }
 
   private static void assignment(ByteBuffer b, Assignment a) {
@@ -264,8 +264,8 @@ public final class UpdateCodec {
     text(b, a.reason());
     if (a.order().stage() > 0) {
       b.putInt(a.order().stage());
-    } else if (a.ahead() != null) {
-      order(b, a.ahead());
+    } else if (a.overlapped() != null) {
+      order(b, a.overlapped());
     }
   }
 

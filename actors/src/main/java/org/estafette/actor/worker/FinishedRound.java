@@ -8,8 +8,7 @@ import org.estafette.memory.Lease;
 /**
  * A round whose local steps are done.
  *
- * @param registration of the worker when the round was ordered, see {@link
- *     TrainingActor#registration}
+ * @param registration of the worker when the round was ordered, see {@link WorkerSlot#registration}
  * @param seconds that the steps took
  */
 record FinishedRound(int registration, long round, TrainedRound result, double seconds) {
@@ -22,7 +21,7 @@ record FinishedRound(int registration, long round, TrainedRound result, double s
   }
 
   /** The message that passes the result and the pseudo-gradient to the actor. */
-  WorkerMessage.RoundDone message(Lease delta, boolean goesOn) {
-    return new WorkerMessage.RoundDone(registration, round, result, seconds, delta, goesOn);
+  WorkerMessage.RoundDone message(Lease delta, boolean overlaps) {
+    return new WorkerMessage.RoundDone(registration, round, result, seconds, delta, overlaps);
   }
 }

@@ -23,8 +23,8 @@ final class OverlappedRound implements AutoCloseable {
   private PendingCopy deltaCopy = PendingCopy.DONE;
   private @Nullable Lease base;
   private PendingCopy baseCopy = PendingCopy.DONE;
-  private boolean rebased;
-  private @Nullable TrainOrder ahead;
+  private boolean hasBase;
+  private @Nullable TrainOrder next;
   private @Nullable String abandoned;
 
   /** Starts copying the previous round's pseudo-gradient from the device. */
@@ -40,7 +40,7 @@ final class OverlappedRound implements AutoCloseable {
     try {
       deltaCopy = trainer.startPseudoGradient(lease.vector());
       delta = lease;
-      trainer.startProvisionalRound();
+      trainer.startOverlap();
     } catch (Throwable e) {
       deltaCopy.close();
       lease.close();
@@ -69,7 +69,7 @@ final class OverlappedRound implements AutoCloseable {
   }
 
   /** Receives the base parameters, or releases them if they belong to another round. */
-  void base(TrainingThread.Rebase r) {
+  void base(TrainingThread.EndOverlap r) {
     if (!awaitsBase()
         || r.registration() != previous.registration()
         || r.round() != previous.round() + 1) {
@@ -78,7 +78,7 @@ final class OverlappedRound implements AutoCloseable {
     }
     submitPrevious(); // The base is the answer to this pseudo-gradient, so its copy is complete.
     base = r.base();
-    ahead = r.ahead();
+    next = r.overlapped();
     baseCopy = trainer.startBaseUpload(r.base().vector());
   }
 
@@ -86,10 +86,10 @@ final class OverlappedRound implements AutoCloseable {
     Lease lease = base;
     if (lease != null) {
       baseCopy.await();
-      trainer.rebase();
+      trainer.endOverlap();
       lease.close();
       base = null;
-      rebased = true;
+      hasBase = true;
     }
   }
 
@@ -97,7 +97,7 @@ final class OverlappedRound implements AutoCloseable {
    * Abandons the round if it has no base yet; otherwise lets it finish without starting another.
    */
   void giveUp(String why) {
-    ahead = null;
+    next = null;
     if (awaitsBase() && abandoned == null) {
       abandoned = why;
     }
@@ -109,12 +109,12 @@ final class OverlappedRound implements AutoCloseable {
 
   /** Whether the round still waits for its base parameters. */
   boolean awaitsBase() {
-    return !rebased && base == null && abandoned == null;
+    return !hasBase && base == null && abandoned == null;
   }
 
   /** The next round; null if the worker then waits for an answer. */
-  @Nullable TrainOrder ahead() {
-    return ahead;
+  @Nullable TrainOrder next() {
+    return next;
   }
 
   /**
@@ -124,7 +124,7 @@ final class OverlappedRound implements AutoCloseable {
    */
   boolean end(TrainedRound result) {
     applyBase();
-    if (rebased) {
+    if (hasBase) {
       return false;
     }
     String why = abandoned == null ? "the worker is starting over" : abandoned;

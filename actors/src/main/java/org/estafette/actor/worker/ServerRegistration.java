@@ -28,6 +28,7 @@ final class ServerRegistration {
   private @Nullable ActorRef<ServerMessage> server;
   private boolean ready;
   private boolean wantsModel;
+  private boolean telemetry;
 
   ServerRegistration(
       ActorContext<WorkerMessage> context,
@@ -83,6 +84,15 @@ final class ServerRegistration {
   /** The worker is registered: stops repeating. */
   void confirmed() {
     timers.cancel(REGISTER);
+  }
+
+  /** Sets whether the run's actor understands telemetry; older releases do not. */
+  void understandsTelemetry(boolean understood) {
+    telemetry = understood;
+  }
+
+  boolean understandsTelemetry() {
+    return telemetry;
   }
 
   /** Sends a message to the run's actor; drops it if the actor is unreachable. */

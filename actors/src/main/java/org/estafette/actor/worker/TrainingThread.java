@@ -23,14 +23,14 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * A round that begins with the parameters {@code start}. If {@code ahead} is given, that round
+   * A round that begins with the parameters {@code start}. If {@code overlapped} is given, that round
    * follows without waiting.
    */
   private record Train(
       int registration,
       long round,
       TrainOrder order,
-      @Nullable TrainOrder ahead,
+      @Nullable TrainOrder overlapped,
       Lease start,
       List<Lease> moments)
       implements Task {
@@ -41,8 +41,8 @@ final class TrainingThread extends Thread {
     }
   }
 
-  /** The base parameters of the provisional round, and the round that follows it. */
-  record Rebase(int registration, long round, @Nullable TrainOrder ahead, Lease base)
+  /** The base parameters of the overlapped round, and the round that follows it. */
+  record EndOverlap(int registration, long round, @Nullable TrainOrder overlapped, Lease base)
       implements Task {
     @Override
     public void close() {
@@ -50,7 +50,7 @@ final class TrainingThread extends Thread {
     }
   }
 
-  /** Abandons the provisional round, or ends after the current one. */
+  /** Abandons the overlapped round, or ends after the current one. */
   record GiveUp(String why) implements Task {}
 
   /** Evaluates a model for the run. */
@@ -87,7 +87,7 @@ final class TrainingThread extends Thread {
   private boolean ended;
   private long stepsTaken;
 
-  /** A task that arrived during a provisional round, to be done next. */
+  /** A task that arrived during an overlapped round, to be done next. */
   private @Nullable Task upcoming;
 
   /**
@@ -114,33 +114,33 @@ final class TrainingThread extends Thread {
    * Trains a round from {@code start} and abandons any round of an earlier registration. This
    * thread owns the leases from now on.
    *
-   * @param ahead the next round, to be started without waiting; null to wait
+   * @param overlapped the next round, to be started without waiting; null to wait
    * @param moments for the inner optimizer; empty if it keeps its own
    */
   void train(
       int registration,
       long round,
       TrainOrder order,
-      @Nullable TrainOrder ahead,
+      @Nullable TrainOrder overlapped,
       Lease start,
       List<Lease> moments) {
     this.registration = registration;
-    tasks.add(new Train(registration, round, order, ahead, start, moments));
+    tasks.add(new Train(registration, round, order, overlapped, start, moments));
     gate.wakeUp();
   }
 
   /**
-   * Gives the provisional round of that number its base parameters. This thread owns the lease from
+   * Gives the overlapped round of that number its base parameters. This thread owns the lease from
    * now on.
    *
-   * @param ahead the round after it; null to wait
+   * @param overlapped the round after it; null to wait
    */
-  void rebase(int registration, long round, @Nullable TrainOrder ahead, Lease base) {
-    tasks.add(new Rebase(registration, round, ahead, base));
+  void endOverlap(int registration, long round, @Nullable TrainOrder overlapped, Lease base) {
+    tasks.add(new EndOverlap(registration, round, overlapped, base));
   }
 
   /**
-   * Abandons the provisional round after its current step. A round that already has its base
+   * Abandons the overlapped round after its current step. A round that already has its base
    * parameters runs to its end, and no further round starts.
    */
   void giveUp(String why) {
@@ -148,7 +148,7 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Evaluates these parameters after the current round, or between steps of a provisional one. This
+   * Evaluates these parameters after the current round, or between steps of an overlapped one. This
    * thread owns the lease from now on.
    *
    * @param id of the request
@@ -255,7 +255,7 @@ final class TrainingThread extends Thread {
         } else if (task instanceof Release r && t instanceof ExternalTrainer script) {
           releaseNow(script, r);
         } else {
-          task.close(); // It was for a provisional round that is already over.
+          task.close(); // It was for an overlapped round that is already over.
         }
       }
       Lease last = finalModel;
@@ -339,23 +339,23 @@ final class TrainingThread extends Thread {
     if (result.steps() == 0 && reportsOutOfData(t)) {
       return; // There is nothing to submit.
     }
-    TrainOrder ahead = task.ahead();
+    TrainOrder overlapped = task.overlapped();
     // A task that has arrived meanwhile takes precedence.
-    while (ahead != null
+    while (overlapped != null
         && !over(task.registration())
         && done.complete(order)
         && tasks.peek() == null) {
-      order = ahead;
-      try (OverlappedRound next = new OverlappedRound(t, leases, tell, done)) {
+      order = overlapped;
+      try (OverlappedRound overlap = new OverlappedRound(t, leases, tell, done)) {
         pace = new Pace(task.registration());
-        result = t.train(order, betweenSteps(t, pace, next));
+        result = t.train(order, betweenSteps(t, pace, overlap));
         done = new FinishedRound(task.registration(), done.round() + 1, result, pace.end());
         stepsTaken += result.steps();
-        awaitBase(t, next, task.registration());
-        if (next.end(result)) {
+        awaitBase(t, overlap, task.registration());
+        if (overlap.end(result)) {
           return;
         }
-        ahead = next.ahead();
+        overlapped = overlap.next();
       }
     }
     if (over(task.registration())) {
@@ -397,7 +397,7 @@ final class TrainingThread extends Thread {
 
   private void handleBetweenSteps(LocalTrainer trainer, OverlappedRound round, Task task) {
     switch (task) {
-      case Rebase r -> round.base(r);
+      case EndOverlap r -> round.base(r);
       case GiveUp g -> round.giveUp(g.why());
       case Evaluate e -> evaluateNow(trainer, e);
       case Release r -> r.close(); // A script that trains does not wait for it.
@@ -412,7 +412,7 @@ final class TrainingThread extends Thread {
     }
   }
 
-  /** Handles the tasks that arrive between two steps of a provisional round. */
+  /** Handles the tasks that arrive between two steps of an overlapped round. */
   private BooleanSupplier betweenSteps(LocalTrainer trainer, Pace pace, OverlappedRound round) {
     return () -> {
       boolean over = pace.betweenSteps();

@@ -50,6 +50,11 @@ final class WorkerFaults {
     this.killDriver = killDriver;
   }
 
+  /** Whether the run allows faults. */
+  boolean allowed() {
+    return activeFaults != null;
+  }
+
   /** Called when the worker has been registered in this slot. */
   void self(PeerId id) {
     self = id;

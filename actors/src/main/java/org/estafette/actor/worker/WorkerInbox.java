@@ -1,5 +1,6 @@
 package org.estafette.actor.worker;
 
+import akka.actor.typed.ActorRef;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.jspecify.annotations.Nullable;
@@ -10,14 +11,21 @@ import org.jspecify.annotations.Nullable;
  * closed by the actor.
  */
 final class WorkerInbox {
+  private final ActorRef<WorkerMessage> actor;
   private final ConcurrentLinkedQueue<WorkerMessage> waiting = new ConcurrentLinkedQueue<>();
   private volatile boolean closed;
 
+  WorkerInbox(ActorRef<WorkerMessage> actor) {
+    this.actor = actor;
+  }
+
+  /** Adds a message, and tells the actor that one is waiting. */
   void add(WorkerMessage message) {
     waiting.add(message);
     if (closed) {
       discardAll(); // The actor may have closed it just before this message was added.
     }
+    actor.tell(new WorkerMessage.Waiting());
   }
 
   @Nullable WorkerMessage poll() {

@@ -35,8 +35,10 @@ public final class WorkerSpawner {
   static ActorRef<WorkerMessage> start(ActorContext<?> context, WorkerSetup setup, String name) {
     return setup.factory().config().withoutServer()
         ? context.spawn(
-            PeerActor.create(setup), name, MailboxSelector.fromConfig("estafette-update-mailbox"))
-        : context.spawn(WorkerActor.create(setup), name);
+            TrainingActor.create(setup),
+            name,
+            MailboxSelector.fromConfig("estafette-update-mailbox"))
+        : context.spawn(TrainingActor.create(setup), name);
   }
 
   /**

@@ -96,7 +96,7 @@ final class ProcessTrainerTest {
   }
 
   @Test
-  void shouldMoveAProvisionalRoundToTheNewBase() {
+  void shouldMoveAnOverlappedRoundToTheNewBase() {
     try (Processes processes = processes(Python.example("protocol.py"));
         LocalTrainer trainer = processes.newTrainer(0, plan(LINE, 60))) {
       Float32Vector first = Float32Vector.allocate(LINE.length());
@@ -104,25 +104,25 @@ final class ProcessTrainerTest {
       trainer.load(line(2, 0));
       trainer.train(new TrainOrder(5, 0, 0, 0, 1), () -> false);
       var leaving = trainer.startPseudoGradient(first);
-      trainer.startProvisionalRound();
+      trainer.startOverlap();
       Float32Vector base = line(7, -5);
-      boolean[] rebased = {false};
+      boolean[] ended = {false};
       trainer.train(
           new TrainOrder(2, 0, 5, 0, 1),
           () -> {
-            if (!leaving.arrived() || rebased[0]) {
+            if (!leaving.arrived() || ended[0]) {
               return false;
             }
             // The answer to the first push arrives after one step.
             try (var coming = trainer.startBaseUpload(base)) {
               coming.await();
             }
-            trainer.rebase();
-            rebased[0] = true;
+            trainer.endOverlap();
+            ended[0] = true;
             return false;
           });
       trainer.pseudoGradient(second);
-      assertThat(rebased[0]).isTrue();
+      assertThat(ended[0]).isTrue();
       // The same two steps from where the first round had ended, but the second from the new base.
       double slope = 2 - first.get(SLOPE);
       double offset = 0 - first.get(OFFSET);

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.fault.NodeFaults;
-import org.estafette.actor.wire.PayloadReader;
+import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.NeighbourModel;
@@ -38,7 +38,7 @@ final class FaultyPortTest {
               ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "stormy"),
           "",
           activeFaults,
-          new PayloadReader(Layout.of("x", 100), List.of()),
+          new Payloads(Layout.of("x", 100), List.of()),
           4 * SENT,
           lost -> {});
   private final Queue<Long> arrived = new ConcurrentLinkedQueue<>();

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.config.ConfigReader;
-import org.estafette.actor.wire.PayloadReader;
+import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.GlobalModel;
@@ -54,7 +54,7 @@ final class TensorPortTest {
               ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "port"),
           "",
           null,
-          new PayloadReader(Layout.of("x", 100), List.of()),
+          new Payloads(Layout.of("x", 100), List.of()),
           8,
           lost -> {});
   private final Queue<Update> toBob = new ConcurrentLinkedQueue<>();
@@ -130,7 +130,7 @@ final class TensorPortTest {
                 ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "large"),
             "",
             null,
-            new PayloadReader(layout, List.of()),
+            new Payloads(layout, List.of()),
             4,
             lost -> {})) {
       large.register(BOB, toBob::add);
@@ -172,7 +172,7 @@ final class TensorPortTest {
                 ConfigReader.read(null, java.util.Map.of("channel.term", "512KiB")), RUN, "packed"),
             "",
             null,
-            new PayloadReader(layout, List.of(codec)),
+            new Payloads(layout, List.of(codec)),
             4,
             lost -> {})) {
       port.register(PeerId.SERVER, toServer::add);
@@ -228,7 +228,7 @@ final class TensorPortTest {
                 own,
                 "",
                 null,
-                new PayloadReader(layout, Methods.of(CodecProvider.class).all()),
+                new Payloads(layout, Methods.of(CodecProvider.class).all()),
                 4,
                 lost -> {});
         TensorChannel sender =

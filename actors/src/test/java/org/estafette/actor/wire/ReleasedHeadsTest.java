@@ -40,7 +40,7 @@ final class ReleasedHeadsTest {
     Header push = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
     Header model = new Header(Long.MAX_VALUE, PeerId.SERVER, 0, Long.MIN_VALUE, 5, 42, 9);
     TrainOrder order = new TrainOrder(20, 1, 300, 4.5, 0.25);
-    TrainOrder ahead = new TrainOrder(7, 2, 9, 1, 3);
+    TrainOrder overlapped = new TrainOrder(7, 2, 9, 1, 3);
     Outcome applied = new Outcome.Applied(43, 2, 0.5);
     return switch (name) {
       case "push" -> new PseudoGradient(push, PAYLOAD, new RoundReport(20, 40_960, 1.25, 3.5, 1));
@@ -50,7 +50,7 @@ final class ReleasedHeadsTest {
       case "applied" ->
           new GlobalModel(model, PAYLOAD, 11, applied, new Assignment(10, order, "why"));
       case "applied-two-rounds" ->
-          new GlobalModel(model, PAYLOAD, 11, applied, new Assignment(10, order, "why", ahead));
+          new GlobalModel(model, PAYLOAD, 11, applied, new Assignment(10, order, "why", overlapped));
       default -> {
         Refusal reason = Refusal.valueOf(name.replace("refused ", ""));
         yield new GlobalModel(model, PAYLOAD, 11, new Outcome.Refused(reason, "seen"), null);

@@ -118,7 +118,7 @@ final class TrainingThreadTest {
     }
 
     @Override
-    public void startProvisionalRound() {
+    public void startOverlap() {
       start = x;
       log.add("continue from " + x);
     }
@@ -152,7 +152,7 @@ final class TrainingThreadTest {
     }
 
     @Override
-    public void rebase() {
+    public void endOverlap() {
       x += brought - start;
       start = brought;
       log.add("base " + brought + ", now at " + x);
@@ -212,10 +212,10 @@ final class TrainingThreadTest {
     return kind.cast(m);
   }
 
-  private double done(long round, boolean goesOn) throws InterruptedException {
+  private double done(long round, boolean overlaps) throws InterruptedException {
     WorkerMessage.RoundDone d = next(WorkerMessage.RoundDone.class);
     assertThat(d.round()).isEqualTo(round);
-    assertThat(d.goesOn()).isEqualTo(goesOn);
+    assertThat(d.overlaps()).isEqualTo(overlaps);
     assertThat(d.result().steps()).isEqualTo(4);
     double delta = d.delta().vector().get(0);
     d.delta().close();
@@ -226,7 +226,7 @@ final class TrainingThreadTest {
   void shouldKeepTrainingWhilePushAndBaseAreInFlight() throws Exception {
     step(5);
     assertThat(done(1, true)).isEqualTo(-4);
-    thread.rebase(1, 2, null, lease(100));
+    thread.endOverlap(1, 2, null, lease(100));
     step(3);
     assertThat(done(2, false)).as("minus the steps of the round").isEqualTo(-4);
     assertThat(log)
@@ -251,9 +251,9 @@ final class TrainingThreadTest {
     step(8);
     assertThat(done(1, true)).isEqualTo(-4);
     assertThat(told).isEmpty();
-    thread.rebase(7, 2, null, lease(50)); // Of another registration.
-    thread.rebase(1, 1, null, lease(50)); // Of another round.
-    thread.rebase(1, 2, order(2), lease(100));
+    thread.endOverlap(7, 2, null, lease(50)); // Of another registration.
+    thread.endOverlap(1, 1, null, lease(50)); // Of another round.
+    thread.endOverlap(1, 2, order(2), lease(100));
     step(1);
     assertThat(done(2, true)).isEqualTo(-4);
     assertThat(log).endsWith("continue from 104.0", "step of shard 2 to 105.0");
@@ -266,7 +266,7 @@ final class TrainingThreadTest {
     thread.pause(() -> told.add(new WorkerMessage.Paused(1)));
     next(WorkerMessage.Paused.class);
     thread.resume();
-    thread.rebase(1, 2, null, lease(100));
+    thread.endOverlap(1, 2, null, lease(100));
     done(2, false);
   }
 
@@ -316,7 +316,7 @@ final class TrainingThreadTest {
   @Test
   void endingShouldReleaseVectorsInFlight() throws Exception {
     step(4);
-    thread.rebase(1, 2, null, lease(100));
+    thread.endOverlap(1, 2, null, lease(100));
     thread.end();
   }
 }

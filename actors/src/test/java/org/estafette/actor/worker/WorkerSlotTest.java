@@ -41,7 +41,7 @@ final class WorkerSlotTest {
       try {
         ActorRef<WorkerMessage> first =
             system.systemActorOf(
-                WorkerActor.create(new WorkerSetup("first", 0, run, factory, port, threads)),
+                TrainingActor.create(new WorkerSetup("first", 0, run, factory, port, threads)),
                 "first",
                 Props.empty());
         first.tell(new WorkerMessage.Registered(1, 1, 1, port.endpoint(), List.of(), true));

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A codec with preallocated memory for the bytes, for the pushes of one worker or the answers to
- * it. The worker's training thread and the sending thread share it, so calls are synchronized.
+ * it. The worker's training thread and the sending thread share it, so calls are synchronized. The
+ * receiver has a {@link PushDecoder}.
  */
 public final class PushEncoder implements PushPreparation {
   private static final long KEY = CounterRandom.key("encoded pushes");

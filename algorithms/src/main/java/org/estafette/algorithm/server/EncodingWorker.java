@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps any worker and encodes its pushes when they are sent. The codec learns what became of each
- * push as far as the server's answers tell. Encoded answers are decoded to whole parameters here
- * (see {@link EncodingServer}).
+ * push as far as the server's answers tell. Answers that are differences become whole parameters
+ * here (see {@link EncodingServer}).
  */
 public final class EncodingWorker extends ForwardingWorker {
   private static final String UNANSWERED = "unanswered-";
@@ -138,7 +138,7 @@ public final class EncodingWorker extends ForwardingWorker {
   private Event encodable(Event.RoundTrained e) {
     encoder.round(e.round(), e.seconds());
     return new Event.RoundTrained(
-        e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.goesOn(), e.at());
+        e.round(), e.result(), e.seconds(), new EncodedVector(e.delta()), e.overlaps(), e.at());
   }
 
   private final class EncodingEffects extends ForwardingEffects {

@@ -39,18 +39,16 @@ final class KnownWorkers {
     double assignedAt;
     double pushedAt;
 
-    /** Whether its rounds are assigned ahead. */
+    /** Whether its rounds overlap its exchanges. */
     boolean overlaps;
 
     final OverlapEstimator overlap = new OverlapEstimator();
 
-    /** Order of the current round; set only if rounds are assigned ahead. */
+    /** Order of the current round; set only if it overlaps. */
     @Nullable TrainOrder order;
 
-    /**
-     * Order of the next round if it was assigned ahead; null if the worker must wait for an answer.
-     */
-    @Nullable TrainOrder ahead;
+    /** Order of the overlapped round after it; null if the worker must wait for an answer. */
+    @Nullable TrainOrder overlapped;
 
     /** Whether the current round was assigned in quarantine, so that its push will not count. */
     boolean quarantinedRound;

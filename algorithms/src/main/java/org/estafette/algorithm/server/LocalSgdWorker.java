@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>If no answer arrives within the timeout, the worker sends the same message again with the same
  * sequence number, so that it is applied at most once. The first answer counts.
  *
- * <p><b>Overlap.</b> If an assignment includes the next round ({@link Assignment#ahead}), the
+ * <p><b>Overlap.</b> If an assignment includes the next round ({@link Assignment#overlapped}), the
  * worker does not wait for the answer to its push. With the base xᵣ of round r, the local
  * parameters yᵣ after H local steps and the sum Sᵣ of these steps' displacements,
  *
@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * so each step is pushed exactly once, in its own round, and the round's base and version are those
  * of the answer. The only difference is that a round's first gradients are computed at yᵣ + S
  * instead of xᵣ₊₁ + S. Streaming DiLoCo (arXiv 2501.18512), which mixes old and new parameters, and
- * eager outer updates (arXiv 2502.12996) do something similar for synchronous rounds. The worker is
- * at most one round ahead: when the provisional round's steps are done, it waits for the answer. If
- * the answer assigns any other round, or the epoch changes, the worker discards the provisional
+ * eager outer updates (arXiv 2502.12996) do something similar for synchronous rounds. The worker
+ * overlaps one round at most: when the overlapped round's steps are done, it waits for the answer.
+ * If the answer assigns any other round, or the epoch changes, the worker discards the overlapped
  * round ({@link Decision.Wasted}) and starts from the server's parameters.
  */
 public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
@@ -64,7 +64,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   private boolean waiting;
 
   /** The round that was started before its assignment arrived; null for none. */
-  private @Nullable Assignment provisional;
+  private @Nullable Assignment overlappedRound;
 
   /** The round reported as diverged and not answered yet; 0 for none. */
   private long divergedRound;
@@ -133,8 +133,8 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
 
   @Override
   public boolean atRest() {
-    // The state does not cover a message kept for repetition or a provisional round.
-    return unanswered == null && divergedRound == 0 && provisional == null;
+    // The state does not cover a message kept for repetition or an overlapped round.
+    return unanswered == null && divergedRound == 0 && overlappedRound == null;
   }
 
   /** Releases the push kept for repetition. */
@@ -169,9 +169,9 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
       model.discard(); // It answers an earlier message; the answer to the latest is still due.
       return;
     }
-    Assignment begun = h.epoch() == epoch ? provisional : null;
-    boolean abandons = provisional != null;
-    provisional = null;
+    Assignment begun = h.epoch() == epoch ? overlappedRound : null;
+    boolean abandons = overlappedRound != null;
+    overlappedRound = null;
     epoch = h.epoch();
     version = h.version();
     dropUnanswered();
@@ -185,7 +185,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     // Without an assignment the worker keeps listening: it may get the steps of a lost worker.
     waiting = assignment == null;
     if (begun != null && assignment != null && sameWork(begun, assignment)) {
-      effects.rebase(assignment.round(), assignment.ahead());
+      effects.endOverlap(assignment.round(), assignment.overlapped());
       return;
     }
     if (abandons) {
@@ -199,11 +199,11 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   }
 
   private static void train(Assignment assignment, Effects effects) {
-    TrainOrder ahead = assignment.ahead();
-    if (ahead == null) {
+    TrainOrder overlapped = assignment.overlapped();
+    if (overlapped == null) {
       effects.train(assignment.round(), assignment.order());
     } else {
-      effects.train(assignment.round(), assignment.order(), ahead);
+      effects.train(assignment.round(), assignment.order(), overlapped);
     }
   }
 
@@ -227,9 +227,9 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
       e.delta().close(); // The round was assigned by a former server.
       return;
     }
-    TrainOrder ahead = assignment.ahead();
-    if (e.goesOn() && ahead != null) {
-      provisional = new Assignment(e.round() + 1, ahead, assignment.reason());
+    TrainOrder overlapped = assignment.overlapped();
+    if (e.overlaps() && overlapped != null) {
+      overlappedRound = new Assignment(e.round() + 1, overlapped, assignment.reason());
     }
     current = null;
     if (e.result().steps() == 0) {
@@ -262,8 +262,8 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
    */
   private void diverged(Event.RoundTrained e, Effects effects) {
     String detail = "round " + e.round() + ": mean loss=" + e.result().meanLoss();
-    if (provisional != null) {
-      provisional = null;
+    if (overlappedRound != null) {
+      overlappedRound = null;
       effects.giveUp("the previous round produced NaN or infinity");
     }
     e.delta().close();
@@ -300,8 +300,8 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
   /** Drops the former server's rounds and pulls from the new one. */
   private void newServer(long newEpoch, Effects effects) {
     epoch = newEpoch;
-    if (provisional != null || (current != null && current.ahead() != null)) {
-      provisional = null;
+    if (overlappedRound != null || (current != null && current.overlapped() != null)) {
+      overlappedRound = null;
       effects.giveUp("a server of epoch " + newEpoch + " has taken over");
     }
     current = null;

@@ -237,12 +237,12 @@ public final class ParameterServer extends AbstractServer {
     double window = Double.POSITIVE_INFINITY;
     for (Reply reply : held) {
       KnownWorkers.Member m = reply.member();
-      if (m.ahead == null || Double.isNaN(m.secondsPerStep())) {
+      if (m.overlapped == null || Double.isNaN(m.secondsPerStep())) {
         return 0;
       }
       double used = at - m.pushedAt + m.overlap.seconds();
       window =
-          Math.min(window, plan.grace().slackSeconds(m.ahead.steps(), m.secondsPerStep(), used));
+          Math.min(window, plan.grace().slackSeconds(m.overlapped.steps(), m.secondsPerStep(), used));
     }
     return window;
   }

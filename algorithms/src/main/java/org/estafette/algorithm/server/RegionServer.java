@@ -292,7 +292,7 @@ public final class RegionServer implements ServerWorker {
 
     /** A region always keeps training while its push is in flight. */
     @Override
-    public void train(long number, TrainOrder assigned, TrainOrder ahead) {
+    public void train(long number, TrainOrder assigned, TrainOrder overlapped) {
       train(number, assigned);
     }
 
@@ -337,7 +337,7 @@ public final class RegionServer implements ServerWorker {
     if (assigned == null) {
       return model;
     }
-    TrainOrder ahead = assigned.ahead();
+    TrainOrder overlapped = assigned.overlapped();
     return new GlobalModel(
         model.header(),
         model.parameters(),
@@ -347,7 +347,7 @@ public final class RegionServer implements ServerWorker {
             assigned.round(),
             toGlobal(assigned.order()),
             assigned.reason(),
-            ahead == null ? null : toGlobal(ahead)),
+            overlapped == null ? null : toGlobal(overlapped)),
         model.base());
   }
 

@@ -99,9 +99,9 @@ public final class RoundCoordinator extends AbstractServer {
       int workers,
       double quorumTimeout) {
     super(plan, parameters, outer, false);
-    if (plan.ahead()) {
+    if (plan.overlaps()) {
       throw new IllegalArgumentException(
-          "rounds assigned ahead (expected none: a synchronous round begins when all have"
+          "overlapped rounds (expected none: a synchronous round begins when all have"
               + " pushed)");
     }
     scheduler.synchronous = true;

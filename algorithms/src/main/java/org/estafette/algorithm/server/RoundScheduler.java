@@ -59,11 +59,11 @@ final class RoundScheduler {
 
   /** The member's next round; null if the whole budget is assigned. */
   @Nullable Assignment next(KnownWorkers.Member member, double at) {
-    TrainOrder prefetched = member.ahead;
-    if (prefetched != null) {
+    TrainOrder overlapped = member.overlapped;
+    if (overlapped != null) {
       // Its steps are already deducted from the budget and the shard.
-      member.ahead = null;
-      return assign(member, at, ++member.round, prefetched, "prefetched with the previous round");
+      member.overlapped = null;
+      return assign(member, at, ++member.round, overlapped, "prefetched with the previous round");
     }
     long left = unassigned();
     if (left <= 0) {
@@ -118,8 +118,8 @@ final class RoundScheduler {
       return new Assignment(round, order, reason);
     }
     member.order = order;
-    member.ahead = ahead(member);
-    return new Assignment(round, order, reason, member.ahead);
+    member.overlapped = reserveOverlapped(member);
+    return new Assignment(round, order, reason, member.overlapped);
   }
 
   /**
@@ -128,16 +128,16 @@ final class RoundScheduler {
    */
   private boolean shouldOverlap(KnownWorkers.Member member, int steps) {
     return member.overlaps
-        || plan.hiding() == 0
-        || member.overhead > plan.hiding() * steps * member.secondsPerStep();
+        || plan.overlapAbove() == 0
+        || member.overhead > plan.overlapAbove() * steps * member.secondsPerStep();
   }
 
   /**
-   * Assigns the round after the current one ahead of time. Null if the member is in quarantine, or
-   * if the remaining budget does not cover a round for every live worker: near the end, no worker
-   * should hold two rounds while another has none.
+   * Assigns the overlapped round, which follows the current one. Null if the member is in
+   * quarantine, or if the remaining budget does not cover a round for every live worker: near the
+   * end, no worker should hold two rounds while another has none.
    */
-  private @Nullable TrainOrder ahead(KnownWorkers.Member member) {
+  private @Nullable TrainOrder reserveOverlapped(KnownWorkers.Member member) {
     TrainOrder first = firstStep(member, member.round + 1, member.busySteps);
     int steps = scheduledSteps(member, first);
     long left = unassigned();
@@ -180,7 +180,7 @@ final class RoundScheduler {
     member.assignedAt = at;
     member.waiting = false;
     if (member.order != null) {
-      return new Assignment(member.round, member.order, "the same round again", member.ahead);
+      return new Assignment(member.round, member.order, "the same round again", member.overlapped);
     }
     int shard = member.busyShard;
     long start = shardProgress[shard] - member.busySteps;
@@ -215,7 +215,7 @@ final class RoundScheduler {
 
   /**
    * Returns the steps of the member's lost or refused round to the budget, and those of a round
-   * assigned ahead, whose number is not used again.
+   * assigned for overlap, whose number is not used again.
    *
    * @return steps of the current round
    */
@@ -225,12 +225,12 @@ final class RoundScheduler {
     shardProgress[member.busyShard] -= steps;
     member.busySteps = 0;
     member.order = null;
-    TrainOrder ahead = member.ahead;
-    if (ahead != null) {
-      giveBack(ahead);
-      member.ahead = null;
+    TrainOrder overlapped = member.overlapped;
+    if (overlapped != null) {
+      giveBack(overlapped);
+      member.overlapped = null;
       member.round++;
-      return steps > 0 ? steps : ahead.steps();
+      return steps > 0 ? steps : overlapped.steps();
     }
     return steps;
   }
@@ -255,14 +255,14 @@ final class RoundScheduler {
   }
 
   /**
-   * Steps taken or assigned on each shard, without rounds assigned ahead: a restored server assigns
+   * Steps taken or assigned on each shard, without overlapped rounds: a restored server assigns
    * those again.
    */
   long[] shardProgress() {
     long[] progress = shardProgress.clone();
     for (KnownWorkers.Member m : knownWorkers.all()) {
-      if (m.ahead != null) {
-        progress[m.ahead.shard()] -= m.ahead.steps();
+      if (m.overlapped != null) {
+        progress[m.overlapped.shard()] -= m.overlapped.steps();
       }
     }
     return progress;

@@ -23,7 +23,7 @@ import org.estafette.algorithm.train.LearningRate;
  * @param schedule what the learning-rate schedule counts
  * @param seed of shard choices
  * @param guard how pushes are validated
- * @param hiding exchanges that take more than this share of a round are overlapped: each round is
+ * @param overlapAbove exchanges that take more than this share of a round are overlapped: each round is
  *     then assigned together with the one before it, so that the worker can start it before its
  *     push is answered; 0 for always, infinite for never
  * @param rate the workers' learning rate, for schedules of local steps that follow it
@@ -41,7 +41,7 @@ public record ServerPlan(
     ScheduleScope schedule,
     long seed,
     GuardPlan guard,
-    double hiding,
+    double overlapAbove,
     LearningRate rate) {
 
   /**
@@ -59,7 +59,7 @@ public record ServerPlan(
     RUN
   }
 
-  /** With the standard guard, and without assigning rounds ahead. */
+  /** With the standard guard, and without overlap. */
   public ServerPlan(
       long run,
       double weight,
@@ -90,9 +90,9 @@ public record ServerPlan(
   }
 
   /**
-   * With all rounds assigned ahead, or none.
+   * With all rounds overlapped, or none.
    *
-   * @deprecated use {@link #withAhead(boolean)}
+   * @deprecated use {@link #withOverlap(boolean)}
    */
   @Deprecated
   public ServerPlan(
@@ -108,7 +108,7 @@ public record ServerPlan(
       ScheduleScope schedule,
       long seed,
       GuardPlan guard,
-      boolean ahead) {
+      boolean overlap) {
     this(
         run,
         weight,
@@ -122,7 +122,7 @@ public record ServerPlan(
         schedule,
         seed,
         guard,
-        ahead ? 0 : Double.POSITIVE_INFINITY,
+        overlap ? 0 : Double.POSITIVE_INFINITY,
         LearningRate.constant(Double.NaN));
   }
 
@@ -133,27 +133,67 @@ public record ServerPlan(
 
   /** This plan with another guard. */
   public ServerPlan with(GuardPlan other) {
-    return with(other, hiding, rate);
+    return with(other, overlapAbove, rate);
   }
 
   /** This plan for workers with that learning rate. */
   public ServerPlan with(LearningRate other) {
-    return with(guard, hiding, other);
+    return with(guard, overlapAbove, other);
   }
 
-  /** This plan with all rounds assigned ahead, or none. */
-  public ServerPlan withAhead(boolean given) {
-    return withAhead(given ? 0 : Double.POSITIVE_INFINITY);
+  /** This plan with all rounds overlapped, or none. */
+  public ServerPlan withOverlap(boolean given) {
+    return withOverlap(given ? 0 : Double.POSITIVE_INFINITY);
   }
 
-  /** This plan with rounds assigned ahead if exchanges take more than this share of a round. */
-  public ServerPlan withAhead(double share) {
+  /** This plan with rounds overlapped if exchanges take more than this share of a round. */
+  public ServerPlan withOverlap(double share) {
     return with(guard, share, rate);
   }
 
-  /** Whether rounds may be assigned ahead. */
+  /** Whether rounds may be overlapped. */
+  public boolean overlaps() {
+    return Double.isFinite(overlapAbove);
+  }
+
+  /**
+   * The released name of {@link #overlaps}.
+   *
+   * @deprecated use {@link #overlaps}
+   */
+  @Deprecated
   public boolean ahead() {
-    return Double.isFinite(hiding);
+    return overlaps();
+  }
+
+  /**
+   * The released name of {@link #overlapAbove}.
+   *
+   * @deprecated use {@link #overlapAbove}
+   */
+  @Deprecated
+  public double hiding() {
+    return overlapAbove;
+  }
+
+  /**
+   * The released name of {@link #withOverlap(boolean)}.
+   *
+   * @deprecated use {@link #withOverlap(boolean)}
+   */
+  @Deprecated
+  public ServerPlan withAhead(boolean given) {
+    return withOverlap(given);
+  }
+
+  /**
+   * The released name of {@link #withOverlap(double)}.
+   *
+   * @deprecated use {@link #withOverlap(double)}
+   */
+  @Deprecated
+  public ServerPlan withAhead(double share) {
+    return withOverlap(share);
   }
 
   private ServerPlan with(GuardPlan other, double given, LearningRate followed) {
@@ -183,8 +223,8 @@ public record ServerPlan(
     if (!(weight > 0 || Double.isNaN(weight))) {
       throw new IllegalArgumentException("push weight=" + weight + " (expected > 0)");
     }
-    if (!(hiding >= 0)) {
-      throw new IllegalArgumentException("hiding=" + hiding + " of a round (expected >= 0)");
+    if (!(overlapAbove >= 0)) {
+      throw new IllegalArgumentException("overlap above " + overlapAbove + " of a round (expected >= 0)");
     }
     if (budget < 1) {
       throw new IllegalArgumentException("budget=" + budget + " local steps (expected >= 1)");

@@ -20,17 +20,17 @@
  *
  * Only the first gradients of a round differ: they are off by what the server and the other workers
  * changed. With one worker and outer SGD of rate 1 that is zero, and the run equals a plain
- * training loop. Each further round of look-ahead would add a round of staleness, and hide nothing
+ * training loop. Each further overlapped round would add a round of staleness, and hide nothing
  * more if an exchange takes less than a round.
  *
  * <p>Streaming DiLoCo (arXiv 2501.18512) instead mixes the late outer update with the local
  * parameters, which counts part of the steps twice or not at all; eager updates (arXiv 2502.12996)
- * apply the worker's own share at once. Both are for synchronous rounds, where orders prefetched
- * for a round would have to be revoked whenever a member dies.
+ * apply the worker's own share at once. Both are for synchronous rounds, where the orders of
+ * overlapped rounds would have to be revoked whenever a member dies.
  *
- * <p>The server assigns two rounds at a time ({@code Assignment.ahead}), because steps, shard,
+ * <p>The server assigns two rounds at a time ({@code Assignment.overlapped}), because steps, shard,
  * position and schedule depend on the other workers. The next round's steps are taken from the
- * budget and the shard when prefetched, so no sample counts twice. Nothing is prefetched when the
+ * budget and the shard when it is assigned, so no sample counts twice. No round is overlapped when the
  * remaining budget is less than a round for every worker, or for a worker in quarantine. Unless an
  * answer assigns exactly the round in progress, the worker drops that round at the next step:
  *
@@ -41,7 +41,7 @@
  *   <li>NaN in its own training: it stops and reports {@code diverged}.
  *   <li>A node that is asked to stop submits a round that has its parameters; otherwise it drops it
  *       and waits for the answer to its push.
- *   <li>A checkpoint holds the server's state only; prefetched rounds are assigned again.
+ *   <li>A checkpoint holds the server's state only; overlapped rounds are assigned again.
  * </ul>
  */
 @NullMarked

@@ -73,7 +73,7 @@ public final class DeviceTrainer implements LocalTrainer {
    * @param model used by this trainer only, and closed with it, even if this throws
    * @param batchSize samples per step
    * @param asynchronous whether to copy Δ and the parameters asynchronously during steps, which
-   *     takes one more vector. Otherwise {@link #rebase} must follow {@link #startBaseUpload}
+   *     takes one more vector. Otherwise {@link #endOverlap} must follow {@link #startBaseUpload}
    *     before the next step
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
@@ -167,7 +167,7 @@ public final class DeviceTrainer implements LocalTrainer {
       return exchanged.withTokens((long) exchanged.steps() * batch.tokens());
     }
     if (order.stage() > 0) {
-      startProvisionalRound(); // The optimizer has replaced the stage's input with parameters.
+      startOverlap(); // The optimizer has replaced the stage's input with parameters.
     }
     step.beginRound();
     int since = 0;
@@ -305,7 +305,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   @Override
-  public void startProvisionalRound() {
+  public void startOverlap() {
     device.copy(parameters, start);
   }
 
@@ -326,7 +326,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   @Override
-  public void rebase() {
+  public void endOverlap() {
     device.subtract(start, newBase(), start);
     device.axpy(1, start, parameters);
     device.copy(newBase(), start);

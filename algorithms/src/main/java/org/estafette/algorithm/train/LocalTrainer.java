@@ -39,7 +39,7 @@ public interface LocalTrainer extends AutoCloseable {
 
   /**
    * Like {@link #pseudoGradient}, but asynchronous if the device can copy during computation: read
-   * {@code into} only after awaiting the copy. {@link #startProvisionalRound} and steps may follow
+   * {@code into} only after awaiting the copy. {@link #startOverlap} and steps may follow
    * at once; another such copy only after this one is complete.
    */
   default PendingCopy startPseudoGradient(FlatVector into) {
@@ -48,13 +48,13 @@ public interface LocalTrainer extends AutoCloseable {
   }
 
   /**
-   * Starts a provisional round from the current parameters y instead of {@link #load}; {@link
-   * #rebase} completes it. Does not affect a pseudo-gradient that is being copied.
+   * Starts an overlapped round from the current parameters y instead of {@link #load}; {@link
+   * #endOverlap} completes it. Does not affect a pseudo-gradient that is being copied.
    */
-  void startProvisionalRound();
+  void startOverlap();
 
   /**
-   * Starts copying the parameters x for {@link #rebase} to the device, during computation if the
+   * Starts copying the parameters x for {@link #endOverlap} to the device, during computation if the
    * device supports it. {@code x} must not change until the copy has been awaited. No copy of
    * {@link #startPseudoGradient} may be in progress.
    */
@@ -62,10 +62,10 @@ public interface LocalTrainer extends AutoCloseable {
 
   /**
    * Moves the round to the base x copied by {@link #startBaseUpload}: parameters += x − y, with y
-   * from {@link #startProvisionalRound}; Δ is then relative to x. If x = y, nothing changes. May be
+   * from {@link #startOverlap}; Δ is then relative to x. If x = y, nothing changes. May be
    * called between two steps, from {@code interrupted} of {@link #train}.
    */
-  void rebase();
+  void endOverlap();
 
   /**
    * Evaluates the given parameters on validation data without affecting the round. Null if this

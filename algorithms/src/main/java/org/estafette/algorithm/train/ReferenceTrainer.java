@@ -123,7 +123,7 @@ public final class ReferenceTrainer implements LocalTrainer {
       return exchanged;
     }
     if (order.stage() > 0) {
-      startProvisionalRound();
+      startOverlap();
     }
     step.beginRound();
     while (taken < order.steps() && !interrupted.getAsBoolean()) {
@@ -160,7 +160,7 @@ public final class ReferenceTrainer implements LocalTrainer {
   }
 
   @Override
-  public void startProvisionalRound() {
+  public void startOverlap() {
     start.copyFrom(x);
   }
 
@@ -171,7 +171,7 @@ public final class ReferenceTrainer implements LocalTrainer {
   }
 
   @Override
-  public void rebase() {
+  public void endOverlap() {
     start.difference(newBase, start);
     x.axpy(1, start);
     start.copyFrom(newBase);

@@ -168,7 +168,7 @@ record ChaosCase(
                 STEPS,
                 ServerPlan.ScheduleScope.RUN,
                 seed)
-            .withAhead(overlap);
+            .withOverlap(overlap);
     Server server =
         synchronous
             ? new RoundCoordinator(

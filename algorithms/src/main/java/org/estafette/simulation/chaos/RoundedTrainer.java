@@ -48,8 +48,8 @@ final class RoundedTrainer implements LocalTrainer {
   }
 
   @Override
-  public void startProvisionalRound() {
-    trainer.startProvisionalRound();
+  public void startOverlap() {
+    trainer.startOverlap();
   }
 
   @Override
@@ -58,8 +58,8 @@ final class RoundedTrainer implements LocalTrainer {
   }
 
   @Override
-  public void rebase() {
-    trainer.rebase();
+  public void endOverlap() {
+    trainer.endOverlap();
   }
 
   @Override

@@ -217,9 +217,9 @@ class LocalSgdWorkerTest {
 
   private static final TrainOrder SECOND = new TrainOrder(4, 0, 4, 4, 1);
 
-  private void answerAhead(long answers, long round, long shardStep, Outcome outcome) {
+  private void answerWithOverlap(long answers, long round, long shardStep, Outcome outcome) {
     TrainOrder order = new TrainOrder(4, 0, shardStep, shardStep, 1);
-    TrainOrder ahead = new TrainOrder(4, 0, shardStep + 4, shardStep + 4, 1);
+    TrainOrder overlapped = new TrainOrder(4, 0, shardStep + 4, shardStep + 4, 1);
     worker.on(
         new Event.Received(
             new GlobalModel(
@@ -227,7 +227,7 @@ class LocalSgdWorkerTest {
                 pool.lease(),
                 answers,
                 outcome,
-                new Assignment(round, order, "test", ahead)),
+                new Assignment(round, order, "test", overlapped)),
             1),
         effects);
   }
@@ -243,14 +243,14 @@ class LocalSgdWorkerTest {
 
   @Test
   void shouldContinueAndUseTheAnswerAsTheBaseOfTheRoundThatHasBegun() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
-    assertThat(effects.aheads).containsEntry(1L, SECOND);
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
+    assertThat(effects.overlappedOrders).containsEntry(1L, SECOND);
     trainedAndContinued(1, 0);
     assertThat(effects.sent.getLast().message()).isInstanceOf(PseudoGradient.class);
     assertThat(worker.atRest()).isFalse();
-    answerAhead(last().sequence(), 2, 4, new Outcome.Applied(7, 0, 1));
+    answerWithOverlap(last().sequence(), 2, 4, new Outcome.Applied(7, 0, 1));
     assertThat(effects.trained).as("not trained anew").containsExactly(1L);
-    assertThat(effects.rebased).containsExactly(2L);
+    assertThat(effects.overlapsEnded).containsExactly(2L);
     assertThat(effects.givenUp).isEmpty();
     trainedAndContinued(2, 0);
     assertThat(last().version()).as("the base's version").isEqualTo(7);
@@ -259,22 +259,22 @@ class LocalSgdWorkerTest {
 
   @Test
   void aReassignedRoundShouldReplaceTheLostAnswer() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     trainedAndContinued(1, 0);
     timeOut();
-    answerAhead(
+    answerWithOverlap(
         last().sequence(), 2, 4, new Outcome.Refused(Refusal.DUPLICATE, "it was there before"));
-    assertThat(effects.rebased).containsExactly(2L);
+    assertThat(effects.overlapsEnded).containsExactly(2L);
     assertThat(effects.givenUp).isEmpty();
   }
 
   @Test
-  void anyOtherAnswerShouldDiscardTheProvisionalRoundAndReportIt() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
+  void anyOtherAnswerShouldDiscardTheOverlappedRoundAndReportIt() {
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     trainedAndContinued(1, 0);
-    answerAhead(last().sequence(), 3, 0, new Outcome.Refused(Refusal.TOO_STALE, "staleness=9"));
+    answerWithOverlap(last().sequence(), 3, 0, new Outcome.Refused(Refusal.TOO_STALE, "staleness=9"));
     assertThat(effects.givenUp).containsExactly("the push before was refused: too_stale");
-    assertThat(effects.rebased).isEmpty();
+    assertThat(effects.overlapsEnded).isEmpty();
     assertThat(effects.trained).containsExactly(1L, 3L);
     worker.on(new Event.RoundDropped(2, new TrainedRound(3, 6, 1, 1, 0.1), "refused", 3), effects);
     assertThat(effects.decisions(Decision.Wasted.class))
@@ -282,17 +282,17 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void differentWorkUnderTheSameNumberShouldNotMatchTheProvisionalRound() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
+  void differentWorkUnderTheSameNumberShouldNotMatchTheOverlappedRound() {
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     trainedAndContinued(1, 0);
-    answerAhead(last().sequence(), 2, 40, new Outcome.Applied(7, 0, 1));
+    answerWithOverlap(last().sequence(), 2, 40, new Outcome.Applied(7, 0, 1));
     assertThat(effects.givenUp).hasSize(1);
     assertThat(effects.trained).containsExactly(1L, 2L);
   }
 
   @Test
-  void aNewServerShouldAbortTheProvisionalRound() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
+  void aNewServerShouldAbortTheOverlappedRound() {
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     trainedAndContinued(1, 0);
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     assertThat(effects.givenUp).hasSize(1);
@@ -302,25 +302,25 @@ class LocalSgdWorkerTest {
   }
 
   @Test
-  void aNewServerShouldCancelThePrefetchedRound() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
+  void aNewServerShouldCancelTheOverlappedRound() {
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     worker.on(new Event.PeersChanged(view(2), 2), effects);
     assertThat(effects.givenUp).hasSize(1);
   }
 
   @Test
-  void aRoundThatDivergedShouldAbortTheProvisionalRound() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
+  void aRoundThatDivergedShouldAbortTheOverlappedRound() {
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     trainedAndContinued(1, Double.NaN);
     assertThat(effects.givenUp).hasSize(1);
     assertThat(((Pull) effects.sent.getLast().message()).diverged()).isTrue();
-    answerAhead(last().sequence(), 3, 0, new Outcome.Refused(Refusal.DIVERGED, ""));
+    answerWithOverlap(last().sequence(), 3, 0, new Outcome.Refused(Refusal.DIVERGED, ""));
     assertThat(effects.trained).containsExactly(1L, 3L);
   }
 
   @Test
   void withoutMoreWorkItShouldGiveUpAndListen() {
-    answerAhead(1, 1, 0, new Outcome.Welcome());
+    answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     trainedAndContinued(1, 0);
     answer(7, 1, last().sequence(), 0, false);
     assertThat(effects.givenUp).hasSize(1);

@@ -604,7 +604,7 @@ class ParameterServerTest {
   void aWindowBySlackShouldLastHalfOfWhatTheLongestWaitingWorkerCanSpare() {
     ServerPlan plan = ServerRig.plan(1000, ALL, 0, TEN, GraceWindow.ofSlack(0.5).after(2, 0));
     for (boolean overlap : List.of(true, false)) {
-      try (ServerRig rig = rig(plan.withAhead(overlap), 3)) {
+      try (ServerRig rig = rig(plan.withOverlap(overlap), 3)) {
         rig.now = 5; // Ten steps of half a second; the next ten last until 10.
         rig.give(rig.push(0, 2, 1));
         rig.now = 9.5;

@@ -314,7 +314,7 @@ class DeviceTrainerTest {
       parts.train(order(5, 0), () -> false);
       FlatVector first = Precision.FLOAT32.zeros(parts.dimension());
       parts.startPseudoGradient(first).await();
-      parts.startProvisionalRound();
+      parts.startOverlap();
       // Reads the current parameters as their difference from zero.
       FlatVector base = Precision.FLOAT32.zeros(parts.dimension());
       base.difference(start(), first);
@@ -347,14 +347,14 @@ class DeviceTrainerTest {
   }
 
   @Test
-  void rebasingBetweenStepsShouldShiftTheParametersAndKeepTheSteps() {
+  void endingAnOverlapBetweenStepsShouldShiftTheParametersAndKeepTheSteps() {
     for (boolean overlapping : new boolean[] {false, true}) {
       try (DeviceTrainer trainer = overlapping ? overlapping() : trainer(adam())) {
         trainer.train(order(4, 0), () -> false);
         FlatVector y = download(trainer);
         FlatVector first = Precision.FLOAT32.zeros(trainer.dimension());
         trainer.startPseudoGradient(first).await();
-        trainer.startProvisionalRound();
+        trainer.startOverlap();
         FlatVector base = start();
         base.axpy(0.01, y);
         FlatVector[] around = new FlatVector[2];
@@ -365,7 +365,7 @@ class DeviceTrainerTest {
               if (asked.getAndIncrement() == 2) {
                 around[0] = download(trainer);
                 trainer.startBaseUpload(base).await();
-                trainer.rebase();
+                trainer.endOverlap();
                 around[1] = download(trainer);
               }
               return false;
@@ -379,9 +379,9 @@ class DeviceTrainerTest {
           assertThat(second.get(i)).isCloseTo(base.get(i) - end.get(i), within(1e-6));
         }
         // The same base again changes no bit.
-        trainer.startProvisionalRound();
+        trainer.startOverlap();
         trainer.startBaseUpload(end).await();
-        trainer.rebase();
+        trainer.endOverlap();
         assertSameBits(download(trainer), end);
       }
     }
@@ -436,13 +436,13 @@ class DeviceTrainerTest {
     TrainerOptions options =
         new TrainerOptions(ADAM, LearningRate.constant(1e-2), 0, false, quantization(4, 9));
     try (DeviceTrainer waits = trainer(options);
-        DeviceTrainer goesOn =
+        DeviceTrainer overlapping =
             new DeviceTrainer(device, new Gpt(device, CONFIG, 3), new Cycle(), 3, options, true)) {
-      goesOn.load(start());
+      overlapping.load(start());
       FlatVector left = rounded(waits, 5, 0);
-      goesOn.train(order(5, 0), () -> false);
-      FlatVector into = Precision.FLOAT32.zeros(goesOn.dimension());
-      goesOn.startPseudoGradient(into).await();
+      overlapping.train(order(5, 0), () -> false);
+      FlatVector into = Precision.FLOAT32.zeros(overlapping.dimension());
+      overlapping.startPseudoGradient(into).await();
       assertSameBits(into, left);
       assertThat(packs(4, into)).as("can be sent packed").isTrue();
     }

@@ -23,7 +23,7 @@ final class OverlappedExchange {
   private PendingCopy download = PendingCopy.DONE;
   private @Nullable Lease base;
   private PendingCopy upload = PendingCopy.DONE;
-  private boolean rebased = true;
+  private boolean hasBase = true;
 
   private OverlappedExchange(DeviceTrainer trainer, Exchange.Node server, Exchange.Node worker) {
     this.trainer = trainer;
@@ -59,15 +59,15 @@ final class OverlappedExchange {
       }
       trainer.train(Gpt2.order(steps, (long) (r + 1) * steps), this::betweenSteps);
       sendDelta();
-      if (!rebased) {
+      if (!hasBase) {
         uploadBase(base == null ? worker.next() : base);
-        rebase();
+        endOverlap();
       }
       Lease lease = worker.pool.lease();
       download = trainer.startPseudoGradient(lease.vector());
       delta = lease;
-      trainer.startProvisionalRound();
-      rebased = false;
+      trainer.startOverlap();
+      hasBase = false;
     }
     device.synchronize();
     double seconds = (System.nanoTime() - start) / 1e9;
@@ -80,14 +80,14 @@ final class OverlappedExchange {
     if (delta != null && download.arrived()) {
       sendDelta();
     }
-    if (delta == null && base == null && !rebased) {
+    if (delta == null && base == null && !hasBase) {
       Lease answer = worker.incoming.poll();
       if (answer != null) {
         uploadBase(answer);
       }
     }
     if (base != null && upload.arrived()) {
-      rebase();
+      endOverlap();
     }
     return false;
   }
@@ -107,13 +107,13 @@ final class OverlappedExchange {
     }
   }
 
-  private void rebase() {
+  private void endOverlap() {
     if (base != null) {
       upload.await();
-      trainer.rebase();
+      trainer.endOverlap();
       base.close();
       base = null;
-      rebased = true;
+      hasBase = true;
     }
   }
 }

@@ -111,7 +111,7 @@ class EmulatedGpuTest extends GpuContract {
       trainer.train(Gpt2.order(3, 0), () -> false);
       Float32Vector first = Float32Vector.allocate(n);
       PendingCopy leaving = trainer.startPseudoGradient(first);
-      trainer.startProvisionalRound();
+      trainer.startOverlap();
       Float32Vector base = model.start(device);
       PendingCopy[] coming = {null};
       int[] step = {0};
@@ -125,7 +125,7 @@ class EmulatedGpuTest extends GpuContract {
               coming[0] = trainer.startBaseUpload(base);
             } else if (s == 2) {
               coming[0].await();
-              trainer.rebase();
+              trainer.endOverlap();
             }
             return false;
           });

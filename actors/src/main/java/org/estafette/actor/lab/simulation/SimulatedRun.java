@@ -129,7 +129,7 @@ public final class SimulatedRun implements AutoCloseable {
         this::participant,
         pool::lease,
         (at, who, decision) -> {
-          overlapped |= decision instanceof Decision.Assigned a && a.assignment().ahead() != null;
+          overlapped |= decision instanceof Decision.Assigned a && a.assignment().overlapped() != null;
           if (who.isServer() || decision instanceof Decision.Wasted) {
             if (decision instanceof Decision.Applied) {
               exchanged();

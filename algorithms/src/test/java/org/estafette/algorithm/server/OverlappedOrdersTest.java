@@ -15,7 +15,7 @@ import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
 
 /** Rounds that are assigned together with the one before them. */
-class PrefetchedOrdersTest {
+class OverlappedOrdersTest {
   private static LinearOuter outer() {
     return new LinearOuter(new Rules.Sgd(1), ServerRig.DIMENSION, Precision.FLOAT64);
   }
@@ -23,7 +23,7 @@ class PrefetchedOrdersTest {
   private static ServerRig rig(long budget, int workers) {
     return new ServerRig(
             new ParameterServer(
-                ServerRig.plan(budget).withAhead(true),
+                ServerRig.plan(budget).withOverlap(true),
                 Float64Vector.zeros(ServerRig.DIMENSION),
                 outer()))
         .start(workers);
@@ -38,16 +38,16 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void theAnswerShouldAssignWhatWasPrefetched() {
+  void theAnswerShouldAssignTheOverlappedRound() {
     try (ServerRig rig = rig(1000, 2)) {
       assertThat(of(rig, 1).order()).isEqualTo(order(10, 1, 0));
-      assertThat(of(rig, 1).ahead()).isEqualTo(order(10, 1, 10));
+      assertThat(of(rig, 1).overlapped()).isEqualTo(order(10, 1, 10));
       for (int round = 2; round < 6; round++) {
-        TrainOrder said = of(rig, 1).ahead();
+        TrainOrder said = of(rig, 1).overlapped();
         rig.give(rig.push(1, round, 0.1));
         assertThat(of(rig, 1).round()).isEqualTo(round);
         assertThat(of(rig, 1).order()).isEqualTo(said);
-        assertThat(of(rig, 1).ahead()).isEqualTo(order(10, 1, 10L * round));
+        assertThat(of(rig, 1).overlapped()).isEqualTo(order(10, 1, 10L * round));
       }
       assertThat(rig.server.state().localSteps()).isEqualTo(40);
     }
@@ -58,21 +58,21 @@ class PrefetchedOrdersTest {
     ServerRig rig =
         new ServerRig(
             new ParameterServer(
-                ServerRig.plan(1000).withAhead(0.1),
+                ServerRig.plan(1000).withOverlap(0.1),
                 Float64Vector.zeros(ServerRig.DIMENSION),
                 outer()));
     try (rig) {
       rig.start(1);
       rig.now = 5.4; // The steps take 5 s.
       rig.give(rig.push(0, 2, 0.1));
-      assertThat(of(rig, 0).ahead()).as("0.4 s is less than a tenth").isNull();
+      assertThat(of(rig, 0).overlapped()).as("0.4 s is less than a tenth").isNull();
       rig.now = 11;
       rig.give(rig.push(0, 3, 0.1));
       assertThat(of(rig, 0).order()).isEqualTo(order(10, 0, 20));
-      assertThat(of(rig, 0).ahead()).isEqualTo(order(10, 0, 30));
+      assertThat(of(rig, 0).overlapped()).isEqualTo(order(10, 0, 30));
       rig.now = 16;
       rig.give(rig.push(0, 4, 0.1));
-      assertThat(of(rig, 0).ahead()).as("the wait is hidden now").isEqualTo(order(10, 0, 40));
+      assertThat(of(rig, 0).overlapped()).as("the wait is hidden now").isEqualTo(order(10, 0, 40));
     }
   }
 
@@ -86,17 +86,17 @@ class PrefetchedOrdersTest {
       rig.give(push);
       assertThat(of(rig, 0).round()).isEqualTo(first.round());
       assertThat(of(rig, 0).order()).isEqualTo(first.order());
-      assertThat(of(rig, 0).ahead()).isEqualTo(first.ahead());
+      assertThat(of(rig, 0).overlapped()).isEqualTo(first.overlapped());
     }
   }
 
   @Test
-  void aRefusedRoundShouldCancelThePrefetchedOneAndSkipItsNumber() {
+  void aRefusedRoundShouldCancelTheOverlappedOneAndSkipItsNumber() {
     try (ServerRig rig = rig(1000, 2)) {
       rig.give(rig.push(0, 2, Double.NaN));
-      assertThat(of(rig, 0).round()).as("1 is lost, 2 was prefetched").isEqualTo(3);
+      assertThat(of(rig, 0).round()).as("1 is lost, 2 was overlapped").isEqualTo(3);
       assertThat(of(rig, 0).order()).isEqualTo(order(10, 0, 0));
-      assertThat(of(rig, 0).ahead()).isEqualTo(order(10, 0, 10));
+      assertThat(of(rig, 0).overlapped()).isEqualTo(order(10, 0, 10));
     }
   }
 
@@ -120,10 +120,10 @@ class PrefetchedOrdersTest {
   void atTheEndNobodyShouldHoldTwoRoundsWhileAnotherHasNone() {
     try (ServerRig rig = rig(40, 3)) {
       // 10 and 10 to the first, alone then; 10 to the second; 10 to the third.
-      assertThat(of(rig, 0).ahead()).isNotNull();
-      assertThat(of(rig, 1).ahead()).isNull();
+      assertThat(of(rig, 0).overlapped()).isNotNull();
+      assertThat(of(rig, 1).overlapped()).isNull();
       assertThat(of(rig, 2).order().steps()).isEqualTo(10);
-      assertThat(of(rig, 2).ahead()).isNull();
+      assertThat(of(rig, 2).overlapped()).isNull();
     }
   }
 
@@ -140,7 +140,7 @@ class PrefetchedOrdersTest {
   }
 
   @Test
-  void aSavedStateShouldNotCountWhatWasOnlyPrefetched() {
+  void aSavedStateShouldNotCountAnOverlappedRound() {
     try (ServerRig rig = rig(1000, 1)) {
       rig.give(rig.push(0, 2, 0.1));
       ServerState state = rig.server.state();
@@ -148,7 +148,7 @@ class PrefetchedOrdersTest {
       assertThat(state.shardProgress()).containsExactly(20, 0, 0, 0);
       ParameterServer heir =
           new ParameterServer(
-              ServerRig.plan(1000).withAhead(true),
+              ServerRig.plan(1000).withOverlap(true),
               Float64Vector.zeros(ServerRig.DIMENSION),
               outer());
       heir.restore(state);
@@ -157,22 +157,22 @@ class PrefetchedOrdersTest {
         next.start(0);
         next.pull(0, 9);
         assertThat(of(next, 0).order()).isEqualTo(order(10, 0, 10));
-        assertThat(of(next, 0).ahead()).isEqualTo(order(10, 0, 20));
+        assertThat(of(next, 0).overlapped()).isEqualTo(order(10, 0, 20));
       }
     }
   }
 
   @Test
-  void synchronousRoundsShouldRefusePrefetching() {
+  void synchronousRoundsShouldRefuseOverlap() {
     assertThatThrownBy(() ->
             new RoundCoordinator(
-                ServerRig.plan(10).withAhead(true),
+                ServerRig.plan(10).withOverlap(true),
                 Float64Vector.zeros(ServerRig.DIMENSION),
                 outer(),
                 RoundCoordinator.Averaging.UNIFORM,
                 1,
                 1))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("ahead");
+        .hasMessageContaining("overlapped rounds");
   }
 }

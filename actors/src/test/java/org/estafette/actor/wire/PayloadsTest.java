@@ -32,13 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class PayloadReaderTest {
+class PayloadsTest {
   private static final Layout LAYOUT = Layout.of("x", 300);
   private static final int LENGTH = (int) LAYOUT.length();
   private static final Header HEADER = new Header(1, PeerId.worker(0), 1, 1, 1, 1, 1);
   private static final Methods<CodecProvider> CODECS = Methods.of(CodecProvider.class);
 
-  private final PayloadReader reader = new PayloadReader(LAYOUT, CODECS.all());
+  private final Payloads payloads = new Payloads(LAYOUT, CODECS.all());
 
   private static PseudoGradient push(Lease delta) {
     return new PseudoGradient(HEADER, delta, new RoundReport(1, 1, 1, 1, 0));
@@ -85,7 +85,7 @@ class PayloadReaderTest {
     UpdateCodec.Read read =
         UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(sent)), arrived(sent));
     assertThat(read.encoding()).isEqualTo(new Encoding(codec, 1));
-    reader.decode(read.update(), read.encoding(), bytes(sent));
+    payloads.unpack(read, bytes(sent));
     assertThat(((PseudoGradient) read.update()).delta().vector().get(LENGTH - 1)).isEqualTo(-0.75);
   }
 
@@ -105,7 +105,8 @@ class PayloadReaderTest {
         };
     Lease arrived = Lease.unpooled(Float32Vector.allocate(LENGTH));
     assertThatThrownBy(() ->
-            new PayloadReader(LAYOUT, List.of(faulty)).decode(push(arrived), faulty.encoding(), 8))
+            new Payloads(LAYOUT, List.of(faulty))
+                .unpack(new UpdateCodec.Read(push(arrived), faulty.encoding()), 8))
         .isInstanceOf(UnreadableUpdateException.class)
         .hasMessageContaining("threw java.lang.ArithmeticException: / by zero");
   }
@@ -124,7 +125,7 @@ class PayloadReaderTest {
             null);
     UpdateCodec.Read read =
         UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(sent)), arrived(payload));
-    reader.decode(read.update(), read.encoding(), payload.bytes());
+    payloads.unpack(read, payload.bytes());
     GlobalModel arrived = (GlobalModel) read.update();
     assertThat(arrived.base()).isEqualTo(42);
     assertThat(arrived.answers()).isEqualTo(7);
@@ -139,7 +140,7 @@ class PayloadReaderTest {
     assertThat(Arrays.copyOf(head, old.length)).as("it ignores what follows").isEqualTo(old);
     UpdateCodec.Read read = UpdateCodec.read(ByteBuffer.wrap(old), arrived(sent));
     assertThat(read.encoding()).isNull();
-    reader.decode(read.update(), null, bytes(sent));
+    payloads.unpack(read, bytes(sent));
     assertThat(((PseudoGradient) read.update()).delta().vector().get(7)).isEqualTo(-0.75);
   }
 
@@ -148,7 +149,7 @@ class PayloadReaderTest {
     PseudoGradient sent = encoded("8-bit");
     PseudoGradient arrived = push(arrived(sent));
     for (Encoding unknown : new Encoding[] {new Encoding("other", 1), new Encoding("8-bit", 2)}) {
-      assertThatThrownBy(() -> reader.decode(arrived, unknown, bytes(sent)))
+      assertThatThrownBy(() -> payloads.unpack(new UpdateCodec.Read(arrived, unknown), bytes(sent)))
           .isInstanceOf(UnreadableUpdateException.class)
           .hasMessageContaining("payload encoded with codec " + unknown + " (expected one of ")
           .hasMessageContaining("8-bit/1");
@@ -160,12 +161,12 @@ class PayloadReaderTest {
     PseudoGradient sent = encoded("8-bit");
     PseudoGradient arrived = push(arrived(sent));
     Encoding codec = new Encoding("8-bit", 1);
-    assertThatThrownBy(() -> reader.decode(arrived, codec, bytes(sent) - 1))
+    assertThatThrownBy(() -> payloads.unpack(new UpdateCodec.Read(arrived, codec), bytes(sent) - 1))
         .isInstanceOf(UnreadableUpdateException.class)
         .hasMessageContaining("codec 8-bit/1: bytes=305 (expected 306)");
     Float32Vector vector = (Float32Vector) arrived.delta().vector();
     vector.segment().set(ValueLayout.JAVA_BYTE, 0, (byte) 0);
-    assertThatThrownBy(() -> reader.decode(arrived, codec, bytes(sent)))
+    assertThatThrownBy(() -> payloads.unpack(new UpdateCodec.Read(arrived, codec), bytes(sent)))
         .isInstanceOf(UnreadableUpdateException.class)
         .hasMessageContaining("exponent=-127 (expected -126");
   }
@@ -173,8 +174,8 @@ class PayloadReaderTest {
   @Test
   void anUnnamedPayloadOfNoKnownLengthShouldBeRefused() throws Exception {
     PseudoGradient plain = push(Lease.unpooled(Float32Vector.allocate(LENGTH)));
-    reader.decode(plain, null, reader.plainBytes());
-    assertThatThrownBy(() -> reader.decode(plain, null, 7))
+    payloads.unpack(new UpdateCodec.Read(plain, null), payloads.plainBytes());
+    assertThatThrownBy(() -> payloads.unpack(new UpdateCodec.Read(plain, null), 7))
         .isInstanceOf(UnreadableUpdateException.class)
         .hasMessage("payload=7 bytes (expected 1216, or packed [306, 154])");
   }
@@ -183,7 +184,7 @@ class PayloadReaderTest {
   void peerUpdatesShouldNotBeEncoded() {
     PseudoGradient sent = encoded("8-bit");
     NeighbourModel model = new NeighbourModel(HEADER, ExchangeTag.MODEL, arrived(sent));
-    assertThatThrownBy(() -> reader.decode(model, null, bytes(sent)))
+    assertThatThrownBy(() -> payloads.unpack(new UpdateCodec.Read(model, null), bytes(sent)))
         .isInstanceOf(UnreadableUpdateException.class)
         .hasMessageContaining("payload=306 bytes in a NeighbourModel (expected 1216)");
   }
@@ -194,7 +195,7 @@ class PayloadReaderTest {
     arrived.fill(5);
     NeighbourShare share =
         new NeighbourShare(HEADER, ExchangeTag.MODEL, new PrefixLease(Lease.unpooled(arrived), 10));
-    reader.decode(share, null, PrefixLease.bytes(share.values()));
+    payloads.unpack(new UpdateCodec.Read(share, null), PrefixLease.bytes(share.values()));
     assertThat(arrived.get(9)).isEqualTo(5);
     assertThat(arrived.squaredNorm()).isEqualTo(10 * 25);
   }

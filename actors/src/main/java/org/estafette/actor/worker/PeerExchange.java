@@ -1,11 +1,8 @@
 package org.estafette.actor.worker;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
-import akka.actor.typed.javadsl.Behaviors;
-import akka.actor.typed.javadsl.TimerScheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.mailbox.UpdateMessageQueue;
@@ -21,8 +18,10 @@ import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.transport.UpdateSink;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ExchangeTag;
+import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.KeyMessage;
@@ -37,18 +36,25 @@ import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.RoundPace;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.channel.Endpoint;
-import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actor of a worker without a server: drives a {@link Peer}. The run actor tells it which
+ * The exchange of a worker without a server: drives a {@link Peer}. The run actor tells it which
  * workers are live. Workers send models to each other, and to the run actor only on request.
  */
-final class PeerActor extends TrainingActor {
+final class PeerExchange implements WorkerExchange {
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
+  private final ActorContext<WorkerMessage> context;
+  private final WorkerSetup setup;
+  private final ServerRegistration server;
+  private final WorkerSlot slot;
+  private final LocalEffects local;
+  private final WorkerFaults faults;
+  private final DoubleSupplier clock;
+  private final Effects effects;
   private final UpdateSink sink;
   private final @Nullable UpdateMessageQueue mailbox;
   private long supersededReported;
@@ -61,23 +67,29 @@ final class PeerActor extends TrainingActor {
   private @Nullable Peer peer;
   private boolean hasParameters;
 
-  static Behavior<WorkerMessage> create(WorkerSetup setup) {
-    return Behaviors.setup(
-        context -> Behaviors.withTimers(timers -> new PeerActor(context, timers, setup)));
-  }
-
-  private PeerActor(
+  PeerExchange(
       ActorContext<WorkerMessage> context,
-      TimerScheduler<WorkerMessage> timers,
-      WorkerSetup setup) {
-    super(context, timers, setup);
+      WorkerSetup setup,
+      ServerRegistration server,
+      WorkerSlot slot,
+      LocalEffects local,
+      WorkerFaults faults,
+      WorkerInbox inbox,
+      DoubleSupplier clock) {
+    this.context = context;
+    this.setup = setup;
+    this.server = server;
+    this.slot = slot;
+    this.local = local;
+    this.faults = faults;
+    this.clock = clock;
+    this.effects = new ToNeighbours(local);
     ActorRef<WorkerMessage> me = context.getSelf();
-    Consumer<WorkerMessage> inbox = inbox(me);
     this.sink =
         new UpdateSink(update -> {
           // The mailbox policy sees only messages between neighbours.
           if (update instanceof GlobalModel) {
-            inbox.accept(new WorkerMessage.Arrived(update));
+            inbox.add(new WorkerMessage.Arrived(update));
           } else {
             me.tell(new WorkerMessage.Deliver(update));
           }
@@ -87,11 +99,11 @@ final class PeerActor extends TrainingActor {
   }
 
   @Override
-  protected void onOther(WorkerMessage message) {
+  public void onMessage(WorkerMessage message) {
     switch (message) {
-      case WorkerMessage.Deliver m -> event(new Event.Received(m.update(), now()));
+      case WorkerMessage.Deliver m -> onEvent(new Event.Received(m.update(), clock.getAsDouble()));
       case WorkerMessage.MailboxRefused m ->
-          event(new Event.Rejected(m.header(), m.reason(), now()));
+          onEvent(new Event.Rejected(m.header(), m.reason(), clock.getAsDouble()));
       case WorkerMessage.PeerRegistered m -> onRegistered(m);
       case WorkerMessage.LiveWorkers m -> onLiveWorkers(m);
       case WorkerMessage.SetPace m -> onPace(m);
@@ -100,21 +112,21 @@ final class PeerActor extends TrainingActor {
       case WorkerMessage.ParametersNotSent m -> onParametersNotSent(m);
       case WorkerMessage.RegisterAgain m -> registerAgain();
       case WorkerMessage.NotSent m ->
-          getContext().getLog().info("{}: a message was lost: {}", setup.key(), m.reason());
+          context.getLog().info("{}: a message was lost: {}", setup.key(), m.reason());
       default -> {}
     }
   }
 
   @Override
-  protected @Nullable Peer participant() {
-    return peer;
+  public boolean started() {
+    return peer != null;
   }
 
   private void onRegistered(WorkerMessage.PeerRegistered a) {
     if (a.first() != WorkerMessage.First.SENT) {
       server.confirmed(); // Otherwise keep registering until the initial parameters arrive.
     }
-    telemetry(a.telemetry());
+    server.understandsTelemetry(a.telemetry());
     if (a.equals(registered)) {
       return; // The answer to a repeated registration.
     }
@@ -122,21 +134,18 @@ final class PeerActor extends TrainingActor {
     registered = a;
     epoch = -1;
     PeerId id = PeerId.worker(a.slot());
-    slot(id);
-    incarnation = a.incarnation();
-    registration++;
+    slot.assign(id, a.incarnation());
     setup.port().register(id, sink);
-    getContext()
-        .getLog()
-        .info("{} has slot {}, incarnation {}", setup.key(), a.slot(), incarnation);
+    context.getLog().info("{} has slot {}, incarnation {}", setup.key(), a.slot(), a.incarnation());
     begin();
   }
 
   private void onLiveWorkers(WorkerMessage.LiveWorkers n) {
+    PeerId self = slot.id();
     boolean present =
         self != null
             && n.live().stream()
-                .anyMatch(a -> a.slot() == self.slot() && a.incarnation() == incarnation);
+                .anyMatch(a -> a.slot() == self.slot() && a.incarnation() == slot.incarnation());
     if (!present || n.epoch() <= epoch) {
       return;
     }
@@ -149,7 +158,7 @@ final class PeerActor extends TrainingActor {
     if (peer == null) {
       begin();
     } else {
-      event(new Event.PeersChanged(view(n), now()));
+      onEvent(new Event.PeersChanged(view(n), clock.getAsDouble()));
     }
   }
 
@@ -163,7 +172,7 @@ final class PeerActor extends TrainingActor {
   private View view(WorkerMessage.LiveWorkers n) {
     TreeSet<PeerId> live = new TreeSet<>();
     n.live().forEach(a -> live.add(PeerId.worker(a.slot())));
-    return new View(Objects.requireNonNull(self), incarnation, n.epoch(), live);
+    return new View(Objects.requireNonNull(slot.id()), slot.incarnation(), n.epoch(), live);
   }
 
   /** Closes the streams to endpoints without a live worker. */
@@ -194,7 +203,7 @@ final class PeerActor extends TrainingActor {
         setup
             .factory()
             .newPeer(setup.run(), initialParameters(), a.first() == WorkerMessage.First.NEIGHBOUR);
-    event(new Event.Started(view(n), now()));
+    onEvent(new Event.Started(view(n), clock.getAsDouble()));
   }
 
   private boolean awaitsParameters(WorkerMessage.PeerRegistered a) {
@@ -224,7 +233,7 @@ final class PeerActor extends TrainingActor {
             p.epoch(),
             p.version(),
             p.round());
-    event(new Event.Received(new Pull(h, p.secondsPerStep()), now()));
+    onEvent(new Event.Received(new Pull(h, p.secondsPerStep()), clock.getAsDouble()));
   }
 
   private void onWanted(WorkerMessage.ParametersWanted m) {
@@ -237,22 +246,22 @@ final class PeerActor extends TrainingActor {
 
   /** The channel's queue is full: tries again later, unless a newer request has come. */
   private void onParametersNotSent(WorkerMessage.ParametersNotSent m) {
-    getContext().getLog().info("{}: parameters not sent yet: {}", setup.key(), m.reason());
+    context.getLog().info("{}: parameters not sent yet: {}", setup.key(), m.reason());
     if (wanted == null) {
-      getContext().scheduleOnce(RETRY_DELAY, getContext().getSelf(), m.wanted());
+      context.scheduleOnce(RETRY_DELAY, context.getSelf(), m.wanted());
     }
   }
 
   /** The run actor removed this worker as lost, so the others refuse its messages. */
   @Override
-  protected void registerAgain() {
+  public void registerAgain() {
     leave();
     registered = null;
     server.register();
   }
 
   @Override
-  protected void event(Event event) {
+  public void onEvent(Event event) {
     if (event instanceof Event.Received r && r.message() instanceof GlobalModel model) {
       if (resumed != null || peer != null) {
         model.discard();
@@ -263,16 +272,34 @@ final class PeerActor extends TrainingActor {
       }
       return;
     }
-    super.event(event);
+    if (event instanceof Event.RoundTrained trained) {
+      // Poisons the pseudo-gradient before the method derives its messages from it.
+      faults.corrupt(trained.delta().vector());
+    }
+    if (peer != null) {
+      peer.on(event, effects);
+    } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
+      u.discard();
+    }
     answerWanted();
+  }
+
+  @Override
+  public void wasted(Decision.Wasted steps) {
+    effects.decided(steps);
+  }
+
+  /** Nobody answers a round here, so there is nothing to wait for. */
+  @Override
+  public boolean submitsBeforeLeaving() {
+    return false;
   }
 
   /**
    * In a resumed run the participant counts rounds from 0, while data and schedule continue where
    * they were.
    */
-  @Override
-  protected TrainOrder order(TrainOrder order) {
+  private TrainOrder inRun(TrainOrder order) {
     WorkerMessage.PeerRegistered a = Objects.requireNonNull(registered);
     hasParameters = true; // A worker that trains has valid parameters.
     return new TrainOrder(
@@ -292,13 +319,14 @@ final class PeerActor extends TrainingActor {
   private void answerWanted() {
     WorkerMessage.ParametersWanted w = wanted;
     WorkerMessage.PeerRegistered a = registered;
+    PeerId self = slot.id();
     if (w == null || a == null || self == null) {
       return;
     }
     Peer p = peer;
     if (p == null || !hasParameters) {
       // Until it has synchronized with its neighbours, its parameters must not enter the mean.
-      server.tell(new ServerMessage.NoParameters(self.slot(), incarnation, w.id()));
+      server.tell(new ServerMessage.NoParameters(self.slot(), slot.incarnation(), w.id()));
       wanted = null;
       return;
     }
@@ -308,8 +336,9 @@ final class PeerActor extends TrainingActor {
     wanted = null;
     Lease copy = setup.port().lease();
     copy.vector().copyFrom(p.parameters());
-    Header header = new Header(setup.run(), self, incarnation, w.id(), epoch, w.id(), p.round());
-    ActorRef<WorkerMessage> me = getContext().getSelf();
+    Header header =
+        new Header(setup.run(), self, slot.incarnation(), w.id(), epoch, w.id(), p.round());
+    ActorRef<WorkerMessage> me = context.getSelf();
     setup
         .port()
         .send(
@@ -319,108 +348,9 @@ final class PeerActor extends TrainingActor {
             why -> me.tell(new WorkerMessage.ParametersNotSent(w, why)));
   }
 
-  /**
-   * Poisons the pseudo-gradient before the method derives its messages to the neighbours from it.
-   */
-  @Override
-  protected void trained(FlatVector delta) {
-    faults().corrupt(delta);
-  }
-
-  @Override
-  protected void send(PeerId to, Message message) {
-    WorkerMessage.Address address = addresses.get(to.slot());
-    switch (message) {
-      case Pull p -> {
-        if (address != null && faults().passes(to)) {
-          Header h = p.header();
-          address
-              .actor()
-              .tell(
-                  new WorkerMessage.NeighbourPull(
-                      h.run(),
-                      h.sender().slot(),
-                      h.incarnation(),
-                      h.sequence(),
-                      h.epoch(),
-                      h.version(),
-                      h.round(),
-                      p.secondsPerStep()));
-        }
-      }
-      case KeyMessage k -> {} // Only for secure aggregation, which needs a server.
-      case Update u -> {
-        if (address == null) {
-          u.discard();
-        } else {
-          post(address.endpoint(), to, u);
-        }
-      }
-    }
-  }
-
-  private void post(Endpoint endpoint, PeerId to, Update update) {
-    ActorRef<WorkerMessage> me = getContext().getSelf();
-    setup
-        .port()
-        .send(endpoint, to, update, why -> me.tell(new WorkerMessage.NotSent(to + ": " + why)));
-  }
-
-  @Override
-  protected void decided(Decision decision) {
-    int slot = Objects.requireNonNull(self).slot();
-    switch (decision) {
-      case Decision.Mixed m -> server.tell(mixed(slot, m));
-      case Decision.Refused r -> server.tell(refused(slot, r));
-      case Decision.Rewired r ->
-          server.tell(
-              new ServerMessage.Rewired(
-                  slot,
-                  incarnation,
-                  r.epoch(),
-                  r.neighbours().stream().map(PeerId::slot).toList()));
-      default -> {}
-    }
-    getContext().getLog().debug("{}: {}", setup.key(), decision);
-  }
-
-  private ServerMessage mixed(int slot, Decision.Mixed m) {
-    long superseded = mailbox == null ? 0 : mailbox.superseded() - supersededReported;
-    supersededReported += superseded;
-    RoundReport r = m.report();
-    return new ServerMessage.Mixed(
-        slot,
-        incarnation,
-        m.round(),
-        r.steps(),
-        r.tokens(),
-        r.seconds(),
-        r.meanLoss(),
-        r.shard(),
-        m.fresh(),
-        m.held(),
-        m.mass(),
-        m.spread(),
-        superseded);
-  }
-
-  private ServerMessage refused(int slot, Decision.Refused r) {
-    Header h = r.header();
-    return new ServerMessage.NeighbourRefused(
-        slot,
-        incarnation,
-        h.sender().slot(),
-        h.incarnation(),
-        h.sequence(),
-        h.epoch(),
-        h.version(),
-        h.round(),
-        r.reason(),
-        r.detail());
-  }
-
   /** Ends the current incarnation. */
   private void leave() {
+    PeerId self = slot.id();
     if (self != null) {
       setup.port().unregister(self, sink);
     }
@@ -437,8 +367,122 @@ final class PeerActor extends TrainingActor {
   }
 
   @Override
-  protected void release() {
+  public void close() {
     leave();
     sink.close();
+  }
+
+  /** Sends the participant's messages to its neighbours, and its decisions to the run actor. */
+  private final class ToNeighbours extends ForwardingEffects {
+    ToNeighbours(Effects local) {
+      super(local);
+    }
+
+    @Override
+    public void train(long round, TrainOrder order) {
+      super.train(round, inRun(order));
+    }
+
+    @Override
+    public void train(long round, TrainOrder order, TrainOrder overlapped) {
+      super.train(round, inRun(order), inRun(overlapped));
+    }
+
+    @Override
+    public void endOverlap(long round, @Nullable TrainOrder overlapped) {
+      super.endOverlap(round, overlapped == null ? null : inRun(overlapped));
+    }
+
+    @Override
+    public void send(PeerId to, Message message) {
+      WorkerMessage.Address address = addresses.get(to.slot());
+      switch (message) {
+        case Pull p -> {
+          if (address != null && faults.passes(to)) {
+            Header h = p.header();
+            address
+                .actor()
+                .tell(
+                    new WorkerMessage.NeighbourPull(
+                        h.run(),
+                        h.sender().slot(),
+                        h.incarnation(),
+                        h.sequence(),
+                        h.epoch(),
+                        h.version(),
+                        h.round(),
+                        p.secondsPerStep()));
+          }
+        }
+        case KeyMessage k -> {} // Only for secure aggregation, which needs a server.
+        case Update u -> {
+          if (address == null) {
+            super.send(to, u);
+          } else {
+            post(address.endpoint(), to, u);
+          }
+        }
+      }
+    }
+
+    private void post(Endpoint endpoint, PeerId to, Update update) {
+      ActorRef<WorkerMessage> me = context.getSelf();
+      setup
+          .port()
+          .send(endpoint, to, update, why -> me.tell(new WorkerMessage.NotSent(to + ": " + why)));
+    }
+
+    @Override
+    public void decided(Decision decision) {
+      int self = Objects.requireNonNull(slot.id()).slot();
+      switch (decision) {
+        case Decision.Mixed m -> server.tell(mixed(self, m));
+        case Decision.Refused r -> server.tell(refused(self, r));
+        case Decision.Rewired r ->
+            server.tell(
+                new ServerMessage.Rewired(
+                    self,
+                    slot.incarnation(),
+                    r.epoch(),
+                    r.neighbours().stream().map(PeerId::slot).toList()));
+        default -> {}
+      }
+      super.decided(decision);
+    }
+
+    private ServerMessage mixed(int self, Decision.Mixed m) {
+      long superseded = mailbox == null ? 0 : mailbox.superseded() - supersededReported;
+      supersededReported += superseded;
+      RoundReport r = m.report();
+      return new ServerMessage.Mixed(
+          self,
+          slot.incarnation(),
+          m.round(),
+          r.steps(),
+          r.tokens(),
+          r.seconds(),
+          r.meanLoss(),
+          r.shard(),
+          m.fresh(),
+          m.held(),
+          m.mass(),
+          m.spread(),
+          superseded);
+    }
+
+    private ServerMessage refused(int self, Decision.Refused r) {
+      Header h = r.header();
+      return new ServerMessage.NeighbourRefused(
+          self,
+          slot.incarnation(),
+          h.sender().slot(),
+          h.incarnation(),
+          h.sequence(),
+          h.epoch(),
+          h.version(),
+          h.round(),
+          r.reason(),
+          r.detail());
+    }
   }
 }

@@ -1,27 +1,35 @@
 package org.estafette.actor.wire;
 
-import java.lang.foreign.MemorySegment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.NeighbourShare;
+import org.estafette.algorithm.PrefixLease;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
 import org.estafette.algorithm.codec.CodecProvider;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.codec.PushDecoder;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decodes the received tensor of an update. Pushes and answers may be encoded with any codec of
- * this node; everything else is float32. Used by the channel's thread.
+ * The tensor of an update as it travels: {@link #pack} for the sender, {@link #unpack} for the
+ * receiver. Pushes and answers may be encoded with any codec of this node; everything else is
+ * float32.
+ *
+ * <p>The sender's participant has encoded the tensor already, since its codec has state and must
+ * learn what became of each push. Decoding needs no state, so the channel's thread does it and the
+ * receiver's participant sees plain values.
  */
-public final class PayloadReader {
-  private static final Logger LOG = LoggerFactory.getLogger(PayloadReader.class);
+public final class Payloads {
+  private static final Logger LOG = LoggerFactory.getLogger(Payloads.class);
 
   /**
    * The encodings that a node of an older release can decode. Those releases send no codec names
@@ -30,16 +38,15 @@ public final class PayloadReader {
   public static final List<String> UNNAMED = List.of("8-bit/1", "4-bit/1");
 
   private final Layout layout;
-  private final List<CodecProvider> codecs;
-  private Float32Vector copy = Float32Vector.allocate(0);
+  private final PushDecoder decoder;
 
   /**
    * @param layout the tensors of every update
    * @param codecs that can be decoded
    */
-  public PayloadReader(Layout layout, List<CodecProvider> codecs) {
+  public Payloads(Layout layout, List<CodecProvider> codecs) {
     this.layout = layout;
-    this.codecs = List.copyOf(codecs);
+    this.decoder = new PushDecoder(layout, codecs);
   }
 
   /** Number of elements of each tensor. */
@@ -54,18 +61,49 @@ public final class PayloadReader {
 
   /** The encodings that this node can decode, as it reports them to senders. */
   public List<String> readable() {
-    return codecs.stream().map(c -> c.encoding().toString()).toList();
+    return decoder.readable();
+  }
+
+  /** The number of bytes to send for an update's tensor; ask before {@link #pack}. */
+  public static long packedBytes(Update update) {
+    Lease tensor = UpdateCodec.payload(update);
+    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
+    return encoded == null ? PrefixLease.bytes(tensor) : encoded.bytes();
   }
 
   /**
-   * Decodes the tensor of a received update in place.
+   * Takes over the lease of an update's tensor, and returns one that begins with the bytes to send:
+   * the encoded ones, or else the tensor itself. The caller owns it.
+   */
+  public static Lease pack(Update update) {
+    Lease tensor = UpdateCodec.payload(update);
+    EncodedVector.Payload encoded = EncodedVector.payload(tensor);
+    if (encoded == null) {
+      return tensor;
+    }
+    Lease bytes = encoded.memory().retain();
+    tensor.close();
+    return bytes;
+  }
+
+  /**
+   * Decodes the tensor of a received update in place, on the channel's thread. A push remembers its
+   * encoding, because the server answers in the same one.
    *
-   * @param encoding named in the update's head; null if there is none
    * @param bytes received
    * @throws UnreadableUpdateException if they are not a valid tensor; its contents are undefined
-   *     then
+   *     then, and the caller still owns it
    */
-  public void decode(Update update, @Nullable Encoding encoding, long bytes)
+  public Update unpack(UpdateCodec.Read read, long bytes) throws UnreadableUpdateException {
+    Encoding encoding = read.encoding();
+    decode(read.update(), encoding, bytes);
+    return encoding != null && read.update() instanceof PseudoGradient push
+        ? new PseudoGradient(
+            push.header(), EncodedVector.arrived(push.delta(), encoding), push.report())
+        : read.update();
+  }
+
+  private void decode(Update update, @Nullable Encoding encoding, long bytes)
       throws UnreadableUpdateException {
     if (encoding == null && bytes == plainBytes()) {
       return;
@@ -86,9 +124,8 @@ public final class PayloadReader {
               plainBytes()));
     }
     Float32Vector into = (Float32Vector) UpdateCodec.payload(update).vector();
-    MemorySegment from = into.segment().asSlice(0, bytes);
     try {
-      codec.decode(codec.decodesInPlace() ? from : copy(from), layout, into);
+      decoder.decode(codec, into, bytes);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new UnreadableUpdateException("codec " + codec.encoding() + ": " + e.getMessage());
     } catch (RuntimeException e) {
@@ -98,18 +135,10 @@ public final class PayloadReader {
     }
   }
 
-  private MemorySegment copy(MemorySegment from) {
-    if (copy.segment().byteSize() < from.byteSize()) {
-      copy = Float32Vector.allocate((from.byteSize() + Float.BYTES - 1) / Float.BYTES);
-    }
-    return copy.segment().asSlice(0, from.byteSize()).copyFrom(from);
-  }
-
   private CodecProvider named(Encoding encoding) throws UnreadableUpdateException {
-    for (CodecProvider codec : codecs) {
-      if (codec.encoding().equals(encoding)) {
-        return codec;
-      }
+    CodecProvider codec = decoder.codec(encoding);
+    if (codec != null) {
+      return codec;
     }
     throw new UnreadableUpdateException(
         "payload encoded with codec "

@@ -1,0 +1,294 @@
+package org.estafette.actor.worker;
+
+import akka.actor.typed.javadsl.ActorContext;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.wire.Payloads;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Effects;
+import org.estafette.algorithm.Event;
+import org.estafette.algorithm.ForwardingEffects;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.KeyMessage;
+import org.estafette.algorithm.Message;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.Pull;
+import org.estafette.algorithm.Update;
+import org.estafette.algorithm.View;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.server.LocalSgdWorker;
+import org.estafette.algorithm.server.ServerWorker;
+import org.estafette.channel.Endpoint;
+import org.jspecify.annotations.Nullable;
+
+/** The exchange of a worker with a server: drives a {@link ServerWorker}. */
+final class ServerExchange implements WorkerExchange {
+  private final ActorContext<WorkerMessage> context;
+  private final WorkerSetup setup;
+  private final ServerRegistration server;
+  private final WorkerSlot slot;
+  private final LocalEffects local;
+  private final WorkerFaults faults;
+  private final DoubleSupplier clock;
+  private final Effects effects;
+  private final Consumer<Update> sink;
+
+  /** Encodes the pushes of all the worker's incarnations; null if they are not encoded. */
+  private final @Nullable PushEncoder encoder;
+
+  private @Nullable Endpoint serverEndpoint;
+
+  /** Sequence number of the newest push since the last registration. */
+  private long sent;
+
+  /** When the newest message to the server was sent. */
+  private double askedAt;
+
+  private @Nullable ServerWorker participant;
+  private WorkerMessage.@Nullable Registered registered;
+
+  ServerExchange(
+      ActorContext<WorkerMessage> context,
+      WorkerSetup setup,
+      ServerRegistration server,
+      WorkerSlot slot,
+      LocalEffects local,
+      WorkerFaults faults,
+      WorkerInbox inbox,
+      DoubleSupplier clock,
+      @Nullable PushEncoder encoder) {
+    this.context = context;
+    this.setup = setup;
+    this.server = server;
+    this.slot = slot;
+    this.local = local;
+    this.faults = faults;
+    this.clock = clock;
+    this.encoder = encoder;
+    this.effects = new ToServer(local);
+    this.sink = update -> inbox.add(new WorkerMessage.Arrived(update));
+  }
+
+  @Override
+  public void onMessage(WorkerMessage message) {
+    switch (message) {
+      case WorkerMessage.Registered m -> onRegistered(m);
+      case WorkerMessage.Keys m -> onKeys(m);
+      case WorkerMessage.NotSent m ->
+          context
+              .getLog()
+              .warn("{}: push not sent, it will be sent again: {}", setup.key(), m.reason());
+      default -> {}
+    }
+  }
+
+  @Override
+  public boolean started() {
+    return participant != null;
+  }
+
+  private void onRegistered(WorkerMessage.Registered w) {
+    if (registered != null && w.epoch() < registered.epoch()) {
+      context
+          .getLog()
+          .warn(
+              "{}: registered by a server of epoch {} (expected >= {}), which has been replaced",
+              setup.key(),
+              w.epoch(),
+              registered.epoch());
+      return;
+    }
+    server.confirmed();
+    server.understandsTelemetry(w.telemetry());
+    if (w.equals(registered)) {
+      return; // The answer to a repeated registration: the worker has already started.
+    }
+    if (participant != null) {
+      local.giveUp("it has registered again");
+    }
+    close();
+    registered = w;
+    PeerId id = PeerId.worker(w.slot());
+    slot.assign(id, w.incarnation());
+    sent = 0;
+    serverEndpoint = w.server();
+    local.roundOver();
+    setup.port().register(id, sink);
+
+    negotiateCodec(w);
+    participant = setup.factory().newWorker(setup.run(), timeout(), Double.NaN, encoder);
+    context
+        .getLog()
+        .info(
+            "{} has slot {}, incarnation {}, epoch {}",
+            setup.key(),
+            w.slot(),
+            w.incarnation(),
+            w.epoch());
+    onEvent(
+        new Event.Started(
+            new View(id, w.incarnation(), w.epoch(), new TreeSet<>()), clock.getAsDouble()));
+  }
+
+  /** Pushes are encoded only for a server that can decode them. */
+  private void negotiateCodec(WorkerMessage.Registered w) {
+    List<String> readable = w.codecs() == null ? Payloads.UNNAMED : w.codecs();
+    if (encoder != null && !encoder.agree(readable)) {
+      context
+          .getLog()
+          .warn(
+              "{}: the server does not support codec {} (it supports {}): pushes are sent"
+                  + " uncompressed",
+              setup.key(),
+              encoder.encoding(),
+              readable);
+    }
+  }
+
+  private void onKeys(WorkerMessage.Keys m) {
+    if (participant != null) {
+      Header header =
+          new Header(m.run(), PeerId.SERVER, 0, m.sequence(), m.epoch(), m.version(), m.round());
+      KeyMessage.Topic topic = KeyMessage.Topic.valueOf(m.topic());
+      onEvent(new Event.Received(KeyMessage.of(header, topic, m.values()), clock.getAsDouble()));
+    }
+  }
+
+  /** Adapts codec and timeout to the link's throughput, as measured on the server's answers. */
+  @Override
+  public void onEvent(Event event) {
+    if (event instanceof Event.Received r
+        && r.message() instanceof GlobalModel model
+        && model.assignment() == null) {
+      local.roundOver(); // Answered, but no new round was assigned.
+    }
+    if (encoder != null && event instanceof Event.Received) {
+      encoder.link(setup.port().bytesPerSecond());
+    }
+    if (event instanceof Event.TimerFired fired && fired.timer().equals(LocalSgdWorker.TIMEOUT)) {
+      // Asking again while tensors are still in transit would fill a slow link with copies.
+      double left = askedAt + timeout() + setup.port().exchangeSeconds() - clock.getAsDouble();
+      if (setup.port().exchangeSeconds() > 1 && left > 0) {
+        local.setTimer(fired.timer(), Math.min(left, timeout()));
+        return;
+      }
+    }
+    if (participant != null) {
+      participant.on(event, effects);
+    } else if (event instanceof Event.Received r && r.message() instanceof Update u) {
+      u.discard();
+    }
+  }
+
+  @Override
+  public void wasted(Decision.Wasted steps) {
+    effects.decided(steps);
+  }
+
+  @Override
+  public void registerAgain() {
+    server.register();
+  }
+
+  private double timeout() {
+    return setup.factory().config().workers().timeout().toNanos() / 1e9;
+  }
+
+  /** A round in progress is finished and pushed, and its answer awaited, before leaving. */
+  @Override
+  public boolean submitsBeforeLeaving() {
+    return participant != null && local.roundUnderWay();
+  }
+
+  @Override
+  public void close() {
+    PeerId self = slot.id();
+    if (self != null) {
+      setup.port().unregister(self, sink);
+    }
+    if (participant != null) {
+      participant.close();
+      participant = null;
+    }
+  }
+
+  /**
+   * Poisons a push after the worker has handed it over, so that the worker cannot notice. A push
+   * that is sent again is not changed a second time.
+   */
+  private void poison(Update update) {
+    if (update instanceof PseudoGradient push && push.header().sequence() > sent) {
+      sent = push.header().sequence();
+      if (faults.corrupt(push.delta().vector())) {
+        EncodedVector.changed(push.delta());
+      }
+    }
+  }
+
+  /** Sends the participant's messages to the server, and tells it of wasted steps. */
+  private final class ToServer extends ForwardingEffects {
+    ToServer(Effects local) {
+      super(local);
+    }
+
+    @Override
+    public void send(PeerId to, Message message) {
+      askedAt = clock.getAsDouble();
+      switch (message) {
+        case Pull p when !faults.passes(to) -> {}
+        case Pull p ->
+            server.tell(
+                new ServerMessage.PullRequest(
+                    p.header().run(),
+                    p.header().sender().slot(),
+                    p.header().incarnation(),
+                    p.header().sequence(),
+                    p.header().epoch(),
+                    p.header().version(),
+                    p.secondsPerStep(),
+                    p.diverged() ? p.header().round() : 0,
+                    p.codecs()));
+        case KeyMessage k ->
+            server.tell(
+                new ServerMessage.Keys(
+                    k.header().run(),
+                    k.header().sender().slot(),
+                    k.header().incarnation(),
+                    k.header().sequence(),
+                    k.header().epoch(),
+                    k.header().version(),
+                    k.header().round(),
+                    k.topic().name(),
+                    k.values()));
+        case Update u -> {
+          var me = context.getSelf();
+          if (serverEndpoint == null) {
+            super.send(to, u);
+          } else {
+            poison(u);
+            setup
+                .port()
+                .send(serverEndpoint, to, u, why -> me.tell(new WorkerMessage.NotSent(why)));
+          }
+        }
+      }
+    }
+
+    @Override
+    public void decided(Decision decision) {
+      super.decided(decision);
+      if (decision instanceof Decision.Wasted w) {
+        server.tell(
+            new ServerMessage.Wasted(
+                w.worker().slot(), w.incarnation(), w.round(), w.steps(), w.tokens(), w.reason()));
+      }
+    }
+  }
+}

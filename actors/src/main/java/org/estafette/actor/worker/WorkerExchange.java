@@ -1,0 +1,32 @@
+package org.estafette.actor.worker;
+
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Event;
+
+/**
+ * What differs between a worker with a server and one without: it holds the participant and sends
+ * its messages. {@link TrainingActor} calls it, and it never calls the actor.
+ */
+sealed interface WorkerExchange permits ServerExchange, PeerExchange {
+  /** Handles a message that only this kind of worker receives; ignores others. */
+  void onMessage(WorkerMessage message);
+
+  /** Whether there is a participant; there is none before the worker is registered. */
+  boolean started();
+
+  /** Passes an event to the participant. Before there is one, updates are released. */
+  void onEvent(Event event);
+
+  /** Reports steps that the participant does not know of, as an earlier one had ordered them. */
+  void wasted(Decision.Wasted steps);
+
+  /** Registers as a new incarnation, after the run has stopped counting on this one. */
+  void registerAgain();
+
+  /** Whether the worker should wait for the answer to its current round before it leaves. */
+  boolean submitsBeforeLeaving();
+
+  /** Releases everything that it holds, when the actor stops. */
+  void close();
+}

@@ -1,0 +1,82 @@
+package org.estafette.actor.worker;
+
+import java.util.function.Consumer;
+import org.estafette.actor.protocol.ModelPurpose;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.algorithm.GlobalModel;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The worker's place in the run, and what depends on it: its speed, its faults, and the address at
+ * which its training process receives models. Used by the worker's actor.
+ */
+final class WorkerSlot implements AutoCloseable {
+  private final WorkerSetup setup;
+  private final TrainingThread thread;
+  private final WorkerFaults faults;
+  private final Consumer<Update> evaluations = this::forProcess;
+  private @Nullable PeerId id;
+  private int incarnation;
+  private int registration;
+
+  WorkerSlot(WorkerSetup setup, TrainingThread thread, WorkerFaults faults) {
+    this.setup = setup;
+    this.thread = thread;
+    this.faults = faults;
+  }
+
+  /** Takes the slot that the run has assigned. The speed depends on it, not on start order. */
+  void assign(PeerId assigned, int assignedIncarnation) {
+    close();
+    id = assigned;
+    incarnation = assignedIncarnation;
+    registration++;
+    faults.self(assigned);
+    thread.speed(setup.factory().config().workers().speed(assigned.slot()));
+    if (setup.factory().trainsInProcesses()) {
+      setup.port().register(TensorPort.evaluatorOf(assigned), evaluations);
+    }
+  }
+
+  /** Null before the worker is registered. */
+  @Nullable PeerId id() {
+    return id;
+  }
+
+  /** The incarnation that the worker was given with the slot. */
+  int incarnation() {
+    return incarnation;
+  }
+
+  /**
+   * Counts the actor's registrations. Incarnations are not always unique: a server of the first
+   * release that took over without a checkpoint may assign the same one again.
+   */
+  int registration() {
+    return registration;
+  }
+
+  /** Receives a model for the training process; called on the channel's thread. */
+  private void forProcess(Update update) {
+    if (!(update instanceof GlobalModel model)) {
+      update.discard();
+      return;
+    }
+    long request = model.header().version();
+    switch (ModelPurpose.of(model.answers())) {
+      case EVALUATE -> thread.evaluate(request, model.parameters());
+      case RELEASE -> thread.release(request, model.parameters());
+      case FINAL -> thread.finishWith(request, model.parameters());
+    }
+  }
+
+  /** Stops receiving models for the training process. */
+  @Override
+  public void close() {
+    if (id != null) {
+      setup.port().unregister(TensorPort.evaluatorOf(id), evaluations);
+    }
+  }
+}
