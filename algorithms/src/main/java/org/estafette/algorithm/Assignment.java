@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param overlapped the order for round + 1 if the worker may start it before this round's push is
  *     answered; null if it must wait for the answer
  */
-public record Assignment(long round, TrainOrder order, String reason, @Nullable TrainOrder overlapped) {
+public record Assignment(
+    long round, TrainOrder order, String reason, @Nullable TrainOrder overlapped) {
   /** A round after which the worker waits for the answer. */
   public Assignment(long round, TrainOrder order, String reason) {
     this(round, order, reason, null);

@@ -32,16 +32,18 @@ public interface Effects {
 
   /**
    * Like {@link #train(long, TrainOrder)}, but the driver does not wait when the round's steps are
-   * done: it continues from the parameters it has reached with {@code overlapped} as round + 1, and sets
-   * {@link Event.RoundTrained#overlaps}. That round is overlapped: it cannot end before {@link
-   * #endOverlap} has set its base. If steps are missing or the loss is not finite, the driver does not
-   * continue. For workers.
+   * done: it continues from the parameters it has reached with {@code overlapped} as round + 1, and
+   * sets {@link Event.RoundTrained#overlaps}. That round is overlapped: it cannot end before {@link
+   * #endOverlap} has set its base. If steps are missing or the loss is not finite, the driver does
+   * not continue. For workers.
    *
    * @throws IllegalStateException if the driver's workers always wait
    */
   default void train(long round, TrainOrder order, TrainOrder overlapped) {
     throw new IllegalStateException(
-        "round " + round + " has an overlapped round after it, but this driver does not overlap rounds");
+        "round "
+            + round
+            + " has an overlapped round after it, but this driver does not overlap rounds");
   }
 
   /**
@@ -50,8 +52,8 @@ public interface Effects {
    * in the meantime. For workers, after {@link #load}.
    *
    * @param round the overlapped round
-   * @param overlapped order for round + 1, as in {@link #train(long, TrainOrder, TrainOrder)}; null if
-   *     the driver is to wait after this round
+   * @param overlapped order for round + 1, as in {@link #train(long, TrainOrder, TrainOrder)}; null
+   *     if the driver is to wait after this round
    */
   default void endOverlap(long round, @Nullable TrainOrder overlapped) {
     rebase(round, overlapped); // A driver of an earlier release implements only that.

@@ -21,8 +21,8 @@ public sealed interface Event {
    * @param result what was done
    * @param seconds time that the steps took
    * @param delta the pseudo-gradient; the participant owns it
-   * @param overlaps whether the driver has started the next round as an overlapped one, as requested by
-   *     {@link Effects#train(long, org.estafette.algorithm.train.TrainOrder,
+   * @param overlaps whether the driver has started the next round as an overlapped one, as
+   *     requested by {@link Effects#train(long, org.estafette.algorithm.train.TrainOrder,
    *     org.estafette.algorithm.train.TrainOrder)}
    */
   record RoundTrained(
@@ -43,15 +43,15 @@ public sealed interface Event {
       return result.diverged() || !delta.vector().isFinite();
     }
 
-  /**
-   * The released name of {@link #overlaps}.
-   *
-   * @deprecated use {@link #overlaps}
-   */
-  @Deprecated
-  public boolean goesOn() {
-    return overlaps;
-  }
+    /**
+     * The released name of {@link #overlaps}.
+     *
+     * @deprecated use {@link #overlaps}
+     */
+    @Deprecated
+    public boolean goesOn() {
+      return overlaps;
+    }
   }
 
   /**

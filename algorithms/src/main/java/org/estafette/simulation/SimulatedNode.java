@@ -162,7 +162,9 @@ final class SimulatedNode<P extends Participant> implements Effects {
     begin(false, round, order, next, Math.max(simulator.now, freeAt));
   }
 
-  /** Starts the overlapped round that follows one, if it has any; returns whether it was started. */
+  /**
+   * Starts the overlapped round that follows one, if it has any; returns whether it was started.
+   */
   boolean continueFrom(SimulatedOverlap ended, TrainedRound result) {
     overlapped = null;
     TrainOrder next = ended.next;
@@ -174,14 +176,9 @@ final class SimulatedNode<P extends Participant> implements Effects {
   }
 
   private void begin(
-      boolean overlaps,
-      long round,
-      TrainOrder order,
-      @Nullable TrainOrder next,
-      double at) {
+      boolean overlaps, long round, TrainOrder order, @Nullable TrainOrder next, double at) {
     double seconds = seconds(round, order);
-    SimulatedOverlap begun =
-        new SimulatedOverlap(overlaps, round, order, next, at, seconds, era);
+    SimulatedOverlap begun = new SimulatedOverlap(overlaps, round, order, next, at, seconds, era);
     simulator.schedule(at + seconds, id, incarnation, begun.end);
     overlapped = begun;
   }

@@ -16,7 +16,8 @@ final class ReleasedEffectsTest {
   @Test
   void aWrapperThatOverridesTheReleasedNameShouldSeeCallsByEitherName() {
     List<Long> seen = new ArrayList<>();
-    try (PooledEffects driver = new PooledEffects(VectorPool.unbounded("test", Precision.FLOAT32, 1))) {
+    try (PooledEffects driver =
+        new PooledEffects(VectorPool.unbounded("test", Precision.FLOAT32, 1))) {
       Effects released =
           new ForwardingEffects(driver) {
             @Override

@@ -1,8 +1,6 @@
 package org.estafette.actor.run;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import org.estafette.algorithm.Assignment;
-import org.estafette.algorithm.train.TrainOrder;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -19,10 +17,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.ScheduledEvent;

@@ -81,7 +81,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     TensorPort port = setup.port();
     this.timers = timers;
     this.key = setup.key();
-    this.usage = setup.factory().usage();
+    this.usage = setup.trainers().usage();
     this.pausable = new PausableTimers<>(timers, clock);
     this.inbox = new WorkerInbox(context.getSelf());
     this.faults = new WorkerFaults(port.activeFaults(), port::killDriver);
@@ -90,7 +90,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.thread =
         new TrainingThread(
             "estafette-" + key,
-            () -> setup.factory().newLocalTrainer(setup.index(), encoder),
+            () -> setup.trainers().newLocalTrainer(setup.index(), encoder),
             port::lease,
             faults,
             inbox::add);
@@ -99,7 +99,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     this.slot = new WorkerSlot(setup, thread, faults);
     this.local = new LocalEffects(context, key, port, thread, slot, pausable);
     this.exchange =
-        setup.factory().config().withoutServer()
+        setup.config().withoutServer()
             ? new PeerExchange(context, setup, server, slot, local, faults, inbox, clock)
             : new ServerExchange(
                 context, setup, server, slot, local, faults, inbox, clock, encoder);

@@ -23,8 +23,8 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * A round that begins with the parameters {@code start}. If {@code overlapped} is given, that round
-   * follows without waiting.
+   * A round that begins with the parameters {@code start}. If {@code overlapped} is given, that
+   * round follows without waiting.
    */
   private record Train(
       int registration,

@@ -34,8 +34,8 @@ final class WorkerSlot implements AutoCloseable {
     incarnation = assignedIncarnation;
     registration++;
     faults.self(assigned);
-    thread.speed(setup.factory().config().workers().speed(assigned.slot()));
-    if (setup.factory().trainsInProcesses()) {
+    thread.speed(setup.config().workers().speed(assigned.slot()));
+    if (setup.trainers().trainsInProcesses()) {
       setup.port().register(TensorPort.evaluatorOf(assigned), evaluations);
     }
   }

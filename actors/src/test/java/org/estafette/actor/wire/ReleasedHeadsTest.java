@@ -50,7 +50,8 @@ final class ReleasedHeadsTest {
       case "applied" ->
           new GlobalModel(model, PAYLOAD, 11, applied, new Assignment(10, order, "why"));
       case "applied-two-rounds" ->
-          new GlobalModel(model, PAYLOAD, 11, applied, new Assignment(10, order, "why", overlapped));
+          new GlobalModel(
+              model, PAYLOAD, 11, applied, new Assignment(10, order, "why", overlapped));
       default -> {
         Refusal reason = Refusal.valueOf(name.replace("refused ", ""));
         yield new GlobalModel(model, PAYLOAD, 11, new Outcome.Refused(reason, "seen"), null);

@@ -242,7 +242,8 @@ public final class ParameterServer extends AbstractServer {
       }
       double used = at - m.pushedAt + m.overlap.seconds();
       window =
-          Math.min(window, plan.grace().slackSeconds(m.overlapped.steps(), m.secondsPerStep(), used));
+          Math.min(
+              window, plan.grace().slackSeconds(m.overlapped.steps(), m.secondsPerStep(), used));
     }
     return window;
   }

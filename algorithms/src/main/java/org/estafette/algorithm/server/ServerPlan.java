@@ -23,9 +23,9 @@ import org.estafette.algorithm.train.LearningRate;
  * @param schedule what the learning-rate schedule counts
  * @param seed of shard choices
  * @param guard how pushes are validated
- * @param overlapAbove exchanges that take more than this share of a round are overlapped: each round is
- *     then assigned together with the one before it, so that the worker can start it before its
- *     push is answered; 0 for always, infinite for never
+ * @param overlapAbove exchanges that take more than this share of a round are overlapped: each
+ *     round is then assigned together with the one before it, so that the worker can start it
+ *     before its push is answered; 0 for always, infinite for never
  * @param rate the workers' learning rate, for schedules of local steps that follow it
  */
 public record ServerPlan(
@@ -224,7 +224,8 @@ public record ServerPlan(
       throw new IllegalArgumentException("push weight=" + weight + " (expected > 0)");
     }
     if (!(overlapAbove >= 0)) {
-      throw new IllegalArgumentException("overlap above " + overlapAbove + " of a round (expected >= 0)");
+      throw new IllegalArgumentException(
+          "overlap above " + overlapAbove + " of a round (expected >= 0)");
     }
     if (budget < 1) {
       throw new IllegalArgumentException("budget=" + budget + " local steps (expected >= 1)");

@@ -30,9 +30,9 @@
  *
  * <p>The server assigns two rounds at a time ({@code Assignment.overlapped}), because steps, shard,
  * position and schedule depend on the other workers. The next round's steps are taken from the
- * budget and the shard when it is assigned, so no sample counts twice. No round is overlapped when the
- * remaining budget is less than a round for every worker, or for a worker in quarantine. Unless an
- * answer assigns exactly the round in progress, the worker drops that round at the next step:
+ * budget and the shard when it is assigned, so no sample counts twice. No round is overlapped when
+ * the remaining budget is less than a round for every worker, or for a worker in quarantine. Unless
+ * an answer assigns exactly the round in progress, the worker drops that round at the next step:
  *
  * <ul>
  *   <li>An answer or push was lost: it asks again while it keeps training; "the same round again"

@@ -39,8 +39,8 @@ public interface LocalTrainer extends AutoCloseable {
 
   /**
    * Like {@link #pseudoGradient}, but asynchronous if the device can copy during computation: read
-   * {@code into} only after awaiting the copy. {@link #startOverlap} and steps may follow
-   * at once; another such copy only after this one is complete.
+   * {@code into} only after awaiting the copy. {@link #startOverlap} and steps may follow at once;
+   * another such copy only after this one is complete.
    */
   default PendingCopy startPseudoGradient(FlatVector into) {
     pseudoGradient(into);
@@ -54,16 +54,16 @@ public interface LocalTrainer extends AutoCloseable {
   void startOverlap();
 
   /**
-   * Starts copying the parameters x for {@link #endOverlap} to the device, during computation if the
-   * device supports it. {@code x} must not change until the copy has been awaited. No copy of
+   * Starts copying the parameters x for {@link #endOverlap} to the device, during computation if
+   * the device supports it. {@code x} must not change until the copy has been awaited. No copy of
    * {@link #startPseudoGradient} may be in progress.
    */
   PendingCopy startBaseUpload(FlatVector x);
 
   /**
    * Moves the round to the base x copied by {@link #startBaseUpload}: parameters += x − y, with y
-   * from {@link #startOverlap}; Δ is then relative to x. If x = y, nothing changes. May be
-   * called between two steps, from {@code interrupted} of {@link #train}.
+   * from {@link #startOverlap}; Δ is then relative to x. If x = y, nothing changes. May be called
+   * between two steps, from {@code interrupted} of {@link #train}.
    */
   void endOverlap();
 

@@ -272,7 +272,8 @@ class LocalSgdWorkerTest {
   void anyOtherAnswerShouldDiscardTheOverlappedRoundAndReportIt() {
     answerWithOverlap(1, 1, 0, new Outcome.Welcome());
     trainedAndContinued(1, 0);
-    answerWithOverlap(last().sequence(), 3, 0, new Outcome.Refused(Refusal.TOO_STALE, "staleness=9"));
+    answerWithOverlap(
+        last().sequence(), 3, 0, new Outcome.Refused(Refusal.TOO_STALE, "staleness=9"));
     assertThat(effects.givenUp).containsExactly("the push before was refused: too_stale");
     assertThat(effects.overlapsEnded).isEmpty();
     assertThat(effects.trained).containsExactly(1L, 3L);
