@@ -10,7 +10,7 @@ import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.wire.PayloadReader;
+import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
@@ -46,9 +46,9 @@ public final class ConfiguredCodecs {
     return codecs;
   }
 
-  /** Reads the payloads of this run's updates. */
-  public PayloadReader payloads() {
-    return new PayloadReader(layout, readable());
+  /** Unpacks the payloads of this run's updates. */
+  public Payloads payloads() {
+    return new Payloads(layout, readable());
   }
 
   /**

@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
@@ -16,10 +17,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.simulation.ScheduledEvent;
@@ -36,6 +39,12 @@ final class SimulationCodec {
    */
   @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "kind")
   private interface Kinds {}
+
+  /** Saved assignments keep the field name that was released. */
+  interface SavedAssignment {
+    @JsonProperty("ahead")
+    TrainOrder overlapped();
+  }
 
   /** JSON and the vectors that it refers to. */
   record Encoded(byte[] json, List<FlatVector> vectors) {}
@@ -85,6 +94,7 @@ final class SimulationCodec {
     ObjectMapper mapper =
         JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
     mapper.registerModule(module);
+    mapper.addMixIn(Assignment.class, SavedAssignment.class);
     kinds(mapper, ScheduledEvent.What.class);
     kinds(mapper, Message.class);
     kinds(mapper, Outcome.class);

@@ -167,7 +167,7 @@ record ChaosCase(
                 STEPS,
                 ServerPlan.ScheduleScope.RUN,
                 seed)
-            .withAhead(overlap);
+            .withOverlap(overlap);
     Server server =
         synchronous
             ? new RoundCoordinator(
