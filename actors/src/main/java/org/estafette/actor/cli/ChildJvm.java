@@ -4,7 +4,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 
@@ -12,8 +11,6 @@ import org.estafette.actor.config.RunConfig;
 final class ChildJvm {
   /** Names the file of flags with which the launcher has started this JVM. */
   private static final String OPTIONS = "estafette.options";
-
-  private static final long MAX_BACKOFF_SECONDS = 30;
 
   private ChildJvm() {}
 
@@ -89,28 +86,5 @@ final class ChildJvm {
       options.add("cluster.survivors=oldest");
     }
     return options;
-  }
-
-  /**
-   * The delay before a restart: 2, 4, 8, 16, then 30 seconds.
-   *
-   * @param failures consecutive failures so far
-   * @param immediate number of failures after which the process is still restarted at once
-   */
-  static long backoffSeconds(int failures, int immediate) {
-    int doublings = failures - immediate;
-    return doublings <= 0 ? 0 : (long) Math.min(MAX_BACKOFF_SECONDS, Math.pow(2, doublings));
-  }
-
-  /** Waits for a process to exit, and kills it after the timeout. */
-  static void awaitOrKill(Process process, long timeoutNanos) {
-    try {
-      if (!process.waitFor(timeoutNanos, TimeUnit.NANOSECONDS)) {
-        process.destroyForcibly();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      process.destroyForcibly();
-    }
   }
 }

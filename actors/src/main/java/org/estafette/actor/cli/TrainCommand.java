@@ -156,7 +156,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       return trainInProcesses(run, out);
     }
     if (standby != null) {
-      return TrainingSupervisor.start(
+      return LauncherProcess.start(
           program.given() ? probeModel(run, out) : run,
           standby,
           processes,
@@ -251,8 +251,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       RunResult ended;
       boolean managed = false;
       try (Coordinator coordinator = Coordinator.start(plan);
-          WorkerSupervisor children =
-              new WorkerSupervisor(
+          WorkerChildren children =
+              new WorkerChildren(
                   coordinator.address(),
                   config,
                   folder.logs(),

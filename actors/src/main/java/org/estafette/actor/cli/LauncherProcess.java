@@ -23,8 +23,8 @@ import org.estafette.channel.SharedDriver;
  * what must survive the failure of any other process: the cluster's first node, the machine's media
  * driver, and the supervisors that restart the others.
  */
-final class TrainingSupervisor {
-  private TrainingSupervisor() {}
+final class LauncherProcess {
+  private LauncherProcess() {}
 
   /**
    * Returns when the run has ended.
@@ -74,14 +74,14 @@ final class TrainingSupervisor {
     try (SharedDriver driver =
             SharedDriver.launch(ChannelSettings.driver(config, id, "run-" + Long.toHexString(id)));
         LauncherNode node = new LauncherNode(config);
-        ServerSupervisor servers =
-            new ServerSupervisor(
+        ServerChildren servers =
+            new ServerChildren(
                 folder,
                 options(folder, id, node.address(), driver.directory(), plain, json),
                 out::println,
                 node::down);
-        WorkerSupervisor workers =
-            new WorkerSupervisor(
+        WorkerChildren workers =
+            new WorkerChildren(
                 node.address(), config, folder.logs(), program, out::println, node::died)) {
       InterruptHandler.onFirst(() -> {
         workers.stopRestarting();
@@ -144,7 +144,7 @@ final class TrainingSupervisor {
   }
 
   private static int await(
-      ServerSupervisor servers,
+      ServerChildren servers,
       LauncherNode node,
       SharedDriver driver,
       RunFolder folder,
