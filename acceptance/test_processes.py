@@ -21,5 +21,5 @@ def test_a_process_that_cannot_start_shows_its_cause_and_ends_the_run(
     text.unlink()
     screen = train.wait(7).screen
     assert "ended with status 2" in screen
-    assert screen.count(f"estafette: {text}") == 1
+    assert screen.count(f"cannot read data {text}") == 1
     assert "no worker's process can start" in screen
