@@ -1,6 +1,7 @@
 package org.estafette.actor.session;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
@@ -67,9 +68,10 @@ final class PrivateResume {
   private static void checkSplit(RunConfig before, RunConfig now) {
     checkSame("shards.count", before.shards().count(), now.shards().count());
     checkSame("seed", before.seed(), now.seed());
-    String partition = "estafette.data.partition";
-    checkSame(
-        "data.partition", before.source().getString(partition), now.source().getString(partition));
+    for (String key : List.of("data.partition", "data.alpha")) {
+      String path = "estafette." + key;
+      checkSame(key, before.source().getAnyRef(path), now.source().getAnyRef(path));
+    }
   }
 
   private static void checkSame(String key, Object before, Object now) {
