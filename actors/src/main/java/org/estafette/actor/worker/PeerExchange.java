@@ -51,7 +51,6 @@ final class PeerExchange implements WorkerExchange {
   private final WorkerSetup setup;
   private final ServerRegistration server;
   private final WorkerSlot slot;
-  private final LocalEffects local;
   private final WorkerFaults faults;
   private final DoubleSupplier clock;
   private final Effects effects;
@@ -80,7 +79,6 @@ final class PeerExchange implements WorkerExchange {
     this.setup = setup;
     this.server = server;
     this.slot = slot;
-    this.local = local;
     this.faults = faults;
     this.clock = clock;
     this.effects = new ToNeighbours(local);
