@@ -51,11 +51,11 @@ final class HostCommand implements Callable<Integer> {
     if (parent != null) {
       NodeCommand.exitWithParent(parent);
     }
-    ServerHostProcess process =
-        new ServerHostProcess(run, id, join, 0, driver, List.of(role), Map.of(), plain, json);
+    ServerProcess process =
+        new ServerProcess(run, id, join, 0, driver, List.of(role), Map.of(), plain, json);
     try {
-      return process.run(InterruptHandler::onTermination, host -> {});
-    } catch (ServerHostProcess.OutdatedException e) {
+      return process.run(InterruptHandler::onTermination, node -> {});
+    } catch (ServerProcess.OutdatedException e) {
       return ExitStatus.RUN.code(); // Its replacement reads the new configuration.
     }
   }

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.cli.client.ManagementFile;
-import org.estafette.actor.cluster.LauncherNode;
+import org.estafette.actor.cluster.LauncherRole;
+import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
@@ -73,7 +74,7 @@ final class LauncherProcess {
     long id = System.currentTimeMillis();
     try (SharedDriver driver =
             SharedDriver.launch(ChannelSettings.driver(config, id, "run-" + Long.toHexString(id)));
-        LauncherNode node = new LauncherNode(config);
+        Node node = LauncherRole.start(config);
         ServerChildren servers =
             new ServerChildren(
                 folder,
@@ -144,11 +145,7 @@ final class LauncherProcess {
   }
 
   private static int await(
-      ServerChildren servers,
-      LauncherNode node,
-      SharedDriver driver,
-      RunFolder folder,
-      PrintStream out)
+      ServerChildren servers, Node node, SharedDriver driver, RunFolder folder, PrintStream out)
       throws Exception {
     while (true) {
       try {

@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.estafette.actor.cluster.RejoiningNode;
-import org.estafette.actor.cluster.WorkerNode;
+import org.estafette.actor.cluster.Node;
+import org.estafette.actor.cluster.RejoinLoop;
+import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.discovery.JoinException;
@@ -173,12 +174,12 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
           "no cluster to join (expected --join HOST:PORT, or the setting cluster.join)");
     }
     if (standby != null) {
-      return StandbyNode.run(standby, where, host, port, overrides);
+      return StandbyLoop.run(standby, where, host, port, overrides);
     }
     String name = key != null ? key : hostName() + "-" + ProcessHandle.current().pid();
     Path log = logTo(name);
-    WorkerNode.Plan plan =
-        new WorkerNode.Plan(
+    WorkerRole.Plan plan =
+        new WorkerRole.Plan(
             where,
             host,
             port,
@@ -206,20 +207,20 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     return program.processes(folder, prefix + "-", workers, device == null ? "auto" : device);
   }
 
-  private static int joinOnce(WorkerNode.Plan plan) throws Exception {
+  private static int joinOnce(WorkerRole.Plan plan) throws Exception {
     AtomicBoolean stopRequested = new AtomicBoolean();
     Thread starting = Thread.currentThread();
     InterruptHandler.onFirst(() -> {
       stopRequested.set(true);
       starting.interrupt();
     });
-    try (WorkerNode node = WorkerNode.start(plan)) {
+    try (Node node = WorkerRole.start(plan)) {
       InterruptHandler.onFirst(() -> {
         stopRequested.set(true);
-        node.leave();
+        node.stop("interrupted");
       });
       if (stopRequested.get()) {
-        node.leave();
+        node.stop("interrupted");
       }
       node.result().get();
       System.out.println(stopRequested.get() ? "  left the run" : "  the run is over");
@@ -237,8 +238,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
   }
 
-  private static int stay(WorkerNode.Plan plan) throws InterruptedException {
-    try (RejoiningNode node = new RejoiningNode(plan)) {
+  private static int stay(WorkerRole.Plan plan) throws InterruptedException {
+    try (RejoinLoop node = new RejoinLoop(plan)) {
       InterruptHandler.onFirst(node::leave);
       node.run();
       return ExitStatus.INTERRUPTED.code();

@@ -10,7 +10,7 @@ import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
-import org.estafette.actor.cluster.ServerHost;
+import org.estafette.actor.cluster.StandbyRole;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Continues a run from its folder when its server starts in this process: loads the newest intact
  * checkpoint and the run's counters at that time, and appends to the metrics.
  */
-final class Takeover implements ServerHost.Successor, AutoCloseable {
+final class Takeover implements StandbyRole.Successor, AutoCloseable {
   private final RunFolder folder;
   private final TrainingParts parts;
   private final String hocon;
@@ -80,7 +80,7 @@ final class Takeover implements ServerHost.Successor, AutoCloseable {
   }
 
   @Override
-  public ServerHost.TakeoverState succeed(long epoch) throws IOException {
+  public StandbyRole.TakeoverState succeed(long epoch) throws IOException {
     if (outdated()) {
       throw new RunFailedException(
           folder.config()
@@ -112,7 +112,7 @@ final class Takeover implements ServerHost.Successor, AutoCloseable {
                   ? " starts from scratch: there is no checkpoint"
                   : " goes on from " + from.path() + ", version " + from.version()));
     }
-    return new ServerHost.TakeoverState(
+    return new StandbyRole.TakeoverState(
         run.monitor(),
         resumed == null ? null : resumed.state(),
         run.origin(),

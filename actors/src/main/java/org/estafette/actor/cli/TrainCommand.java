@@ -2,23 +2,19 @@ package org.estafette.actor.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
-import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
-import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.StepBudget;
 import org.estafette.actor.run.TrainingParts;
@@ -251,7 +247,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       ProgressPrinter.header(display, folder, parts.overview());
       Coordinator.Plan plan = run.plan(elsewhere ? 0 : workers, elsewhere ? workers : 0);
       RunResult ended;
-      boolean managed = false;
+      ServerOutput output = new ServerOutput(folder, config, out, options.json);
       try (Coordinator coordinator = Coordinator.start(plan);
           WorkerChildren children =
               new WorkerChildren(
@@ -268,7 +264,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           coordinator.stop("interrupted");
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
-        managed = writeManagement(folder, config, coordinator.management(), coordinator.view());
+        output.publish(coordinator.management(), coordinator.view());
         ProgressPrinter.addresses(display, coordinator.address(), coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));
         children.onNoneAble(() -> {
@@ -281,53 +277,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         }
         ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
       } finally {
-        if (managed) {
-          Files.deleteIfExists(ManagementFile.in(folder.path()));
-        }
+        output.withdraw();
       }
       display.close();
-      Summary summary = run.finish(ended.checkpoint());
-      SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
-      if (ended.checkpoint() != null) {
-        SummaryPrinter.resumption(out, folder, config, summary, program.command);
-      }
-      if (options.json) {
-        System.out.println(summary.toJson());
-      }
-      return status(ended);
+      return output.end(ended, run.finish(ended.checkpoint()), program.command);
     }
-  }
-
-  /** Writes the file with which {@code estafette status} and similar commands find the run. */
-  static boolean writeManagement(
-      RunFolder folder, RunConfig config, @Nullable String url, RunView view) throws IOException {
-    if (url == null) {
-      return false;
-    }
-    String keys = config.security().keys();
-    String password = config.management().passwordFile();
-    new ManagementFile(
-            view.status().run(),
-            url,
-            ProcessHandle.current().pid(),
-            keys.isEmpty() ? null : Path.of(keys).toAbsolutePath().toString(),
-            config.management().user(),
-            password.isEmpty() ? null : Path.of(password).toAbsolutePath().toString())
-        .write(folder.path());
-    return true;
-  }
-
-  static int status(RunResult ended) {
-    if (!ended.failure().isEmpty()) {
-      throw new RunFailedException("the last checkpoint could not be written: " + ended.failure());
-    }
-    if (ended.finished()) {
-      return ExitStatus.OK.code();
-    }
-    if (ended.reason().equals("interrupted") || ended.stopped()) {
-      return ExitStatus.INTERRUPTED.code();
-    }
-    throw new RunFailedException("the run ended early: " + ended.reason());
   }
 
   private static Resumption resume(

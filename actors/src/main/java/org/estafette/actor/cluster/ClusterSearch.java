@@ -37,8 +37,8 @@ final class ClusterSearch {
 
   private final ActorContext<NodeMessage> context;
   private final TimerScheduler<NodeMessage> timers;
-  private final WorkerNode owner;
-  private final WorkerNode.Plan plan;
+  private final WorkerRole owner;
+  private final WorkerRole.Plan plan;
   private final RunConfig config;
   private final AddressSource source;
   private final Executor io;
@@ -54,8 +54,8 @@ final class ClusterSearch {
   ClusterSearch(
       ActorContext<NodeMessage> context,
       TimerScheduler<NodeMessage> timers,
-      WorkerNode owner,
-      WorkerNode.Plan plan,
+      WorkerRole owner,
+      WorkerRole.Plan plan,
       RunConfig config,
       AddressSource source) {
     this.context = context;

@@ -2,11 +2,9 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.chaos.ProcessKiller;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunControl;
@@ -36,20 +33,23 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node that starts a cluster and its run. It hosts the run's actor, the media driver of its
- * machine, and any number of workers.
+ * The role that starts a cluster and its run: the first server, and any number of workers in the
+ * same JVM. It is also the handle with which a program watches and controls that run, so it holds
+ * its {@link Node}.
  */
-public final class Coordinator implements AutoCloseable {
-  private final ActorSystem<Void> system;
-  private final long run;
-  private final RunHost host;
-  private final RunHost.Hosted hosted;
-  private final NodeManagement management;
+public final class Coordinator extends Role implements AutoCloseable {
+  private final Plan plan;
+  private final ServerRole server;
+  private final ServerRole.Hosted hosted;
   private final TrainingThreads threads = new TrainingThreads();
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
   private final CompletableFuture<Void> managed = new CompletableFuture<>();
   private final boolean hasSeeds;
   private final double startSeconds;
+  private final Node node;
+  // Used by the guardian's thread only.
+  private int endedWorkers;
+  private boolean anyFailed;
 
   /**
    * What to run.
@@ -93,36 +93,28 @@ public final class Coordinator implements AutoCloseable {
     }
   }
 
-  private Coordinator(Plan plan, RunHost host) {
-    this.run = plan.run();
-    this.host = host;
+  private Coordinator(Plan plan, ServerRole server) {
     RunConfig config = plan.parts().config();
+    this.plan = plan;
+    this.server = server;
     this.hasSeeds = !config.cluster().join().isEmpty();
-    this.startSeconds = plan.monitor().now().seconds();
-    this.hosted =
-        host.open(plan.monitor(), plan.origin(), plan.localWorkers() + plan.moreWorkers());
-    this.system =
-        NodeActorSystem.start(
-            guardian(plan),
+    try {
+      server.port.history().begin(config, plan.run(), "run", plan.origin().historyFolder());
+      this.startSeconds = plan.monitor().now().seconds();
+      this.hosted =
+          server.open(plan.monitor(), plan.origin(), plan.localWorkers() + plan.moreWorkers());
+    } catch (RuntimeException e) {
+      server.release();
+      throw e;
+    }
+    // Last, because the node calls this role from its own threads.
+    this.node =
+        Node.start(
             config,
             config.cluster().host(),
             config.cluster().port(),
-            List.of("server", "worker"));
-    DownedNode.watch(system, host.result);
-    try {
-      this.management =
-          NodeManagement.ofRun(
-              system,
-              config,
-              new WorkerNode.Parts(
-                  plan.run(), plan.parts(), host.port, threads, plan.localWorkers()),
-              hosted.live(),
-              hosted.control());
-    } catch (RuntimeException e) {
-      NodeActorSystem.end(system);
-      throw e;
-    }
-    managed.complete(null);
+            server.result,
+            List.of(server, this));
   }
 
   /**
@@ -149,80 +141,78 @@ public final class Coordinator implements AutoCloseable {
         WorkerSpawner.expectedUpdates(
             config, plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
     String name = "run-" + Long.toHexString(plan.run());
-    RunHost host = new RunHost(plan.run(), plan.parts(), plan.checkpoints(), name, null, expected);
-    try {
-      host.port.history().begin(config, plan.run(), "run", plan.origin().historyFolder());
-      return new Coordinator(plan, host);
-    } catch (RuntimeException e) {
-      host.port.close();
-      throw e;
+    return new Coordinator(
+        plan, new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, null, expected));
+  }
+
+  @Override
+  List<String> clusterRoles() {
+    return List.of(WorkerRole.CLUSTER_ROLE);
+  }
+
+  @Override
+  void spawn(ActorContext<Runnable> guardian) {
+    ActorRef<Runnable> tasks = guardian.getSelf();
+    // Management starts first, so nothing trains yet if its port turns out to be in use.
+    Runnable begin = () -> managed.thenRun(() -> tasks.tell(() -> begin(guardian)));
+    if (hasSeeds) {
+      guardian.spawn(
+          ClusterBootstrap.create(
+              plan.parts().config(), begin, server.result::completeExceptionally),
+          "bootstrap");
+    } else {
+      NodeActorSystem.formCluster(guardian.getSystem());
+      begin.run();
     }
   }
 
-  /** Tells the guardian that this node may start its run. */
-  private record Begin() {}
-
-  private Behavior<Void> guardian(Plan plan) {
-    Behavior<Object> guardian =
-        Behaviors.setup(context -> {
-          ActorRef<Object> self = context.getSelf();
-          // Management starts first, so nothing trains yet if its port turns out to be in use.
-          Runnable begin = () -> managed.thenRun(() -> self.tell(new Begin()));
-          if (hasSeeds) {
-            context.spawn(
-                ClusterBootstrap.create(
-                    plan.parts().config(), begin, host.result::completeExceptionally),
-                "bootstrap");
-          } else {
-            NodeActorSystem.formCluster(context.getSystem());
-            begin.run();
-          }
-          return Behaviors.receiveMessage(m -> begin(context, plan));
-        });
-    return guardian.narrow();
+  @Override
+  void started(Node started) {
+    server.manage(started, hosted.live(), hosted.control(), threads, plan.localWorkers());
+    managed.complete(null);
   }
 
-  private Behavior<Object> begin(ActorContext<Object> context, Plan plan) {
+  private void begin(ActorContext<Runnable> guardian) {
     long epoch;
     try {
-      epoch = host.claimEpoch(context.getSystem());
+      epoch = server.claimEpoch(guardian.getSystem());
     } catch (IOException e) {
-      host.result.completeExceptionally(e);
-      return Behaviors.same();
+      server.result.completeExceptionally(e);
+      return;
     }
-    host.startSingleton(
-        context.getSystem(), host.runActor(hosted, plan.resume(), epoch), Duration.ZERO);
-    host.startServices(context, hosted, new ResumePosition(startSeconds, 0));
+    server.startSingleton(
+        guardian.getSystem(), server.runActor(hosted, plan.resume(), epoch), Duration.ZERO);
+    server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));
     for (int i = 0; i < plan.localWorkers(); i++) {
       WorkerSpawner.spawn(
-          context, new WorkerSetup("local-" + i, i, run, plan.parts(), host.port, threads));
+          guardian,
+          new WorkerSetup("local-" + i, i, plan.run(), plan.parts(), server.port, threads));
     }
     begun.complete(null);
-    return watchWorkers(plan, plan.localWorkers(), false);
   }
 
   /** Stops the run when its last worker has terminated, unless remote workers are expected. */
-  private Behavior<Object> watchWorkers(Plan plan, int running, boolean anyFailed) {
-    return Behaviors.receive(Object.class)
-        .onSignal(
-            Terminated.class,
-            t -> {
-              boolean failed = anyFailed || t instanceof ChildFailed;
-              if (running == 1 && plan.moreWorkers() == 0) {
-                // A user's training process may simply have run out of data.
-                stop(
-                    plan.parts().trainers().trainsInProcesses() && !failed
-                        ? RunActor.FINISHED
-                        : "all workers have ended; see the log for why");
-              }
-              return watchWorkers(plan, running - 1, failed);
-            })
-        .build();
+  @Override
+  void terminated(Terminated worker) {
+    endedWorkers++;
+    anyFailed |= worker instanceof ChildFailed;
+    if (endedWorkers == plan.localWorkers() && plan.moreWorkers() == 0) {
+      // A user's training process may simply have run out of data.
+      stop(
+          plan.parts().trainers().trainsInProcesses() && !anyFailed
+              ? RunActor.FINISHED
+              : "all workers have ended; see the log for why");
+    }
+  }
+
+  @Override
+  void release() {
+    NodeResources.end(threads);
   }
 
   /** Where other nodes join: {@code host:port}. */
   public String address() {
-    return NodeActorSystem.address(system);
+    return node.address();
   }
 
   /**
@@ -235,7 +225,7 @@ public final class Coordinator implements AutoCloseable {
 
   /** Completed when the run has ended and its last checkpoint is written. */
   public CompletableFuture<RunResult> result() {
-    return host.result.copy();
+    return node.result();
   }
 
   /** The run's current progress. */
@@ -244,9 +234,10 @@ public final class Coordinator implements AutoCloseable {
   }
 
   /** Asks the run to checkpoint and end; {@link #result} follows. */
+  @Override
   public void stop(String reason) {
     if (hasSeeds && !begun.isDone()) {
-      host.result.complete(new RunResult(reason, null, "")); // It may never start.
+      server.result.complete(new RunResult(reason, null, "")); // It may never start.
     } else {
       tell(new ServerMessage.StopRun(reason));
     }
@@ -254,7 +245,7 @@ public final class Coordinator implements AutoCloseable {
 
   /** URL of this node's management, without a trailing slash; null if it has none. */
   public @Nullable String management() {
-    return management.url();
+    return node.management();
   }
 
   /** Status of the run. */
@@ -269,46 +260,36 @@ public final class Coordinator implements AutoCloseable {
 
   /** Sets how injected faults kill worker processes. */
   public void processes(ProcessKiller killer) {
-    if (host.faults != null) {
-      host.faults.processes(killer);
+    if (server.faults != null) {
+      server.faults.processes(killer);
     }
   }
 
   void tell(ServerMessage message) {
-    host.tell(message);
+    server.tell(message);
   }
 
-  /**
-   * Reports that a worker's process has died, before the cluster notices.
-   *
-   * @param status its exit status
-   */
+  /** See {@link Node#died}. */
   public void died(String key, int status) {
-    tell(new ServerMessage.Died(key, status));
-    NodeActorSystem.down(system, NodeActorSystem.roleOf(key));
+    node.died(key, status);
   }
 
   /** For tests. */
   ActorSystem<?> system() {
-    return system;
+    return node.system();
   }
 
   /** For tests. */
   TensorPort port() {
-    return host.port;
+    return server.port;
   }
 
   /** Leaves the cluster and frees the channel. */
   @Override
   public void close() {
-    management.close();
-    host.terminate(system);
-    if (!threads.end(20)) {
-      system.log().warn("a training thread did not end in {}", Duration.ofSeconds(20));
-    }
-    host.port.close();
-    if (host.result.state() == CompletableFuture.State.SUCCESS) {
-      ErrorFeedbackFile.delete(run);
+    node.close();
+    if (server.result.state() == CompletableFuture.State.SUCCESS) {
+      ErrorFeedbackFile.delete(plan.run());
     }
   }
 }

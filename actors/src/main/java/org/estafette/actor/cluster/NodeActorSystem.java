@@ -5,7 +5,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
-import akka.cluster.typed.Down;
 import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -56,8 +55,8 @@ public final class NodeActorSystem {
 
   private NodeActorSystem() {}
 
-  public static ActorSystem<Void> start(
-      Behavior<Void> guardian, RunConfig config, String host, int port, List<String> roles) {
+  public static <T> ActorSystem<T> start(
+      Behavior<T> guardian, RunConfig config, String host, int port, List<String> roles) {
     Map<String, Object> own = new TreeMap<>();
     own.put("akka.remote.artery.canonical.hostname", HostPort.canonical(host));
     own.put("akka.remote.artery.canonical.port", port);
@@ -131,21 +130,6 @@ public final class NodeActorSystem {
   static void formCluster(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
     cluster.manager().tell(new JoinSeedNodes(List.of(cluster.selfMember().address())));
-  }
-
-  /** The role that identifies the node with this key. */
-  static String roleOf(String key) {
-    return "key-" + key;
-  }
-
-  /**
-   * Downs the node with this role, whose process is known to be dead. Otherwise no node could join
-   * until the failure detector has noticed.
-   */
-  static void down(ActorSystem<?> system, String role) {
-    members(system)
-        .filter(m -> m.hasRole(role))
-        .forEach(m -> Cluster.get(system).manager().tell(new Down(m.address())));
   }
 
   private static Config tls(RunConfig config) {

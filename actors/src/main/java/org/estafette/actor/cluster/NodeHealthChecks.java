@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
 /** Readiness checks and gauges of a node. */
 final class NodeHealthChecks implements NodeHealth, NodeGauges {
   private final ActorSystem<?> system;
-  private final Supplier<WorkerNode.@Nullable Parts> parts;
+  private final Supplier<@Nullable NodeResources> parts;
 
   /**
    * @param parts the node's resources; null until they are open
    */
-  NodeHealthChecks(ActorSystem<?> system, Supplier<WorkerNode.@Nullable Parts> parts) {
+  NodeHealthChecks(ActorSystem<?> system, Supplier<@Nullable NodeResources> parts) {
     this.system = system;
     this.parts = parts;
   }
 
   @Override
   public List<Check> checks() {
-    WorkerNode.Parts open = parts.get();
+    NodeResources open = parts.get();
     if (open == null) {
       String waits = "not open yet: waiting for the run's description";
       return List.of(
@@ -47,7 +47,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
         model(open, facts.getOrDefault("model", "open")));
   }
 
-  private static Check model(WorkerNode.Parts open, String model) {
+  private static Check model(NodeResources open, String model) {
     int loaded = open.threads().loaded();
     return new Check(
         "model",
@@ -73,7 +73,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
         : "open at " + own.udp() + " (UDP), shared memory in " + own.directory();
   }
 
-  private static Check channel(WorkerNode.Parts open) {
+  private static Check channel(NodeResources open) {
     String lost = open.port().lost();
     return lost == null
         ? new Check("channel", true, describe(open.port().endpoint()))
@@ -82,7 +82,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
 
   @Override
   public OptionalInt leasedVectors() {
-    WorkerNode.Parts open = parts.get();
+    NodeResources open = parts.get();
     return open == null ? OptionalInt.empty() : OptionalInt.of(open.port().leased());
   }
 
@@ -93,7 +93,7 @@ final class NodeHealthChecks implements NodeHealth, NodeGauges {
 
   @Override
   public @Nullable ChannelStats channel() {
-    WorkerNode.Parts open = parts.get();
+    NodeResources open = parts.get();
     return open == null ? null : open.port().stats();
   }
 }

@@ -15,18 +15,24 @@ import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
+import org.slf4j.LoggerFactory;
 
-/** Opens what a node needs for its workers, using the coordinator's configuration. */
-final class NodeResources {
-  private NodeResources() {}
-
+/**
+ * What a node's roles have opened for a run, and its workers share.
+ *
+ * @param workers number of workers on this node
+ */
+record NodeResources(
+    long run, TrainingParts training, TensorPort port, TrainingThreads threads, int workers) {
   /**
+   * Opens what a joining node needs, using the coordinator's configuration.
+   *
    * @param own this node's local configuration
    * @param lost called if the tensor channel fails
    */
-  static WorkerNode.Parts open(
+  static NodeResources open(
       RunDescription run,
-      WorkerNode.Plan plan,
+      WorkerRole.Plan plan,
       RunConfig own,
       TrainingThreads threads,
       Consumer<String> lost) {
@@ -77,10 +83,17 @@ final class NodeResources {
         port.close();
         throw e;
       }
-      return new WorkerNode.Parts(run.run(), parts, port, threads, plan.workers());
+      return new NodeResources(run.run(), parts, port, threads, plan.workers());
     } catch (RuntimeException e) {
       parts.close();
       throw e;
+    }
+  }
+
+  /** Must come before the port is closed, whose vectors the threads use. */
+  static void end(TrainingThreads threads) {
+    if (!threads.end(20)) {
+      LoggerFactory.getLogger(Node.class).warn("a training thread did not end in 20 s");
     }
   }
 }

@@ -156,9 +156,9 @@ final class ClusterTest {
 
   @Test
   void shouldRefuseAKeyThatNoActorCanHave() {
-    WorkerNode.Plan plan =
-        new WorkerNode.Plan("127.0.0.1:1", "127.0.0.1", 0, "bad/key", 1, 0, Map.of(), notice -> {});
-    assertThatThrownBy(() -> WorkerNode.start(plan))
+    WorkerRole.Plan plan =
+        new WorkerRole.Plan("127.0.0.1:1", "127.0.0.1", 0, "bad/key", 1, 0, Map.of(), notice -> {});
+    assertThatThrownBy(() -> WorkerRole.start(plan))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("key=bad/key");
   }
@@ -194,8 +194,8 @@ final class ClusterTest {
             TinyRuns.parts(text, "tokens", "100000000", "cluster.host", '"' + host + '"');
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 2);
-      WorkerNode.Plan joining =
-          new WorkerNode.Plan(
+      WorkerRole.Plan joining =
+          new WorkerRole.Plan(
               coordinator.address(),
               "auto",
               0,
@@ -204,7 +204,7 @@ final class ClusterTest {
               1,
               Map.of("akka.loglevel", "WARNING"),
               notice -> {});
-      try (WorkerNode node = WorkerNode.start(joining)) {
+      try (Node node = WorkerRole.start(joining)) {
         await()
             .atMost(Duration.ofSeconds(30))
             .until(() ->
@@ -377,8 +377,8 @@ final class ClusterTest {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       nobody = socket.getLocalPort();
     }
-    WorkerNode.Plan plan =
-        new WorkerNode.Plan(
+    WorkerRole.Plan plan =
+        new WorkerRole.Plan(
             "127.0.0.1:" + nobody,
             "127.0.0.1",
             0,
@@ -387,7 +387,7 @@ final class ClusterTest {
             0,
             Map.of("cluster.timeout", "2s", "akka.loglevel", "OFF"),
             notice -> {});
-    try (WorkerNode node = WorkerNode.start(plan)) {
+    try (Node node = WorkerRole.start(plan)) {
       assertThatThrownBy(() -> node.result().get(30, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
           .hasMessageContaining("no server found via 127.0.0.1:" + nobody)
@@ -395,8 +395,8 @@ final class ClusterTest {
           .hasMessageContaining("--port " + nobody);
     }
     assertThatThrownBy(() ->
-            WorkerNode.start(
-                new WorkerNode.Plan("here", "127.0.0.1", 0, "x", 1, 0, Map.of(), n -> {})))
+            WorkerRole.start(
+                new WorkerRole.Plan("here", "127.0.0.1", 0, "x", 1, 0, Map.of(), n -> {})))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("--join here");
   }

@@ -276,9 +276,9 @@ final class ControlTest {
     try (TrainingParts parts = parts("tokens", "100000000");
         Coordinator coordinator = start(parts, 1)) {
       pause(coordinator);
-      try (WorkerNode node =
-          WorkerNode.start(
-              new WorkerNode.Plan(
+      try (Node node =
+          WorkerRole.start(
+              new WorkerRole.Plan(
                   coordinator.address(),
                   "127.0.0.1",
                   0,

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -143,12 +144,12 @@ final class FailoverTest {
   }
 
   /** Takes over from the checkpoints alone. */
-  private ServerHost.Successor successor(TrainingParts parts, StateCheckpoints checkpoints) {
-    return new ServerHost.Successor() {
+  private StandbyRole.Successor successor(TrainingParts parts, StateCheckpoints checkpoints) {
+    return new StandbyRole.Successor() {
       @Override
-      public ServerHost.TakeoverState succeed(long epoch) throws IOException {
+      public StandbyRole.TakeoverState succeed(long epoch) throws IOException {
         StoredCheckpoint from = checkpoints.latest().checkpoint();
-        return new ServerHost.TakeoverState(
+        return new StandbyRole.TakeoverState(
             new RunMonitor(parts.config().tokens(), metrics::add),
             from == null ? null : checkpoints.read(from),
             Origin.none("tiny"),
@@ -162,12 +163,15 @@ final class FailoverTest {
     };
   }
 
-  private ServerHost host(
-      TrainingParts parts, long run, LauncherNode launcher, SharedDriver driver, String role)
+  private static CompletableFuture<StandbyRole.TakenOver> takenOver(Node node) {
+    return node.role(StandbyRole.class).takenOver();
+  }
+
+  private Node host(TrainingParts parts, long run, Node launcher, SharedDriver driver, String role)
       throws Exception {
     StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
-    return ServerHost.start(
-        new ServerHost.Plan(
+    return StandbyRole.start(
+        new StandbyRole.Plan(
             run,
             parts,
             own,
@@ -193,11 +197,11 @@ final class FailoverTest {
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(first.config(), run, "test-" + Long.toHexString(run)));
-        LauncherNode launcher = new LauncherNode(first.config());
-        ServerHost former = host(first, run, launcher, driver, "server-0")) {
-      await().atMost(TIMEOUT).until(() -> former.takenOver().isDone());
-      WorkerNode.Plan joining =
-          new WorkerNode.Plan(
+        Node launcher = LauncherRole.start(first.config());
+        Node former = host(first, run, launcher, driver, "server-0")) {
+      await().atMost(TIMEOUT).until(() -> takenOver(former).isDone());
+      WorkerRole.Plan joining =
+          new WorkerRole.Plan(
               launcher.address(),
               "127.0.0.1",
               0,
@@ -209,18 +213,18 @@ final class FailoverTest {
                   "cluster.failure-detection", "quick",
                   "management.enabled", "false"),
               notice -> {});
-      try (WorkerNode worker = WorkerNode.start(joining);
-          ServerHost standby = host(second, run, launcher, driver, "server-1")) {
+      try (Node worker = WorkerRole.start(joining);
+          Node standby = host(second, run, launcher, driver, "server-1")) {
         await().atMost(TIMEOUT).until(() -> events(Metric.RunKind.CHECKPOINT) > 1);
-        assertThat(standby.takenOver().isDone()).isFalse();
+        assertThat(takenOver(standby).isDone()).isFalse();
         former.close();
-        await().atMost(TIMEOUT).until(() -> standby.takenOver().isDone());
-        assertThat(standby.takenOver().get().epoch()).isEqualTo(2);
+        await().atMost(TIMEOUT).until(() -> takenOver(standby).isDone());
+        assertThat(takenOver(standby).get().epoch()).isEqualTo(2);
         assertThat(logged("server of epoch 2 goes on from version")).isTrue();
-        long saved = standby.takenOver().get().monitor().now().version();
+        long saved = takenOver(standby).get().monitor().now().version();
         await()
             .atMost(TIMEOUT)
-            .until(() -> standby.takenOver().get().monitor().now().version() > saved + 5);
+            .until(() -> takenOver(standby).get().monitor().now().version() > saved + 5);
         assertThat(worker.result().isDone()).as("the worker is still the same").isFalse();
         launcher.down("worker"); // Downs it, as if it were unreachable.
         assertThatThrownBy(() -> worker.result().get(40, TimeUnit.SECONDS))
@@ -240,16 +244,18 @@ final class FailoverTest {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
         TrainingParts parts = parts("management.port", String.valueOf(taken.getLocalPort()))) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
-      ServerHost.Plan plan =
-          new ServerHost.Plan(
+      StandbyRole.Plan plan =
+          new StandbyRole.Plan(
               System.nanoTime(), parts, own, "", 0, null, List.of(), successor(parts, own));
-      try (ServerHost host = ServerHost.start(plan)) {
-        ServerHost.TakenOver run = host.takenOver().get(40, TimeUnit.SECONDS);
+      try (Node host = StandbyRole.start(plan)) {
+        StandbyRole.TakenOver run = takenOver(host).get(40, TimeUnit.SECONDS);
         List<String> notices = new ArrayList<>();
         assertThat(
-                host.manage(
-                    new ServerHost.TakenOver(2, run.monitor(), run.view(), run.control()),
-                    notices::add))
+                host.role(StandbyRole.class)
+                    .manage(
+                        host,
+                        new StandbyRole.TakenOver(2, run.monitor(), run.view(), run.control()),
+                        notices::add))
             .isNull();
         assertThat(notices).singleElement().asString().contains("no dashboard");
         host.stop("enough");
@@ -271,9 +277,9 @@ final class FailoverTest {
         SharedDriver driver =
             SharedDriver.launch(
                 ChannelSettings.driver(parts.config(), run, "test-" + Long.toHexString(run)));
-        LauncherNode launcher = new LauncherNode(parts.config());
-        ServerHost host = host(parts, run, launcher, driver, "server-0")) {
-      await().atMost(TIMEOUT).until(() -> host.takenOver().isDone());
+        Node launcher = LauncherRole.start(parts.config());
+        Node host = host(parts, run, launcher, driver, "server-0")) {
+      await().atMost(TIMEOUT).until(() -> takenOver(host).isDone());
       launcher.down("server-0");
       assertThatThrownBy(() -> host.result().get(40, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)

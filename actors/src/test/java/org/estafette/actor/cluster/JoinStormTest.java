@@ -49,7 +49,7 @@ final class JoinStormTest {
   @TempDir Path dir;
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
   private final Queue<String> notices = new ConcurrentLinkedQueue<>();
-  private final List<RejoiningNode> nodes = new ArrayList<>();
+  private final List<RejoinLoop> nodes = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private final CountDownLatch go = new CountDownLatch(1);
   private long run = System.nanoTime();
@@ -57,7 +57,7 @@ final class JoinStormTest {
   @AfterEach
   void endNodes() throws Exception {
     go.countDown();
-    nodes.forEach(RejoiningNode::leave);
+    nodes.forEach(RejoinLoop::leave);
     for (Thread t : threads) {
       t.join(Duration.ofSeconds(60));
       assertThat(t.isAlive()).as(t.getName()).isFalse();
@@ -73,8 +73,8 @@ final class JoinStormTest {
   private void node(String seeds, String key) {
     Map<String, String> own =
         Map.of("akka.loglevel", "WARNING", "management.enabled", "false", SILENCE, "20s");
-    RejoiningNode node =
-        new RejoiningNode(new WorkerNode.Plan(seeds, "127.0.0.1", 0, key, 1, 0, own, notices::add));
+    RejoinLoop node =
+        new RejoinLoop(new WorkerRole.Plan(seeds, "127.0.0.1", 0, key, 1, 0, own, notices::add));
     nodes.add(node);
     threads.add(
         Thread.ofPlatform()

@@ -70,9 +70,9 @@ final class NodeManagementTest {
                 "management.writes",
                 "true");
         Coordinator coordinator = start(parts, 1);
-        WorkerNode node =
-            WorkerNode.start(
-                new WorkerNode.Plan(
+        Node node =
+            WorkerRole.start(
+                new WorkerRole.Plan(
                     coordinator.address(),
                     "127.0.0.1",
                     0,

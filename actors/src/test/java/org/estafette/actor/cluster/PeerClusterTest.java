@@ -188,9 +188,9 @@ final class PeerClusterTest {
             parts("strategy", "relay", "tokens", "100000000", "workers.timeout", "1s");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 3, 1))) {
       await().atMost(Duration.ofSeconds(20)).until(() -> rounds("worker-2") > 2);
-      try (WorkerNode node =
-          WorkerNode.start(
-              new WorkerNode.Plan(
+      try (Node node =
+          WorkerRole.start(
+              new WorkerRole.Plan(
                   coordinator.address(),
                   "127.0.0.1",
                   0,

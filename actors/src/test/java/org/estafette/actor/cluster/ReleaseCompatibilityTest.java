@@ -91,10 +91,10 @@ final class ReleaseCompatibilityTest {
         oldest);
   }
 
-  private WorkerNode join(ActorSystem<Void> coordinator) {
+  private Node join(ActorSystem<Void> coordinator) {
     String at = Adapter.toClassic(coordinator).provider().getDefaultAddress().hostPort();
-    return WorkerNode.start(
-        new WorkerNode.Plan(
+    return WorkerRole.start(
+        new WorkerRole.Plan(
             at.replaceFirst("^[^@]*@", ""),
             "127.0.0.1",
             0,
@@ -118,7 +118,7 @@ final class ReleaseCompatibilityTest {
   void shouldRefuseAnIncompatibleReleaseByName() throws Exception {
     RunConfig config = config();
     ActorSystem<Void> coordinator = coordinator(config, described(config, 9, 8, ""));
-    try (WorkerNode node = join(coordinator)) {
+    try (Node node = join(coordinator)) {
       assertThatThrownBy(() -> node.result().get(60, TimeUnit.SECONDS))
           .hasCauseInstanceOf(JoinException.class)
           .hasMessageContaining("9.3.1")
@@ -138,7 +138,7 @@ final class ReleaseCompatibilityTest {
         coordinator(
             config,
             described(config, 9, 1, "\nestafette.outer.brand-new { one = 1, two = [2] }\n"));
-    try (WorkerNode node = join(coordinator)) {
+    try (Node node = join(coordinator)) {
       await().atMost(Duration.ofSeconds(60)).until(() -> !hellos.isEmpty());
       assertThat(notices).anyMatch(n -> n.contains("9.3.1") && n.contains("outer.brand-new"));
     } finally {

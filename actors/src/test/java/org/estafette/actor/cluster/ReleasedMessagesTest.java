@@ -140,7 +140,7 @@ final class ReleasedMessagesTest {
     assertThat(DescriptionActor.NAME).as("akka://estafette@HOST:PORT/user/…").isEqualTo("door");
     assertThat(FailoverNotice.SERVER).isEqualTo("server");
     assertThat(FailoverNotice.LAUNCHER).isEqualTo("launcher");
-    assertThat(NodeActorSystem.roleOf("local-1")).isEqualTo("key-local-1");
+    assertThat(WorkerRole.clusterRole("local-1")).isEqualTo("key-local-1");
   }
 
   /** Akka rejects a node whose split-brain strategy differs from the cluster's. */

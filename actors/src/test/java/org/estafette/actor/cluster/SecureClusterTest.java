@@ -68,13 +68,13 @@ final class SecureClusterTest {
             1));
   }
 
-  private static WorkerNode join(Coordinator coordinator, @Nullable Path folder) {
+  private static Node join(Coordinator coordinator, @Nullable Path folder) {
     Map<String, String> settings = new HashMap<>(Map.of("akka.loglevel", "WARNING"));
     if (folder != null) {
       settings.put("security.keys", quoted(folder));
     }
-    return WorkerNode.start(
-        new WorkerNode.Plan(
+    return WorkerRole.start(
+        new WorkerRole.Plan(
             coordinator.address(), "127.0.0.1", 0, "joined", 1, 1, settings, notice -> {}));
   }
 
@@ -92,7 +92,7 @@ final class SecureClusterTest {
     return InetSocketAddress.createUnresolved(parts[0], Integer.parseInt(parts[1]));
   }
 
-  private static String refusal(WorkerNode node) {
+  private static String refusal(Node node) {
     try {
       node.result().get(30, TimeUnit.SECONDS);
       throw new AssertionError("the node ended as if all were well");
@@ -116,7 +116,7 @@ final class SecureClusterTest {
           .asString()
           .contains("speaks TLS");
       assertThat(TlsProbe.probe(KeyFolder.open(other), address(coordinator), 2000)).isEmpty();
-      try (WorkerNode node = join(coordinator, other)) {
+      try (Node node = join(coordinator, other)) {
         await()
             .atMost(Duration.ofSeconds(30))
             .until(() -> accepted("worker-0") > 3 && accepted("worker-1") > 3);
@@ -137,15 +137,15 @@ final class SecureClusterTest {
     try (TrainingParts parts = parts(keys, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
       await().atMost(Duration.ofSeconds(30)).until(() -> accepted("worker-0") > 0);
-      try (WorkerNode keyless = join(coordinator, null)) {
+      try (Node keyless = join(coordinator, null)) {
         assertThat(refusal(keyless))
             .contains("speaks TLS, this node has no keys", "estafette keys add", "--keys");
       }
-      try (WorkerNode outsider = join(coordinator, foreign)) {
+      try (Node outsider = join(coordinator, foreign)) {
         assertThat(refusal(outsider))
             .contains("TLS with " + coordinator.address() + " fails", "need the same authority");
       }
-      try (WorkerNode mixed = join(coordinator, half)) {
+      try (Node mixed = join(coordinator, half)) {
         assertThat(refusal(mixed))
             .contains("the channel key of the run at", KeyFolder.open(keys).channelFingerprint())
             .contains(KeyFolder.open(half).channelFingerprint(), "(expected the same)");
@@ -163,7 +163,7 @@ final class SecureClusterTest {
   void shouldTellANodeWithKeysThatTheClusterHasNone() throws Exception {
     try (TrainingParts parts = parts(null, FOR_EVER);
         Coordinator coordinator = coordinator(parts)) {
-      try (WorkerNode node = join(coordinator, keys)) {
+      try (Node node = join(coordinator, keys)) {
         assertThat(refusal(node))
             .contains("this node speaks TLS", coordinator.address() + " does not");
       }

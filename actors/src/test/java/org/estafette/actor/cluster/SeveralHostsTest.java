@@ -40,7 +40,7 @@ final class SeveralHostsTest {
   @TempDir Path dir;
   private Path text = Path.of("");
   private final Queue<Metric> metrics = new ConcurrentLinkedQueue<>();
-  private final List<RejoiningNode> nodes = new ArrayList<>();
+  private final List<RejoinLoop> nodes = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
   private long run = System.nanoTime();
 
@@ -51,7 +51,7 @@ final class SeveralHostsTest {
 
   @AfterEach
   void endNodes() throws Exception {
-    nodes.forEach(RejoiningNode::close);
+    nodes.forEach(RejoinLoop::close);
     for (Thread t : threads) {
       t.join(Duration.ofSeconds(40));
       assertThat(t.isAlive()).as(t.getName()).isFalse();
@@ -107,7 +107,7 @@ final class SeveralHostsTest {
         more);
   }
 
-  private RejoiningNode node(String join, String host, String key) {
+  private RejoinLoop node(String join, String host, String key) {
     // A node that starts before the coordinator retries quickly.
     Map<String, String> own =
         Map.of(
@@ -119,8 +119,8 @@ final class SeveralHostsTest {
             "200ms",
             "akka.cluster.leader-actions-interval",
             "200ms");
-    RejoiningNode node =
-        new RejoiningNode(new WorkerNode.Plan(join, host, 0, key, 1, 0, own, notice -> {}));
+    RejoinLoop node =
+        new RejoinLoop(new WorkerRole.Plan(join, host, 0, key, 1, 0, own, notice -> {}));
     nodes.add(node);
     Thread thread =
         Thread.ofPlatform()
@@ -159,7 +159,7 @@ final class SeveralHostsTest {
     int port = freePort("127.0.0.2");
     Path seeds = dir.resolve("seeds");
     // Nodes may start before the coordinator, and before the seed file exists.
-    RejoiningNode second = node("file:" + seeds, "127.0.0.4", "two");
+    RejoinLoop second = node("file:" + seeds, "127.0.0.4", "two");
     try (TrainingParts parts = parts("127.0.0.2", port);
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2))) {
       Files.writeString(seeds, coordinator.address() + "\n");
@@ -320,13 +320,13 @@ final class SeveralHostsTest {
         Coordinator coordinator = Coordinator.start(plan(parts, null, 1))) {
       Map<String, String> overrides = new HashMap<>(Map.of("akka.loglevel", "WARNING"));
       overrides.put("cluster.leave-within", "80s");
-      try (WorkerNode node =
-          WorkerNode.start(
-              new WorkerNode.Plan(
+      try (Node node =
+          WorkerRole.start(
+              new WorkerRole.Plan(
                   coordinator.address(), "127.0.0.3", 0, "one", 1, 0, overrides, n -> {}))) {
         await().atMost(LONG).until(() -> CountingModel.steps(counter) > 25);
         long before = accepted("worker-0");
-        node.leave();
+        node.stop("enough");
         CountingModel.release(counter);
         assertThat(before).isEqualTo(2);
         node.result().get(90, TimeUnit.SECONDS);

@@ -27,7 +27,7 @@ final class SurvivorsTest {
   @Test
   void aNodeShouldJoinWithoutTheSurvivorsSetting() {
     RunConfig usual = ConfigReader.read(null, Map.of());
-    try (LauncherNode launcher = new LauncherNode(OLDEST)) {
+    try (Node launcher = LauncherRole.start(OLDEST)) {
       ActorSystem<Void> node =
           NodeActorSystem.start(Behaviors.empty(), usual, "127.0.0.1", 0, List.of("worker"));
       try {

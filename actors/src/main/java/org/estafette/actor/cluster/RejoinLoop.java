@@ -15,22 +15,23 @@ import org.estafette.device.DeviceLostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that joins one run after the other: when a run is over or its coordinator is gone, it
- * waits and joins again. It ends on request, or after an error that would recur in this process.
+ * Joins one run after the other, each time as a new {@link Node}: when a run is over or its
+ * coordinator is gone, it waits and joins again. It ends on request, or after an error that would
+ * recur in this process.
  */
-public final class RejoiningNode implements AutoCloseable {
+public final class RejoinLoop implements AutoCloseable {
   private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
   private static final String NO_TIMEOUT = "100d";
 
-  private final WorkerNode.Plan plan;
+  private final WorkerRole.Plan plan;
   private final CountDownLatch leaveRequested = new CountDownLatch(1);
   private final Object lock = new Object();
   // Guarded by the lock, like the node below: only a thread that is still searching is interrupted.
   private @Nullable Thread searching;
-  private @Nullable WorkerNode node;
+  private @Nullable Node node;
 
-  public RejoiningNode(WorkerNode.Plan plan) {
+  public RejoinLoop(WorkerRole.Plan plan) {
     Map<String, String> settings = new HashMap<>(plan.overrides());
     settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.timeout"));
     settings.put("cluster.timeout", NO_TIMEOUT);
@@ -74,7 +75,7 @@ public final class RejoiningNode implements AutoCloseable {
       }
       searching = Thread.currentThread();
     }
-    try (WorkerNode started = WorkerNode.start(plan, true)) {
+    try (Node started = WorkerRole.start(plan, true)) {
       synchronized (lock) {
         searching = null;
         node = started;
@@ -130,7 +131,7 @@ public final class RejoiningNode implements AutoCloseable {
         searching.interrupt();
       }
       if (node != null) {
-        node.leave();
+        node.stop("interrupted");
       }
     }
   }

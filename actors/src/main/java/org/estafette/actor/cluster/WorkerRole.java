@@ -2,10 +2,9 @@ package org.estafette.actor.cluster;
 
 import akka.actor.ActorPath;
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
-import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.ActorContext;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,37 +14,31 @@ import java.util.function.LongFunction;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.process.Processes;
-import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that joins a cluster with workers: it needs only an address, because the run's
- * configuration comes from the server.
+ * The role of joining a cluster with workers. It needs only an address, because the run's
+ * configuration comes from the server; {@link JoiningActor} asks for it and starts the workers.
  */
-public final class WorkerNode implements AutoCloseable {
-  /**
-   * The resources that a node's workers share.
-   *
-   * @param workers number of workers
-   */
-  record Parts(
-      long run, TrainingParts training, TensorPort port, TrainingThreads threads, int workers) {}
+public final class WorkerRole extends Role {
+  static final String CLUSTER_ROLE = "worker";
 
-  private final ActorSystem<Void> system;
-  private final CompletableFuture<Void> result = new CompletableFuture<>();
-  private final CompletableFuture<ActorRef<NodeMessage>> node;
-  private final TrainingThreads threads = new TrainingThreads();
-  private final NodeManagement management;
+  private final Plan plan;
+  private final RunConfig own;
+  private final AddressSource source;
   private final boolean rejoins;
-  private volatile @Nullable CompletableFuture<Parts> opening;
+  private final CompletableFuture<RunResult> result = new CompletableFuture<>();
+  private final CompletableFuture<ActorRef<NodeMessage>> actor = new CompletableFuture<>();
+  private final TrainingThreads threads = new TrainingThreads();
+  private volatile @Nullable CompletableFuture<NodeResources> opening;
 
   /**
    * How a node joins.
@@ -94,46 +87,11 @@ public final class WorkerNode implements AutoCloseable {
     }
   }
 
-  private WorkerNode(Plan plan, RunConfig own, AddressSource source, boolean rejoins) {
+  private WorkerRole(Plan plan, RunConfig own, AddressSource source, boolean rejoins) {
+    this.plan = plan;
+    this.own = own;
+    this.source = source;
     this.rejoins = rejoins;
-    CompletableFuture<ActorRef<NodeMessage>> started = new CompletableFuture<>();
-    this.node = started;
-    this.system =
-        NodeActorSystem.start(
-            Behaviors.setup(context -> {
-              ActorRef<NodeMessage> node =
-                  context.spawn(JoiningNode.create(this, plan, own, source), "node");
-              started.complete(node);
-              context.watch(node);
-              return Behaviors.receive(Void.class)
-                  .onSignal(
-                      Terminated.class,
-                      t -> {
-                        if (t instanceof ChildFailed failed) {
-                          result.completeExceptionally(failed.cause());
-                        } else {
-                          result.complete(null);
-                        }
-                        return Behaviors.same();
-                      })
-                  .build();
-            }),
-            own,
-            plan.host(),
-            plan.port(),
-            List.of("worker", NodeActorSystem.roleOf(plan.key())));
-    // Akka terminates a downed node's actor system without telling its actors.
-    DownedNode.watch(system, result);
-    try {
-      this.management = NodeManagement.ofWorkers(system, own, () -> opening);
-    } catch (RuntimeException e) {
-      NodeActorSystem.end(system);
-      closeOpened(); // The cluster may have answered already.
-      throw e;
-    }
-    if (management.url() != null) {
-      plan.notices().accept("  manage    " + management.url());
-    }
   }
 
   /**
@@ -144,14 +102,14 @@ public final class WorkerNode implements AutoCloseable {
    * @throws JoinException if there was no route to any of the addresses
    * @throws PortInUseException if the port is taken
    */
-  public static WorkerNode start(Plan plan) {
+  public static Node start(Plan plan) {
     return start(plan, false);
   }
 
   /**
    * @param rejoins whether it is started again when it ends
    */
-  static WorkerNode start(Plan plan, boolean rejoins) {
+  static Node start(Plan plan, boolean rejoins) {
     AddressSources.check(plan.join());
     if (!ActorPath.isValidPathElement(plan.key())) {
       throw new ConfigException(
@@ -167,54 +125,74 @@ public final class WorkerNode implements AutoCloseable {
               : plan.host();
       settings.put("cluster.host", '"' + host + '"');
       RunConfig own = ConfigReader.read(null, settings);
-      return new WorkerNode(plan.at(host, settings), own, source, rejoins);
+      WorkerRole role = new WorkerRole(plan.at(host, settings), own, source, rejoins);
+      return Node.start(own, host, plan.port(), role.result, List.of(role));
     } catch (RuntimeException e) {
       source.close();
       throw e;
     }
   }
 
-  /** Completed when the run is over; exceptionally if the node could not take part. */
-  public CompletableFuture<Void> result() {
-    return result;
+  /** The Akka role that identifies the node with this key. */
+  static String clusterRole(String key) {
+    return "key-" + key;
   }
 
-  /**
-   * Submits the rounds in progress, waiting no longer than {@code cluster.leave-within}, and ends;
-   * {@link #result} follows.
-   */
-  public void leave() {
-    node.thenAccept(actor -> actor.tell(new NodeMessage.Leave()));
-  }
-
-  /** Leaves the cluster gracefully. */
   @Override
-  public void close() {
-    management.close();
-    NodeActorSystem.end(system);
-    closeOpened();
+  List<String> clusterRoles() {
+    return List.of(CLUSTER_ROLE, clusterRole(plan.key()));
   }
 
-  private void closeOpened() {
-    CompletableFuture<Parts> o = opening;
-    if (o != null) {
-      // Wait for resources that are still being opened, or they would leak.
-      o.handle((p, failure) -> p)
-          .thenAccept(p -> {
-            if (p != null) {
-              closeParts(p);
-            }
-          })
-          .join();
+  @Override
+  void spawn(ActorContext<Runnable> guardian) {
+    ActorRef<NodeMessage> joining =
+        guardian.spawn(JoiningActor.create(this, plan, own, source), "node");
+    actor.complete(joining);
+    guardian.watch(joining);
+  }
+
+  @Override
+  void started(Node node) {
+    String url =
+        node.manage(
+            this::opened,
+            checks ->
+                ManagedNode.worker(checks, checks, ManagementLocator.follow(node.system())::get));
+    if (url != null) {
+      plan.notices().accept("  manage    " + url);
     }
   }
 
-  private void closeParts(Parts p) {
-    if (!threads.end(20)) {
-      system.log().warn("a training thread did not end in 20 s");
+  private @Nullable NodeResources opened() {
+    CompletableFuture<NodeResources> o = opening;
+    return o != null && o.state() == CompletableFuture.State.SUCCESS ? o.resultNow() : null;
+  }
+
+  @Override
+  void terminated(Terminated joining) {
+    if (joining instanceof ChildFailed failed) {
+      result.completeExceptionally(failed.cause());
+    } else {
+      result.complete(new RunResult("the workers of this node have ended", null, ""));
     }
-    p.port().close();
-    p.training().close();
+  }
+
+  /** Submits the rounds in progress, waiting no longer than {@code cluster.leave-within}. */
+  @Override
+  void stop(String reason) {
+    actor.thenAccept(joining -> joining.tell(new NodeMessage.Leave()));
+  }
+
+  @Override
+  void release() {
+    CompletableFuture<NodeResources> o = opening;
+    // Wait for resources that are still being opened, or they would leak.
+    NodeResources open = o == null ? null : o.exceptionally(failure -> null).join();
+    if (open != null) {
+      NodeResources.end(threads);
+      open.port().close();
+      open.training().close();
+    }
   }
 
   /** Whether it is started again when it ends. */
@@ -227,7 +205,7 @@ public final class WorkerNode implements AutoCloseable {
   }
 
   /** Registers resources to be closed with this node. */
-  void opening(CompletableFuture<Parts> parts) {
+  void opening(CompletableFuture<NodeResources> parts) {
     opening = parts;
   }
 

@@ -11,17 +11,20 @@ import akka.cluster.typed.SingletonActor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.chaos.FaultInjection;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.mailbox.MailboxRegistry;
+import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.manage.Management;
 import org.estafette.actor.monitor.FaultStatus;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.ConfiguredMailbox;
@@ -34,15 +37,17 @@ import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.channel.ChannelException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a node that can host the run's actor, shared by {@link Coordinator} and {@link
- * ServerHost}: tensor port, fault injection, fencing epoch and cluster singleton.
+ * The role of a node that can host the run's actor: tensor port, fault injection, fencing epoch and
+ * cluster singleton. When the server starts is up to a second role, {@link Coordinator} or {@link
+ * StandbyRole}.
  */
-final class RunHost {
+final class ServerRole extends Role {
   private static final Duration EPOCH_CHECK_INTERVAL = Duration.ofMillis(500);
 
   final TensorPort port;
@@ -59,13 +64,13 @@ final class RunHost {
       RunMonitor monitor, Origin origin, PausableClock clock, LiveRun live, RunControl control) {}
 
   /**
-   * Checks the settings and opens the tensor port, which the caller must close.
+   * Checks the settings and opens the tensor port.
    *
    * @param name of the tensor channel
    * @param driver directory of a shared media driver; null to start one
    * @param capacity maximum number of received updates held at once
    */
-  RunHost(
+  ServerRole(
       long run,
       TrainingParts parts,
       StateCheckpoints checkpoints,
@@ -91,6 +96,11 @@ final class RunHost {
             why ->
                 result.completeExceptionally(
                     new ChannelException("the tensor channel ended: " + why, null)));
+  }
+
+  @Override
+  List<String> clusterRoles() {
+    return List.of(FailoverNotice.SERVER);
   }
 
   /** Starts the run's clock and live status. */
@@ -185,16 +195,42 @@ final class RunHost {
     FailoverNotice.announce(guardian, result);
   }
 
+  /**
+   * Starts the run's management at this node, and tells the other nodes where it is.
+   *
+   * @param workers number of workers on this node, which train on {@code threads}
+   * @return its URL; null if it is disabled
+   */
+  @Nullable String manage(
+      Node node, RunView view, RunControl control, TrainingThreads threads, int workers) {
+    NodeResources resources = new NodeResources(run, parts, port, threads, workers);
+    String url =
+        node.manage(() -> resources, checks -> ManagedNode.run(checks, checks, view, control));
+    if (url != null) {
+      ManagementLocator.announce(node.system(), url);
+    }
+    return url;
+  }
+
   /** Sends a message to the run's actor as soon as the singleton has been started. */
   void tell(ServerMessage message) {
     actor.thenAccept(to -> to.tell(message));
   }
 
-  /** Ends injected faults, which could block the shutdown, and terminates the actor system. */
-  void terminate(ActorSystem<?> system) {
+  @Override
+  void workerDied(String key, int status) {
+    tell(new ServerMessage.Died(key, status));
+  }
+
+  @Override
+  void closing() {
     if (faults != null) {
-      faults.end();
+      faults.end(); // An injected fault could block the shutdown.
     }
-    NodeActorSystem.end(system);
+  }
+
+  @Override
+  void release() {
+    port.close();
   }
 }

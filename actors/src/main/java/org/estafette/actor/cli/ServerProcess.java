@@ -10,8 +10,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import org.estafette.actor.cli.client.ManagementFile;
-import org.estafette.actor.cluster.ServerHost;
+import org.estafette.actor.cli.progress.ProgressDisplay;
+import org.estafette.actor.cluster.Node;
+import org.estafette.actor.cluster.StandbyRole;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param roles of this node in the cluster, besides that of a server
  * @param overrides settings for this node only
  */
-record ServerHostProcess(
+record ServerProcess(
     Path run,
     long id,
     String join,
@@ -59,7 +60,7 @@ record ServerHostProcess(
    * @return the exit status
    * @throws OutdatedException if the run's configuration has changed
    */
-  int run(Consumer<Runnable> interrupts, Consumer<ServerHost> watch) throws Exception {
+  int run(Consumer<Runnable> interrupts, Consumer<Node> watch) throws Exception {
     PrintStream out = json ? System.err : System.out;
     RunFolder folder = RunFolder.open(run);
     String hocon = Files.readString(folder.config());
@@ -68,44 +69,45 @@ record ServerHostProcess(
     try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notices::add)) {
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
       Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, out);
+      ServerOutput output = new ServerOutput(folder, config, out, json);
       RunResult ended;
       Summary summary;
       try (takeover;
-          ServerHost host =
-              ServerHost.start(
-                  new ServerHost.Plan(
+          Node node =
+              StandbyRole.start(
+                  new StandbyRole.Plan(
                       id, parts, checkpoints, join, port, driver, roles, takeover))) {
-        interrupts.accept(() -> host.stop("interrupted"));
-        standBy(host, takeover, watch);
-        if (host.takenOver().state() != CompletableFuture.State.SUCCESS) {
+        interrupts.accept(() -> node.stop("interrupted"));
+        if (!standBy(node, takeover, watch)) {
           // The process that has the server reports the run's result.
-          boolean interrupted = host.result().get().reason().equals("interrupted");
+          boolean interrupted = node.result().get().reason().equals("interrupted");
           return (interrupted ? ExitStatus.INTERRUPTED : ExitStatus.OK).code();
         }
-        ended = serve(host, folder, parts, takeover, notices);
+        try {
+          ended = serve(node, folder, parts, takeover, output, notices);
+        } finally {
+          output.withdraw();
+        }
         summary = takeover.record().finish(ended.checkpoint());
       }
-      SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
-      if (json) {
-        System.out.println(summary.toJson());
-      }
-      return TrainCommand.status(ended);
+      return output.end(ended, summary, null);
     }
   }
 
-  /** Waits until this process has the server or the run has ended elsewhere. */
-  private static void standBy(ServerHost host, Takeover takeover, Consumer<ServerHost> watch)
+  /** Waits until this process has the server (true) or the run has ended elsewhere (false). */
+  private static boolean standBy(Node node, Takeover takeover, Consumer<Node> watch)
       throws Exception {
-    CompletableFuture<Object> either = CompletableFuture.anyOf(host.takenOver(), host.result());
+    StandbyRole standby = node.role(StandbyRole.class);
+    CompletableFuture<Object> either = CompletableFuture.anyOf(standby.takenOver(), node.result());
     while (true) {
       try {
         either.get(1, TimeUnit.SECONDS);
-        return;
+        return standby.takenOver().state() == CompletableFuture.State.SUCCESS;
       } catch (TimeoutException e) {
         if (takeover.outdated()) {
           throw new OutdatedException();
         }
-        watch.accept(host);
+        watch.accept(node);
       }
     }
   }
@@ -114,30 +116,25 @@ record ServerHostProcess(
    * @param notices about the run's configuration and data; only its first server shows them
    */
   private RunResult serve(
-      ServerHost host,
+      Node node,
       RunFolder folder,
       TrainingParts parts,
       Takeover takeover,
+      ServerOutput output,
       List<String> notices)
       throws Exception {
-    ServerHost.TakenOver here = host.takenOver().get();
-    boolean managed = false;
-    try {
-      String url = host.manage(here, takeover.display()::message);
-      managed = TrainCommand.writeManagement(folder, parts.config(), url, here.view());
-      if (here.epoch() == 1) {
-        notices.forEach(line -> takeover.display().message("  " + line));
-        ProgressPrinter.header(takeover.display(), folder, parts.overview());
-        ProgressPrinter.addresses(takeover.display(), join, url);
-      } else if (join.isEmpty()) {
-        takeover.display().message("  join      estafette node --join " + host.address());
-      }
-      return ProgressPrinter.await(
-          host.result(), takeover.display(), here.monitor(), takeover.began());
-    } finally {
-      if (managed) {
-        Files.deleteIfExists(ManagementFile.in(folder.path()));
-      }
+    StandbyRole standby = node.role(StandbyRole.class);
+    StandbyRole.TakenOver here = standby.takenOver().get();
+    ProgressDisplay display = takeover.display();
+    String url = standby.manage(node, here, display::message);
+    output.publish(url, here.view());
+    if (here.epoch() == 1) {
+      notices.forEach(line -> display.message("  " + line));
+      ProgressPrinter.header(display, folder, parts.overview());
+      ProgressPrinter.addresses(display, join, url);
+    } else if (join.isEmpty()) {
+      ProgressPrinter.addresses(display, node.address(), null);
     }
+    return ProgressPrinter.await(node.result(), display, here.monitor(), takeover.began());
   }
 }

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.checkpoint.HeartbeatFile;
-import org.estafette.actor.cluster.ServerHost;
+import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * HeartbeatFile}. If that was a mistake, because the server's machine was only frozen, {@link
  * FencingEpochs} ends the older server.
  */
-final class StandbyNode {
+final class StandbyLoop {
   /** Heartbeats come once a second; a machine under load or a slow file system may delay some. */
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -46,7 +46,7 @@ final class StandbyNode {
   private final HeartbeatFile heartbeat;
   private final AtomicBoolean stopRequested = new AtomicBoolean();
 
-  private StandbyNode(
+  private StandbyLoop(
       Path run, RunFolder folder, String join, int port, Map<String, String> overrides) {
     this.run = run;
     this.folder = folder;
@@ -85,14 +85,14 @@ final class StandbyNode {
     overrides.putIfAbsent("channel.port", "0");
     overrides.putIfAbsent("channel.advertise", "\"\"");
     System.out.println("  standing by for the run in " + run + " at " + join);
-    return new StandbyNode(run, folder, join, port, overrides).standBy();
+    return new StandbyLoop(run, folder, join, port, overrides).standBy();
   }
 
   private int standBy() throws Exception {
     String where = join;
     while (!stopRequested.get()) {
-      ServerHostProcess process =
-          new ServerHostProcess(
+      ServerProcess process =
+          new ServerProcess(
               run,
               runId(run, folder),
               where,
@@ -110,8 +110,8 @@ final class StandbyNode {
                   stopRequested.set(true);
                   stop.run();
                 }),
-            host -> checkJoinAttempt(host, began));
-      } catch (ServerHostProcess.OutdatedException e) {
+            node -> checkJoinAttempt(node, began));
+      } catch (ServerProcess.OutdatedException e) {
         continue;
       } catch (Exception e) {
         String why = retryReason(e);
@@ -129,9 +129,9 @@ final class StandbyNode {
   }
 
   /** Aborts a join attempt if the server's heartbeats have stopped or the attempt has timed out. */
-  private void checkJoinAttempt(ServerHost host, long began) {
+  private void checkJoinAttempt(Node node, long began) {
     Optional<Duration> silence = heartbeat.silence();
-    if (silence.isEmpty() || host.isMember()) {
+    if (silence.isEmpty() || node.isMember()) {
       return;
     }
     if (silence.get().compareTo(HEARTBEAT_TIMEOUT) >= 0

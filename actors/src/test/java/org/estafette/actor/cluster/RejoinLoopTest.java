@@ -14,14 +14,14 @@ import org.estafette.actor.discovery.JoinException;
 import org.estafette.device.DeviceLostException;
 import org.junit.jupiter.api.Test;
 
-final class RejoiningNodeTest {
+final class RejoinLoopTest {
   /** In the same process every round on that GPU would fail. */
   @Test
   void shouldNotRejoinWithAGpuThatIsLost() {
     RuntimeException lost = new DeviceLostException(new IllegalStateException("error 700"));
-    assertThat(RejoiningNode.isPermanent(new IllegalStateException("node-a cannot train", lost)))
+    assertThat(RejoinLoop.isPermanent(new IllegalStateException("node-a cannot train", lost)))
         .isTrue();
-    assertThat(RejoiningNode.isPermanent(JoinException.temporary("the coordinator is gone")))
+    assertThat(RejoinLoop.isPermanent(JoinException.temporary("the coordinator is gone")))
         .isFalse();
   }
 
@@ -29,15 +29,15 @@ final class RejoiningNodeTest {
   private static boolean startsRemotingOrHasStarted(Thread thread) {
     String stack = Arrays.toString(thread.getStackTrace());
     return stack.contains("ArteryTransport.start")
-        || (stack.contains("CompletableFuture.get") && !stack.contains("WorkerNode.start"));
+        || (stack.contains("CompletableFuture.get") && !stack.contains("WorkerRole.start"));
   }
 
   @Test
   void leavingWhileAkkaStartsShouldNotBeAnError() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        RejoiningNode node =
-            new RejoiningNode(
-                new WorkerNode.Plan(
+        RejoinLoop node =
+            new RejoinLoop(
+                new WorkerRole.Plan(
                     "127.0.0.1:" + silent.getLocalPort(),
                     "127.0.0.1",
                     0,

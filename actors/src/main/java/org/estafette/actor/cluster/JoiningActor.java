@@ -42,9 +42,9 @@ import org.jspecify.annotations.Nullable;
  * Joins an existing cluster, asks for the description of the run, opens what it needs, and starts
  * the workers.
  */
-final class JoiningNode extends AbstractBehavior<NodeMessage> {
-  private final WorkerNode owner;
-  private final WorkerNode.Plan plan;
+final class JoiningActor extends AbstractBehavior<NodeMessage> {
+  private final WorkerRole owner;
+  private final WorkerRole.Plan plan;
   private final RunConfig config;
   private final AddressSource source;
   private final DowningWait downing;
@@ -60,21 +60,21 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
   private @Nullable Throwable failure;
 
   static Behavior<NodeMessage> create(
-      WorkerNode owner, WorkerNode.Plan plan, RunConfig config, AddressSource source) {
+      WorkerRole owner, WorkerRole.Plan plan, RunConfig config, AddressSource source) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(
-            timers -> new JoiningNode(context, timers, owner, plan, config, source)));
+            timers -> new JoiningActor(context, timers, owner, plan, config, source)));
   }
 
-  private JoiningNode(
+  private JoiningActor(
       ActorContext<NodeMessage> context,
       TimerScheduler<NodeMessage> timers,
-      WorkerNode owner,
-      WorkerNode.Plan plan,
+      WorkerRole owner,
+      WorkerRole.Plan plan,
       RunConfig config,
       AddressSource source) {
     super(context);
-    context.setLoggerName(JoiningNode.class); // The search writes to the same log.
+    context.setLoggerName(JoiningActor.class); // The search writes to the same log.
     this.owner = owner;
     this.plan = plan;
     this.config = config;
@@ -225,7 +225,7 @@ final class JoiningNode extends AbstractBehavior<NodeMessage> {
     if (!keys.isEmpty()) {
       return fail(new ConfigException(keys));
     }
-    CompletableFuture<WorkerNode.Parts> opening =
+    CompletableFuture<NodeResources> opening =
         CompletableFuture.supplyAsync(
             () ->
                 NodeResources.open(

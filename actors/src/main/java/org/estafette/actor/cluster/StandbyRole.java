@@ -1,25 +1,21 @@
 package org.estafette.actor.cluster;
 
 import akka.actor.Address;
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.JoinSeedNodes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
-import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.PortInUseException;
@@ -37,19 +33,18 @@ import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A standby node for the server. It joins a cluster, and when it is the oldest standby, it takes
- * over the run: claims the next epoch and resumes from the newest valid checkpoint. All standby
- * nodes need access to the run's folder, on the same machine or a shared file system.
+ * The role of standing by for the server. The node joins a cluster, and when it is the oldest
+ * standby, it takes over the run: claims the next epoch and resumes from the newest valid
+ * checkpoint. All standby nodes need access to the run's folder, on the same machine or a shared
+ * file system.
  */
-public final class ServerHost implements AutoCloseable {
+public final class StandbyRole extends Role {
   /** Can be short, because the previous server is fenced off and can no longer write. */
   private static final Duration REMOVAL_MARGIN = Duration.ofMillis(100);
 
   private final Plan plan;
-  private final RunHost host;
-  private final ActorSystem<Void> system;
+  private final ServerRole server;
   private final CompletableFuture<TakenOver> takenOver = new CompletableFuture<>();
-  private volatile @Nullable NodeManagement management;
 
   /**
    * What the node needs from the start.
@@ -106,65 +101,57 @@ public final class ServerHost implements AutoCloseable {
    */
   public record TakenOver(long epoch, RunMonitor monitor, RunView view, RunControl control) {}
 
-  private record Started(RunHost.Hosted hosted, ResumePosition position) {}
-
-  private ServerHost(Plan plan, RunHost host) {
+  private StandbyRole(Plan plan, ServerRole server) {
     this.plan = plan;
-    this.host = host;
-    RunConfig config = plan.parts().config();
-    List<String> roles = new ArrayList<>(plan.roles());
-    roles.add(FailoverNotice.SERVER);
-    Behavior<Void> guardian = Behaviors.<Object>setup(this::guardian).narrow();
-    this.system =
-        NodeActorSystem.start(guardian, config, config.cluster().host(), plan.port(), roles);
-    DownedNode.watch(system, host.result);
+    this.server = server;
   }
 
   /**
-   * Joins the cluster and stands by.
+   * Starts a node that joins the cluster and stands by.
    *
    * @throws org.estafette.channel.ChannelException if the tensor channel cannot be opened
    */
-  public static ServerHost start(Plan plan) {
+  public static Node start(Plan plan) {
     RunConfig config = plan.parts().config();
     String name = "server-" + Long.toHexString(plan.run()) + "-" + ProcessHandle.current().pid();
     int expected = WorkerSpawner.expectedUpdates(config, 0, config.workers().count());
-    RunHost host =
-        new RunHost(plan.run(), plan.parts(), plan.checkpoints(), name, plan.driver(), expected);
+    ServerRole server =
+        new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, plan.driver(), expected);
     try {
       Path history = plan.checkpoints().folder().toAbsolutePath().resolveSibling("history");
-      host.port.history().begin(config, plan.run(), "server", history);
-      return new ServerHost(plan, host);
+      server.port.history().begin(config, plan.run(), "server", history);
     } catch (RuntimeException e) {
-      host.port.close();
+      server.release();
       throw e;
     }
+    return Node.start(
+        config,
+        config.cluster().host(),
+        plan.port(),
+        server.result,
+        List.of(server, new StandbyRole(plan, server)));
   }
 
-  private Behavior<Object> guardian(ActorContext<Object> context) {
-    Cluster cluster = Cluster.get(context.getSystem());
+  @Override
+  List<String> clusterRoles() {
+    return plan.roles();
+  }
+
+  @Override
+  void spawn(ActorContext<Runnable> guardian) {
+    Cluster cluster = Cluster.get(guardian.getSystem());
     cluster.manager().tell(new JoinSeedNodes(seeds(cluster)));
-    context.spawn(
+    guardian.spawn(
         FailoverNotice.standby(why -> {
           if (!takenOver.isDone()) {
             endStandby(why);
           }
         }),
         "standby");
-    ActorRef<Object> self = context.getSelf();
-    host.startSingleton(
-        context.getSystem(), Behaviors.setup(c -> takeOver(c.getSystem(), self)), REMOVAL_MARGIN);
-    return Behaviors.receive(Object.class)
-        .onMessage(
-            Started.class,
-            m -> {
-              if (host.faults != null) {
-                host.faults.serverMayCrash();
-              }
-              host.startServices(context, m.hosted(), m.position());
-              return Behaviors.same();
-            })
-        .build();
+    server.startSingleton(
+        guardian.getSystem(),
+        Behaviors.setup(c -> takeOver(c.getSystem(), guardian)),
+        REMOVAL_MARGIN);
   }
 
   private List<Address> seeds(Cluster cluster) {
@@ -180,36 +167,34 @@ public final class ServerHost implements AutoCloseable {
   }
 
   /** Called on the server's thread, before workers can register. */
-  private Behavior<ServerMessage> takeOver(ActorSystem<?> at, ActorRef<Object> guardian) {
+  private Behavior<ServerMessage> takeOver(ActorSystem<?> at, ActorContext<Runnable> guardian) {
     if (plan.successor().over()) {
       endStandby("the run is over");
     }
-    if (host.result.isDone()) {
+    if (server.result.isDone()) {
       return Behaviors.stopped();
     }
     try {
       // Claim first, so that the previous server can no longer change what is read next.
-      long epoch = host.claimEpoch(at);
+      long epoch = server.claimEpoch(at);
       TakeoverState from = plan.successor().succeed(epoch);
-      RunHost.Hosted hosted =
-          host.open(from.monitor(), from.origin(), plan.parts().config().workers().count());
-      guardian.tell(new Started(hosted, from.position()));
+      ServerRole.Hosted hosted =
+          server.open(from.monitor(), from.origin(), plan.parts().config().workers().count());
+      guardian.getSelf().tell(() -> startServices(guardian, hosted, from.position()));
       takenOver.complete(new TakenOver(epoch, from.monitor(), hosted.live(), hosted.control()));
-      return host.runActor(hosted, from.resume(), epoch);
+      return server.runActor(hosted, from.resume(), epoch);
     } catch (IOException | RuntimeException e) {
-      host.result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
+      server.result.completeExceptionally(e instanceof UncheckedIOException io ? io.getCause() : e);
       return Behaviors.stopped();
     }
   }
 
-  /** Where other nodes join: {@code host:port}. */
-  public String address() {
-    return NodeActorSystem.address(system);
-  }
-
-  /** Whether this node is in a cluster. */
-  public boolean isMember() {
-    return Cluster.get(system).selfMember().status() == MemberStatus.up();
+  private void startServices(
+      ActorContext<Runnable> guardian, ServerRole.Hosted hosted, ResumePosition position) {
+    if (server.faults != null) {
+      server.faults.serverMayCrash();
+    }
+    server.startServices(guardian, hosted, position);
   }
 
   /** Completed when the server runs at this node. */
@@ -218,23 +203,15 @@ public final class ServerHost implements AutoCloseable {
   }
 
   /**
-   * Starts the run's management at this node.
+   * Starts the run's management at this role's node.
    *
    * @param notices notified if the port is in use; a run that was taken over continues without it
    * @return its URL; null if there is none
    * @throws PortInUseException if its port is in use and the run is new
    */
-  public @Nullable String manage(TakenOver run, Consumer<String> notices) {
+  public @Nullable String manage(Node node, TakenOver run, Consumer<String> notices) {
     try {
-      NodeManagement own =
-          NodeManagement.ofRun(
-              system,
-              plan.parts().config(),
-              new WorkerNode.Parts(plan.run(), plan.parts(), host.port, new TrainingThreads(), 0),
-              run.view(),
-              run.control());
-      management = own;
-      return own.url();
+      return server.manage(node, run.view(), run.control(), new TrainingThreads(), 0);
     } catch (PortInUseException e) {
       if (run.epoch() == 1) {
         throw e;
@@ -244,32 +221,17 @@ public final class ServerHost implements AutoCloseable {
     }
   }
 
-  /** Completed when the run has ended, here or elsewhere; fails if this node fails. */
-  public CompletableFuture<RunResult> result() {
-    return host.result.copy();
-  }
-
   /** Stops the run if its server is here; otherwise leaves the cluster. */
-  public void stop(String reason) {
+  @Override
+  void stop(String reason) {
     if (takenOver.isDone()) {
-      host.tell(new ServerMessage.StopRun(reason));
+      server.tell(new ServerMessage.StopRun(reason));
     } else {
       endStandby(reason);
     }
   }
 
   private void endStandby(String reason) {
-    host.result.complete(new RunResult(reason, null, ""));
-  }
-
-  /** Leaves the cluster and frees the channel. */
-  @Override
-  public void close() {
-    NodeManagement own = management;
-    if (own != null) {
-      own.close();
-    }
-    host.terminate(system);
-    host.port.close();
+    server.result.complete(new RunResult(reason, null, ""));
   }
 }

@@ -1,0 +1,91 @@
+package org.estafette.actor.cli;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.estafette.actor.cli.client.ManagementFile;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.record.Summary;
+import org.estafette.actor.server.RunResult;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the process with the server tells the outside: where the run is managed while it lasts, and
+ * its summary and exit status at the end.
+ */
+final class ServerOutput {
+  private final RunFolder folder;
+  private final RunConfig config;
+  private final PrintStream out;
+  private final boolean json;
+  private boolean published;
+
+  ServerOutput(RunFolder folder, RunConfig config, PrintStream out, boolean json) {
+    this.folder = folder;
+    this.config = config;
+    this.out = out;
+    this.json = json;
+  }
+
+  /**
+   * Writes the file with which {@code estafette status} and similar commands find the run.
+   *
+   * @param url of its management; null if it has none
+   */
+  void publish(@Nullable String url, RunView view) throws IOException {
+    if (url == null) {
+      return;
+    }
+    new ManagementFile(
+            view.status().run(),
+            url,
+            ProcessHandle.current().pid(),
+            absolute(config.security().keys()),
+            config.management().user(),
+            absolute(config.management().passwordFile()))
+        .write(folder.path());
+    published = true;
+  }
+
+  private static @Nullable String absolute(String path) {
+    return path.isEmpty() ? null : Path.of(path).toAbsolutePath().toString();
+  }
+
+  /** Deletes that file, if this process has written it. */
+  void withdraw() throws IOException {
+    if (published) {
+      Files.deleteIfExists(ManagementFile.in(folder.path()));
+    }
+  }
+
+  /**
+   * Prints the summary and returns the exit status.
+   *
+   * @param program the user's training program, for the advice on how to resume; empty if there is
+   *     none, null for no advice
+   * @throws RunFailedException if the run has neither finished nor been stopped
+   */
+  int end(RunResult ended, Summary summary, @Nullable List<String> program) throws IOException {
+    SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
+    if (program != null && ended.checkpoint() != null) {
+      SummaryPrinter.resumption(out, folder, config, summary, program);
+    }
+    if (json) {
+      System.out.println(summary.toJson());
+    }
+    if (!ended.failure().isEmpty()) {
+      throw new RunFailedException("the last checkpoint could not be written: " + ended.failure());
+    }
+    if (ended.finished()) {
+      return ExitStatus.OK.code();
+    }
+    if (ended.reason().equals("interrupted") || ended.stopped()) {
+      return ExitStatus.INTERRUPTED.code();
+    }
+    throw new RunFailedException("the run ended early: " + ended.reason());
+  }
+}

@@ -1,0 +1,56 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.receptionist.Receptionist;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.protocol.ServerMessage;
+
+/**
+ * The role of the process that starts all others. It has neither server nor workers, but forms the
+ * cluster and stays in it, so that there is always a node to join, and a majority when the server's
+ * process dies. It reports the death of its processes at once.
+ */
+public final class LauncherRole extends Role {
+  private volatile Set<ActorRef<ServerMessage>> servers = Set.of();
+
+  private LauncherRole() {}
+
+  /**
+   * Starts a node that forms a cluster.
+   *
+   * @throws PortInUseException if the control port is taken
+   */
+  public static Node start(RunConfig config) {
+    return Node.start(
+        config,
+        config.cluster().host(),
+        config.cluster().port(),
+        new CompletableFuture<>(),
+        List.of(new LauncherRole()));
+  }
+
+  @Override
+  List<String> clusterRoles() {
+    return List.of(FailoverNotice.LAUNCHER);
+  }
+
+  @Override
+  void spawn(ActorContext<Runnable> guardian) {
+    NodeActorSystem.formCluster(guardian.getSystem());
+    ActorRef<Receptionist.Listing> listings =
+        guardian.messageAdapter(
+            Receptionist.Listing.class,
+            listing -> () -> servers = listing.getServiceInstances(ServerMessage.KEY));
+    guardian.getSystem().receptionist().tell(Receptionist.subscribe(ServerMessage.KEY, listings));
+  }
+
+  @Override
+  void workerDied(String key, int status) {
+    servers.forEach(server -> server.tell(new ServerMessage.Died(key, status)));
+  }
+}

@@ -1,0 +1,41 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import java.util.List;
+
+/**
+ * Something that a {@link Node} does. The node calls these methods in the order in which they stand
+ * here. It is a class so that they stay within this package when a role is public.
+ */
+abstract class Role {
+  /** The Akka roles by which other nodes know this one. Released nodes rely on their names. */
+  abstract List<String> clusterRoles();
+
+  /**
+   * Joins or forms the cluster and spawns actors, on the guardian's thread. To continue there
+   * later, send the guardian a task.
+   */
+  void spawn(ActorContext<Runnable> guardian) {}
+
+  /**
+   * Called by the thread that starts the node, possibly while {@link #spawn} runs. If it throws,
+   * the node is closed.
+   */
+  void started(Node node) {}
+
+  /** An actor that the guardian watches has ended. Called on the guardian's thread. */
+  void terminated(Terminated actor) {}
+
+  /** See {@link Node#died}. */
+  void workerDied(String key, int status) {}
+
+  /** See {@link Node#stop}. */
+  void stop(String reason) {}
+
+  /** Ends whatever could keep the actor system from terminating. */
+  void closing() {}
+
+  /** Frees the role's resources, once no actor uses them any more. */
+  void release() {}
+}
