@@ -12,7 +12,6 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.ConfiguredMailbox;
 import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.ReadProgress;

@@ -10,7 +10,6 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.MethodKind;
-import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.LanguageModel;

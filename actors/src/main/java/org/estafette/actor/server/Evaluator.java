@@ -6,7 +6,6 @@ import java.util.concurrent.Executor;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.config.EvaluationSection;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.DeviceTrainer;

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.cluster.Coordinator;
-import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunMonitor;

@@ -13,7 +13,6 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.run.RunFactory;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
