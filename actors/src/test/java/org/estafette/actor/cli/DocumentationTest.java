@@ -123,13 +123,13 @@ final class DocumentationTest {
 
   @Test
   void readmeShouldLeadToEveryPage() throws IOException {
-    Markdown readme = Markdown.read(InProcessCli.ROOT.resolve("README.md"));
-    try (Stream<Path> all = Files.list(InProcessCli.ROOT.resolve("docs"))) {
-      assertThat(all.map(f -> "docs/" + f.getFileName()))
-          .filteredOn(name -> name.endsWith(".md"))
-          .hasSizeGreaterThan(10)
-          .isSubsetOf(readme.links());
-    }
+    assertThat(Markdown.read(InProcessCli.ROOT.resolve("README.md")).links())
+        .contains("docs/README.md");
+    Path docs = InProcessCli.ROOT.resolve("docs");
+    assertThat(pages.stream().map(page -> docs.relativize(page.file()).toString()))
+        .filteredOn(name -> !name.startsWith("../") && !name.equals("README.md"))
+        .hasSizeGreaterThan(10)
+        .isSubsetOf(Markdown.read(docs.resolve("README.md")).links());
   }
 
   /** Pages that messages and comments send people to. */
@@ -263,7 +263,7 @@ final class DocumentationTest {
       for (Markdown.Block block : page.blocks()) {
         assertThat(block.language())
             .as(block.toString())
-            .isIn("", "hocon", "java", "json", "yaml", "message", "python");
+            .isIn("", "console", "hocon", "java", "json", "yaml", "message", "python");
       }
     }
   }

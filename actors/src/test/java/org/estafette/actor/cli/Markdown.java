@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 /**
  * A page of the documentation in parts that can be checked. A comment right before a fenced block
  * says how: {@code <!-- test: run -->}, {@code parse}, {@code live} (against an active run), or
- * {@code skip because …}; without one, commands are run and all else is parsed.
+ * {@code skip because …}; without one, commands are run and all else is parsed. Blocks of the
+ * language {@code console}, and their mark {@code background}, are left to
+ * acceptance/test_guides.py.
  */
 record Markdown(
     Path file, List<Block> blocks, List<String> codes, List<String> links, Set<String> anchors) {
   private static final Pattern MARK =
-      Pattern.compile("<!-- test: (run|parse|live|skip because \\S.+) -->");
+      Pattern.compile("<!-- test: (run|parse|live|background|skip because \\S.+) -->");
   private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
   private static final Pattern LINK = Pattern.compile("\\[[^\\]\n]*]\\(([^)\\s]+)\\)");
 
@@ -36,7 +38,7 @@ record Markdown(
   static List<Markdown> all() throws IOException {
     List<Markdown> pages = new ArrayList<>();
     List<Path> files = new ArrayList<>();
-    for (String name : List.of("", "docs", "conf/grafana", "conf/k8s")) {
+    for (String name : List.of("", "docs", "docs/guides", "conf/grafana", "conf/k8s")) {
       Path folder = InProcessCli.ROOT.resolve(name);
       try (Stream<Path> here = Files.list(folder)) {
         here.filter(f -> f.toString().endsWith(".md")).sorted().forEach(files::add);
