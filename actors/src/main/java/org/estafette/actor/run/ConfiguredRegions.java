@@ -1,8 +1,8 @@
 package org.estafette.actor.run;
 
 import java.util.stream.IntStream;
-import org.estafette.actor.config.RegionsSection;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RegionsSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;

@@ -1,8 +1,8 @@
 package org.estafette.actor.run;
 
 import java.util.List;
-import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.UserClasses;
 import org.estafette.algorithm.codec.PersistentMemory;

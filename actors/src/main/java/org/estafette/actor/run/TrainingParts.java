@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.estafette.actor.config.DataSection;
-import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
 import org.estafette.algorithm.codec.PersistentMemory;
@@ -117,8 +117,7 @@ public final class TrainingParts implements AutoCloseable {
     UnusedKeys.report(config, notices);
     ConfigAdvice.advise(config, notices);
     WorkerDevices devices =
-        WorkerDevices.open(
-            config.model().external() ? Processors.CPU : config.device(), notices);
+        WorkerDevices.open(config.model().external() ? Processors.CPU : config.device(), notices);
     try {
       return new TrainingParts(
           config, dataset(config, validationOnly, progress, notices), devices, notices, processes);
