@@ -37,8 +37,16 @@ public final class StepBudget {
     return Math.max(1, (long) Math.ceil(tokens / tokensPerStep));
   }
 
+  /**
+   * The tokens that count against the budget after these steps. Unless the tokens of a step are
+   * measured, a step counts in full even if it had fewer.
+   */
+  public long spent(long steps, long tokens) {
+    return measuresTokens ? tokens : Math.max(tokens, steps * tokensPerStep());
+  }
+
   /** Tokens of one local step. */
-  public int tokensPerStep() {
+  int tokensPerStep() {
     return (int) Math.max(1, Math.round(tokensPerStep));
   }
 

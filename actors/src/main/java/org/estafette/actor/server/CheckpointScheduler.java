@@ -12,11 +12,15 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.monitor.RunControl.Reply;
+import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -29,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 final class CheckpointScheduler {
   private final ActorContext<ServerMessage> context;
   private final TimerScheduler<ServerMessage> timers;
-  private final RunActor.Setup setup;
+  private final StateCheckpoints checkpoints;
+  private final TensorPort port;
+  private final RunMonitor monitor;
+  private final EventLog log;
   private final LiveConfig config;
   private final Executor io;
   private final List<CompletableFuture<Reply>> requests = new ArrayList<>();
@@ -43,15 +50,21 @@ final class CheckpointScheduler {
   CheckpointScheduler(
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
-      RunActor.Setup setup,
+      StateCheckpoints checkpoints,
+      TensorPort port,
+      RunMonitor monitor,
+      EventLog log,
       LiveConfig config,
       Executor io) {
     this.context = context;
     this.timers = timers;
-    this.setup = setup;
+    this.checkpoints = checkpoints;
+    this.port = port;
+    this.monitor = monitor;
+    this.log = log;
     this.config = config;
     this.io = io;
-    this.savedVersion = setup.monitor().now().version();
+    this.savedVersion = monitor.now().version();
   }
 
   /** Restarts the configured interval. */
@@ -61,7 +74,7 @@ final class CheckpointScheduler {
   }
 
   void intervalOver() {
-    due |= !inProgress && setup.monitor().now().version() != savedVersion;
+    due |= !inProgress && monitor.now().version() != savedVersion;
   }
 
   /** Completes {@code reply} when the next checkpoint is written. */
@@ -89,18 +102,18 @@ final class CheckpointScheduler {
     List<Lease> leases = new ArrayList<>();
     live.vectors()
         .forEach((name, vector) -> {
-          Lease lease = setup.port().lease();
+          Lease lease = port.lease();
           lease.vector().copyFrom(vector);
           leases.add(lease);
           copies.put(name, lease.vector());
         });
     ServerState state = live.with(copies);
-    SavedCounters counters = setup.monitor().counters();
+    SavedCounters counters = monitor.counters();
     context.pipeToSelf(
         CompletableFuture.supplyAsync(
             () -> {
               try {
-                return setup.checkpoints().write(state, counters);
+                return checkpoints.write(state, counters);
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               } finally {
@@ -129,11 +142,11 @@ final class CheckpointScheduler {
     failure = m.failure();
     Reply outcome;
     if (newest != null) {
-      setup.log().saved(newest.toString(), m.version());
+      log.saved(newest.toString(), m.version());
       savedVersion = m.version();
       outcome = new Reply.Done(newest.toString());
     } else {
-      setup.log().notSaved(failure);
+      log.notSaved(failure);
       context.getLog().error("checkpoint not written, training continues: {}", failure);
       outcome = new Reply.Failed("the checkpoint could not be written: " + failure);
     }

@@ -83,8 +83,19 @@ final class MeanModel implements ModelSource {
     this.config = setup.config();
     this.monitor = setup.monitor();
     this.workers = workers;
-    this.peers = new PeerGroup(context, timers, pausable, setup, workers);
-    this.paces = ConfiguredPeers.paces(setup.config());
+    this.peers =
+        new PeerGroup(
+            context,
+            timers,
+            pausable,
+            setup.run(),
+            setup.port(),
+            setup.clock(),
+            config,
+            monitor,
+            setup.resume(),
+            workers);
+    this.paces = ConfiguredPeers.paces(config);
     this.budget = setup.budget().steps();
     ServerState resume = setup.resume();
     if (resume != null) {
@@ -256,8 +267,7 @@ final class MeanModel implements ModelSource {
    */
   private void gather(boolean last, boolean idle) {
     boolean stopped = last && !ending.equals(RunActor.FINISHED);
-    boolean now =
-        idle || stopped || pausable.paused() || ConfiguredPeers.asynchronous(setup.config());
+    boolean now = idle || stopped || pausable.paused() || ConfiguredPeers.asynchronous(config);
     ParameterCollection c = new ParameterCollection(++lastRequestId, !now, workers.all());
     collection = c;
     long newest = rounds.values().stream().mapToLong(Long::longValue).max().orElse(0);
@@ -292,7 +302,7 @@ final class MeanModel implements ModelSource {
     pausable.cancel(GATHER);
     if (!ending.isEmpty()) {
       lastRound = -1;
-      if (!setup.config().model().external()) {
+      if (!config.model().external()) {
         workers.dismiss(ending);
       }
       if (ending.equals(RunActor.FINISHED)) {
@@ -361,9 +371,7 @@ final class MeanModel implements ModelSource {
   @Override
   public long tokens() {
     RunMonitor.Snapshot now = monitor.now();
-    return setup.budget().measuresTokens()
-        ? now.tokens()
-        : Math.max(now.tokens(), now.localSteps() * setup.budget().tokensPerStep());
+    return setup.budget().spent(now.localSteps(), now.tokens());
   }
 
   @Override

@@ -29,14 +29,25 @@ final class ModelHandover {
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
-  private final RunActor.Setup setup;
+  private final long run;
+  private final long epoch;
+  private final TensorPort port;
+  private final Duration workerTimeout;
   private final Set<RegisteredWorker> unconfirmed = new HashSet<>();
   private long sequence;
   private @Nullable Cancellable timeout;
 
-  ModelHandover(ActorContext<ServerMessage> context, RunActor.Setup setup) {
+  ModelHandover(
+      ActorContext<ServerMessage> context,
+      long run,
+      long epoch,
+      TensorPort port,
+      Duration workerTimeout) {
     this.context = context;
-    this.setup = setup;
+    this.run = run;
+    this.epoch = epoch;
+    this.port = port;
+    this.workerTimeout = workerTimeout;
   }
 
   /** Sends a copy of the model to each worker; an earlier transfer is no longer awaited. */
@@ -47,20 +58,18 @@ final class ModelHandover {
     }
     long id = ++sequence;
     ActorRef<ServerMessage> self = context.getSelf();
-    Duration limit = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
+    Duration limit = workerTimeout.multipliedBy(TIMEOUTS);
     timeout = context.scheduleOnce(limit, self, new ServerMessage.HandoverOverdue(id));
-    try (Lease copy = setup.port().lease()) {
+    try (Lease copy = port.lease()) {
       copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
-      Header header = new Header(setup.run(), PeerId.SERVER, 0, id, setup.epoch(), id, 0);
+      Header header = new Header(run, PeerId.SERVER, 0, id, epoch, id, 0);
       for (RegisteredWorker worker : to) {
         unconfirmed.add(worker);
-        setup
-            .port()
-            .send(
-                worker.endpoint(),
-                TensorPort.evaluatorOf(worker.id()),
-                new GlobalModel(header, copy.retain(), purpose.code(), new Outcome.Welcome(), null),
-                why -> self.tell(new ServerMessage.HandoverFailed(id, worker.id().slot(), why)));
+        port.send(
+            worker.endpoint(),
+            TensorPort.evaluatorOf(worker.id()),
+            new GlobalModel(header, copy.retain(), purpose.code(), new Outcome.Welcome(), null),
+            why -> self.tell(new ServerMessage.HandoverFailed(id, worker.id().slot(), why)));
       }
     }
   }

@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.PausableTimers;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
@@ -37,7 +39,9 @@ final class PeerGroup {
   private final ActorContext<ServerMessage> context;
   private final TimerScheduler<ServerMessage> timers;
   private final PausableTimers<ServerMessage> pausable;
-  private final RunActor.Setup setup;
+  private final long run;
+  private final TensorPort port;
+  private final DoubleSupplier clock;
   private final RunConfig config;
   private final RunMonitor monitor;
   private final WorkerRegistry workers;
@@ -52,16 +56,22 @@ final class PeerGroup {
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
       PausableTimers<ServerMessage> pausable,
-      RunActor.Setup setup,
+      long run,
+      TensorPort port,
+      DoubleSupplier clock,
+      RunConfig config,
+      RunMonitor monitor,
+      @Nullable ServerState resume,
       WorkerRegistry workers) {
     this.context = context;
     this.timers = timers;
     this.pausable = pausable;
-    this.setup = setup;
-    this.config = setup.config();
-    this.monitor = setup.monitor();
+    this.run = run;
+    this.port = port;
+    this.clock = clock;
+    this.config = config;
+    this.monitor = monitor;
     this.workers = workers;
-    ServerState resume = setup.resume();
     if (resume != null) {
       epoch = resume.epoch();
       stepsBefore = resume.localSteps() / config.workers().count();
@@ -134,27 +144,20 @@ final class PeerGroup {
             ? WorkerMessage.First.NEIGHBOUR
             : hasMean ? WorkerMessage.First.SENT : WorkerMessage.First.SEED;
     return new WorkerMessage.PeerRegistered(
-        worker.id().slot(),
-        worker.incarnation(),
-        setup.port().endpoint(),
-        stepsBefore,
-        parameters,
-        true);
+        worker.id().slot(), worker.incarnation(), port.endpoint(), stepsBefore, parameters, true);
   }
 
   private void send(Lease mean, RegisteredWorker worker) {
-    Header h = new Header(setup.run(), PeerId.SERVER, 1, ++sequence, epoch, 0, 0);
-    setup
-        .port()
-        .send(
-            worker.endpoint(),
-            worker.id(),
-            new GlobalModel(h, mean.retain(), 0, new Outcome.Welcome(), null),
-            why ->
-                context
-                    .getSystem()
-                    .log()
-                    .warn("initial parameters for {} not sent: {}", worker.id(), why));
+    Header h = new Header(run, PeerId.SERVER, 1, ++sequence, epoch, 0, 0);
+    port.send(
+        worker.endpoint(),
+        worker.id(),
+        new GlobalModel(h, mean.retain(), 0, new Outcome.Welcome(), null),
+        why ->
+            context
+                .getSystem()
+                .log()
+                .warn("initial parameters for {} not sent: {}", worker.id(), why));
   }
 
   void joined(RegisteredWorker worker) {
@@ -176,13 +179,13 @@ final class PeerGroup {
   }
 
   private void record(Decision decision) {
-    monitor.decided(setup.clock().getAsDouble(), decision);
+    monitor.decided(clock.getAsDouble(), decision);
     context.getLog().info("{}", decision);
   }
 
   private void publish(boolean lost) {
     epoch++;
-    monitor.graph(setup.clock().getAsDouble(), epoch, lost);
+    monitor.graph(clock.getAsDouble(), epoch, lost);
     workers.tellAll(liveWorkers());
     context
         .getLog()

@@ -5,10 +5,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.VectorDigests;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.record.Metric;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerState;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that a resumed server has restored the state of its checkpoint, and records that. */
 final class ResumeVerification {
@@ -19,11 +21,10 @@ final class ResumeVerification {
    *
    * @throws UncheckedIOException if they differ: this server must not start
    */
-  static void check(RunActor.Setup setup, Server server) {
-    ServerState from = setup.resume();
+  static void check(@Nullable ServerState from, long epoch, EventLog log, Server server) {
     if (from == null) {
-      String anew = setup.epoch() == 1 ? "" : " anew: there is no checkpoint";
-      setup.log().event(Metric.RunKind.NOTE, "server of epoch " + setup.epoch() + " begins" + anew);
+      String anew = epoch == 1 ? "" : " anew: there is no checkpoint";
+      log.event(Metric.RunKind.NOTE, "server of epoch " + epoch + " begins" + anew);
       return;
     }
     Map<String, String> saved = VectorDigests.of(from.vectors());
@@ -40,17 +41,15 @@ final class ResumeVerification {
                   + VectorDigests.text(saved)
                   + ")"));
     }
-    setup
-        .log()
-        .event(
-            Metric.RunKind.NOTE,
-            String.format(
-                Locale.ROOT,
-                "server of epoch %d goes on from version %d, counter %d: %s",
-                setup.epoch(),
-                from.version(),
-                from.counter(),
-                VectorDigests.text(now)));
+    log.event(
+        Metric.RunKind.NOTE,
+        String.format(
+            Locale.ROOT,
+            "server of epoch %d goes on from version %d, counter %d: %s",
+            epoch,
+            from.version(),
+            from.counter(),
+            VectorDigests.text(now)));
     CrashInjection.reached(CrashInjection.RESTORED);
   }
 }

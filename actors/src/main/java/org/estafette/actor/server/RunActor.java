@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -170,20 +171,31 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             .getSystem()
             .dispatchers()
             .lookup(DispatcherSelector.fromConfig("estafette-io-dispatcher"));
+    TensorPort port = setup.port();
+    Duration timeout = setup.config().workers().timeout();
     this.workerEvaluator =
-        setup.config().model().external() ? new WorkerEvaluator(context, setup, workers) : null;
+        setup.config().model().external()
+            ? new WorkerEvaluator(context, setup.run(), setup.epoch(), port, timeout, workers)
+            : null;
     this.validations =
         new ValidationScheduler(
             context,
-            setup,
+            port,
+            monitor,
+            setup.clock(),
             config,
             workerEvaluator == null
                 ? new Evaluator(setup.trainers(), setup.config().seed(), io)
                 : workerEvaluator);
-    this.checkpoints = new CheckpointScheduler(context, timers, setup, config, io);
-    this.scripts = new ScriptEndings(context, setup, workers, model, validations, this::excuse);
+    this.checkpoints =
+        new CheckpointScheduler(
+            context, timers, setup.checkpoints(), port, monitor, log, config, io);
+    ModelHandover handover = new ModelHandover(context, setup.run(), setup.epoch(), port, timeout);
+    this.scripts =
+        new ScriptEndings(
+            context, setup.config().workers(), handover, workers, model, validations, this::excuse);
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
-    setup.port().register(PeerId.SERVER, sink);
+    port.register(PeerId.SERVER, sink);
     model.start();
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);

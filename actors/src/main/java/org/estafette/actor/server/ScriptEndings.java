@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
@@ -23,7 +24,7 @@ final class ScriptEndings {
   private static final int TIMEOUTS = 5;
 
   private final ActorContext<ServerMessage> context;
-  private final RunActor.Setup setup;
+  private final RunConfig.Workers configured;
   private final WorkerRegistry workers;
   private final WaitingWorkers waiting;
   private final ModelSource model;
@@ -40,19 +41,20 @@ final class ScriptEndings {
    */
   ScriptEndings(
       ActorContext<ServerMessage> context,
-      RunActor.Setup setup,
+      RunConfig.Workers configured,
+      ModelHandover handover,
       WorkerRegistry workers,
       ModelSource model,
       ValidationScheduler validations,
       Consumer<RegisteredWorker> excuse) {
     this.context = context;
-    this.setup = setup;
+    this.configured = configured;
     this.workers = workers;
     this.waiting = workers.waiting();
     this.model = model;
     this.validations = validations;
     this.excuse = excuse;
-    this.handover = new ModelHandover(context, setup);
+    this.handover = handover;
   }
 
   void on(ServerMessage.OfScripts message) {
@@ -114,12 +116,12 @@ final class ScriptEndings {
   }
 
   private boolean awaitsOthers() {
-    int missing = waiting.missing(setup.config().workers().count());
+    int missing = waiting.missing(configured.count());
     if (missing == 0 || patienceOver) {
       return false;
     }
     if (patience == null) {
-      Duration limit = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
+      Duration limit = configured.timeout().multipliedBy(TIMEOUTS);
       patience = context.scheduleOnce(limit, context.getSelf(), new ServerMessage.WorkersOverdue());
       context
           .getLog()

@@ -78,7 +78,7 @@ final class ServerDriver implements ModelSource {
         throw new UncheckedIOException(new CheckpointException(String.valueOf(e.getMessage())));
       }
     }
-    ResumeVerification.check(setup, server);
+    ResumeVerification.check(resume, setup.epoch(), setup.log(), server);
     this.mailbox =
         MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
             .find(Adapter.toClassic(context.getSelf()));
@@ -213,9 +213,7 @@ final class ServerDriver implements ModelSource {
   @Override
   public long tokens() {
     ServerState s = server.state();
-    return setup.budget().measuresTokens()
-        ? s.tokens()
-        : Math.max(s.tokens(), s.localSteps() * setup.budget().tokensPerStep());
+    return setup.budget().spent(s.localSteps(), s.tokens());
   }
 
   @Override

@@ -2,8 +2,11 @@ package org.estafette.actor.server;
 
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.Objects;
+import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.LiveConfig;
+import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
 
@@ -13,7 +16,9 @@ import org.estafette.memory.Lease;
  */
 final class ValidationScheduler implements AutoCloseable {
   private final ActorContext<ServerMessage> context;
-  private final RunActor.Setup setup;
+  private final TensorPort port;
+  private final RunMonitor monitor;
+  private final DoubleSupplier clock;
   private final LiveConfig config;
   private final ModelEvaluator evaluator;
   private boolean due;
@@ -22,11 +27,15 @@ final class ValidationScheduler implements AutoCloseable {
 
   ValidationScheduler(
       ActorContext<ServerMessage> context,
-      RunActor.Setup setup,
+      TensorPort port,
+      RunMonitor monitor,
+      DoubleSupplier clock,
       LiveConfig config,
       ModelEvaluator evaluator) {
     this.context = context;
-    this.setup = setup;
+    this.port = port;
+    this.monitor = monitor;
+    this.clock = clock;
     this.config = config;
     this.evaluator = evaluator;
     startInterval();
@@ -34,11 +43,11 @@ final class ValidationScheduler implements AutoCloseable {
 
   /** Restarts the configured interval. */
   void startInterval() {
-    next = setup.monitor().now().tokens() + config.validationTokens();
+    next = monitor.now().tokens() + config.validationTokens();
   }
 
   boolean due() {
-    if (!inProgress && setup.monitor().now().tokens() >= next) {
+    if (!inProgress && monitor.now().tokens() >= next) {
       startInterval();
       due = true;
     }
@@ -57,7 +66,7 @@ final class ValidationScheduler implements AutoCloseable {
   void start(ServerState state, boolean last) {
     due = false;
     inProgress = true;
-    Lease copy = setup.port().lease();
+    Lease copy = port.lease();
     copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
     context.pipeToSelf(
         evaluator.validate(copy, config.now().evaluation(), last),
@@ -74,7 +83,7 @@ final class ValidationScheduler implements AutoCloseable {
     if (m.score() == null && m.failure().isEmpty()) {
       context.getLog().debug("no worker has validation data");
     } else if (m.score() != null) {
-      setup.monitor().validated(setup.clock().getAsDouble(), m.score(), m.sample());
+      monitor.validated(clock.getAsDouble(), m.score(), m.sample());
       context.getLog().debug("validation {} at version {}", m.score(), m.version());
     } else {
       context.getLog().error("validation failed, training continues: {}", m.failure());

@@ -32,7 +32,10 @@ final class WorkerEvaluator implements ModelEvaluator {
   private static final int TIMEOUTS = 10;
 
   private final ActorContext<ServerMessage> context;
-  private final RunActor.Setup setup;
+  private final long run;
+  private final long epoch;
+  private final TensorPort port;
+  private final Duration workerTimeout;
   private final WorkerRegistry workers;
   private final Set<RegisteredWorker> withoutData = new HashSet<>();
 
@@ -50,9 +53,17 @@ final class WorkerEvaluator implements ModelEvaluator {
       Cancellable timeout) {}
 
   WorkerEvaluator(
-      ActorContext<ServerMessage> context, RunActor.Setup setup, WorkerRegistry workers) {
+      ActorContext<ServerMessage> context,
+      long run,
+      long epoch,
+      TensorPort port,
+      Duration workerTimeout,
+      WorkerRegistry workers) {
     this.context = context;
-    this.setup = setup;
+    this.run = run;
+    this.epoch = epoch;
+    this.port = port;
+    this.workerTimeout = workerTimeout;
     this.workers = workers;
   }
 
@@ -78,26 +89,24 @@ final class WorkerEvaluator implements ModelEvaluator {
     }
     long id = ++sent;
     lastRequests.put(worker.id(), id);
-    Duration timeout = setup.config().workers().timeout().multipliedBy(TIMEOUTS);
+    Duration timeout = workerTimeout.multipliedBy(TIMEOUTS);
     ServerMessage.Evaluated none =
         ServerMessage.Evaluated.failed(
             worker.id().slot(), worker.incarnation(), id, "no answer within " + timeout);
     request =
         new Request(
             id, worker, parameters, result, context.scheduleOnce(timeout, context.getSelf(), none));
-    Header header = new Header(setup.run(), PeerId.SERVER, 0, id, setup.epoch(), id, 0);
-    setup
-        .port()
-        .send(
-            worker.endpoint(),
-            TensorPort.evaluatorOf(worker.id()),
-            new GlobalModel(header, parameters.retain(), 0, new Outcome.Welcome(), null),
-            why ->
-                context
-                    .getSelf()
-                    .tell(
-                        ServerMessage.Evaluated.failed(
-                            worker.id().slot(), worker.incarnation(), id, "not sent: " + why)));
+    Header header = new Header(run, PeerId.SERVER, 0, id, epoch, id, 0);
+    port.send(
+        worker.endpoint(),
+        TensorPort.evaluatorOf(worker.id()),
+        new GlobalModel(header, parameters.retain(), 0, new Outcome.Welcome(), null),
+        why ->
+            context
+                .getSelf()
+                .tell(
+                    ServerMessage.Evaluated.failed(
+                        worker.id().slot(), worker.incarnation(), id, "not sent: " + why)));
   }
 
   /** A worker has answered. */

@@ -277,6 +277,7 @@ final class TrainingPartsTest {
     try (TrainingParts parts = with("tokens", "33")) {
       assertThat(parts.budget().tokensPerStep()).isEqualTo(32);
       assertThat(parts.budget().steps()).isEqualTo(2);
+      assertThat(parts.budget().spent(2, 40)).as("steps count in full").isEqualTo(64);
       assertThat(List.of(parts.dataset().shards())).containsExactly(2);
     }
   }

@@ -1,0 +1,41 @@
+package org.estafette.actor.run;
+
+import java.util.function.Consumer;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.data.UnreadableDataException;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.memory.Layout;
+
+/**
+ * Kept for commands that were copied from the released example {@code ParametersCommand}.
+ *
+ * @deprecated use {@link TrainingParts}
+ */
+@Deprecated
+public final class RunFactory implements AutoCloseable {
+  private final TrainingParts parts;
+
+  private RunFactory(TrainingParts parts) {
+    this.parts = parts;
+  }
+
+  /** Reads the data and opens the device. */
+  public static RunFactory open(RunConfig config, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    try {
+      return new RunFactory(TrainingParts.open(config, progress, notices));
+    } catch (org.estafette.format.data.UnreadableDataException e) {
+      throw new UnreadableDataException(e);
+    }
+  }
+
+  /** The tensors of the model. */
+  public Layout layout() {
+    return parts.model().layout();
+  }
+
+  @Override
+  public void close() {
+    parts.close();
+  }
+}
