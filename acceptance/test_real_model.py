@@ -40,7 +40,7 @@ def test_adapters_trained_in_processes_improve_the_model_in_peft(
     ours = estafette.run("evaluate", run.path, "--data", held_out, "--json").json()
 
     tokenizer = transformers.AutoTokenizer.from_pretrained(run.model())
-    ids = tokenizer(held_out.read_text(), return_tensors="pt").input_ids
+    ids = torch.tensor([[*tokenizer(held_out.read_text()).input_ids, tokenizer.eos_token_id]])
     model = transformers.AutoModelForCausalLM.from_pretrained(base, dtype=torch.float32)
     with torch.no_grad():
         before = model(ids, labels=ids).loss.item()

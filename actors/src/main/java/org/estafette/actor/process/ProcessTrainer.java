@@ -63,6 +63,9 @@ final class ProcessTrainer implements ExternalTrainer {
   private int shard;
   private long shardStep;
 
+  /** The position in the shard after the last round; negative before the first. */
+  private long reached = -1;
+
   /**
    * @param process has mapped its vectors
    * @param state receives the state that the process wants saved
@@ -131,13 +134,15 @@ final class ProcessTrainer implements ExternalTrainer {
   public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
     shard = order.shard();
     shardStep = order.shardStep();
+    // A script trains on each batch once, so rounds that were skipped must not skip any.
+    long from = plan.skipsRounds() && reached >= 0 ? reached : shardStep;
     LearningRate schedule = plan.schedule().get();
     long tokens = 0;
     int taken = 0;
     double rates = 0;
     while (taken < order.steps() && !last && !interrupted.getAsBoolean()) {
       double rate = schedule.at(order.scheduleStep() + taken * order.scheduleStride());
-      JsonNode answer = step(rate, order.shardStep() + taken);
+      JsonNode answer = step(rate, from + taken);
       last = answer.path("last").asBoolean();
       if (last && answer.path("wait").isIntegralNumber()) {
         outOfData = OptionalLong.of(answer.path("wait").asLong());
@@ -148,6 +153,7 @@ final class ProcessTrainer implements ExternalTrainer {
         taken++;
       }
     }
+    reached = from + taken;
     JsonNode report = process.ask("losses", Map.of());
     if (report.path("state").isObject()) {
       state.accept(report.path("state"));

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param schedule the current learning-rate schedule
  * @param highestRate of the schedule
  * @param shards training shards of the run
+ * @param skipsRounds whether a worker that falls behind skips rounds, as it does without a server
  * @param preparation processes pseudo-gradients; null for none
  * @param timeout seconds that a worker waits for an answer; a process's steps may take a multiple
  *     of it
@@ -26,6 +27,7 @@ public record TrainerPlan(
     Supplier<LearningRate> schedule,
     double highestRate,
     int shards,
+    boolean skipsRounds,
     @Nullable PushPreparation preparation,
     double timeout,
     Trained trained) {

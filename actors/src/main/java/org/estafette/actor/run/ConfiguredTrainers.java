@@ -75,6 +75,7 @@ public final class ConfiguredTrainers {
                 () -> ConfiguredMethods.trainer(config, budget.steps(), null).learningRate(),
                 config.inner().rate(),
                 dataset.shards(),
+                config.withoutServer(),
                 encoder,
                 config.workers().timeout().toNanos() / 1e9,
                 budget::measured));

@@ -18,6 +18,8 @@ import org.estafette.memory.Layout;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Against clients that use only Python's standard library. */
 @Timeout(150)
@@ -29,12 +31,17 @@ final class ProcessTrainerTest {
   @TempDir Path dir;
 
   private static TrainerPlan plan(Layout layout, double timeout) {
+    return plan(layout, timeout, false);
+  }
+
+  private static TrainerPlan plan(Layout layout, double timeout, boolean skipsRounds) {
     return new TrainerPlan(
         layout,
         UnaryOperator.identity(),
         () -> LearningRate.constant(0.5),
         0.5,
         2,
+        skipsRounds,
         null,
         timeout,
         (steps, tokens) -> {});
@@ -92,6 +99,29 @@ final class ProcessTrainerTest {
       Float32Vector again = Float32Vector.allocate(LINE.length());
       trainer.pseudoGradient(again);
       assertThat(again.get(SLOPE)).isEqualTo(delta.get(SLOPE));
+    }
+  }
+
+  /** The process reports each step's position as its tokens. */
+  @ParameterizedTest
+  @CsvSource({"false, 21", "true, 15"})
+  void roundsThatAWorkerSkipsShouldSkipNoneOfItsBatches(boolean skipsRounds, long positions)
+      throws IOException {
+    List<String> command =
+        script(
+            """
+            for line in lines:
+                command = json.loads(line)
+                if command["do"] == "end":
+                    break
+                say({"tokens": command.get("at"), "losses": [1, 1]})
+            """);
+    try (Processes processes = processes(command);
+        LocalTrainer trainer =
+            processes.newTrainer(0, plan(Layout.builder().add("w", 4).build(), 60, skipsRounds))) {
+      assertThat(trainer.train(new TrainOrder(2, 0, 5, 0, 1), () -> false).tokens()).isEqualTo(11);
+      assertThat(trainer.train(new TrainOrder(2, 0, 10, 0, 1), () -> false).tokens())
+          .isEqualTo(positions);
     }
   }
 

@@ -54,6 +54,7 @@ public final class ProcessBench {
             () -> LearningRate.constant(1),
             1,
             1,
+            false,
             null,
             60,
             (steps, tokens) -> {});
