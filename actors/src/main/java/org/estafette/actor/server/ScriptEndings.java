@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
-import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.WorkersSection;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.protocol.ServerMessage;
@@ -24,7 +24,7 @@ final class ScriptEndings {
   private static final int TIMEOUTS = 5;
 
   private final ActorContext<ServerMessage> context;
-  private final RunConfig.Workers configured;
+  private final WorkersSection configured;
   private final WorkerRegistry workers;
   private final WaitingWorkers waiting;
   private final ModelSource model;
@@ -41,7 +41,7 @@ final class ScriptEndings {
    */
   ScriptEndings(
       ActorContext<ServerMessage> context,
-      RunConfig.Workers configured,
+      WorkersSection configured,
       ModelHandover handover,
       WorkerRegistry workers,
       ModelSource model,
