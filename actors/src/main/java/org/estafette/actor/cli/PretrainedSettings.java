@@ -3,10 +3,10 @@ package org.estafette.actor.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
@@ -14,6 +14,7 @@ import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.StoredAdapter;
+import org.estafette.format.tokenizer.TokenizerFolder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +39,6 @@ record PretrainedSettings(
   private static final double MAX_RATE = 1e-4;
 
   private static final String NONE = TrainingOptions.quoted("");
-
-  private static final Pattern TOKENIZER_FILE =
-      Pattern.compile("(tokenizer|vocab|merges|special_tokens|added_tokens|chat_template).*");
 
   static PretrainedSettings of(Path path, @Nullable Path base) throws IOException {
     ModelFolder folder = StoredModel.open(path, base);
@@ -75,28 +73,29 @@ record PretrainedSettings(
       return own;
     }
     Path original = adapter.base().tokenizerFolder();
-    try (Stream<Path> ours = Files.list(own);
-        Stream<Path> theirs = Files.list(original)) {
-      for (Path name :
-          Stream.concat(ours, theirs)
-              .map(Path::getFileName)
-              .filter(n -> TOKENIZER_FILE.matcher(n.toString()).matches())
-              .toList()) {
-        if (!Files.exists(own.resolve(name))
-            || !Files.exists(original.resolve(name))
-            || Files.mismatch(own.resolve(name), original.resolve(name)) >= 0) {
-          return own;
-        }
-      }
+    return own.equals(original) || !isSameTokenizer(own, original) ? own : original;
+  }
+
+  /** Compares the files as a checkpoint would save them, without the settings for sampling. */
+  private static boolean isSameTokenizer(Path one, Path other) throws IOException {
+    try {
+      Map<String, byte[]> ours = TokenizerFolder.open(one).files();
+      Map<String, byte[]> theirs = TokenizerFolder.open(other).files();
+      return Stream.concat(ours.keySet().stream(), theirs.keySet().stream())
+          .filter(name -> !name.equals("generation_config.json"))
+          .allMatch(name -> Arrays.equals(ours.get(name), theirs.get(name)));
+    } catch (IllegalArgumentException unreadable) {
+      return false; // The adapter's own is used, and says what is wrong with it.
     }
-    return original;
   }
 
   /** Refuses a run that would feed bytes to a model whose tokenizer is missing. */
   void checkTokenizer(RunConfig config) throws IOException {
-    if (TrainingOptions.quoted(BaseSettings.tokenizer(config))
-        .equals(settings.get("data.tokenizer"))) {
+    String tokenizer = BaseSettings.tokenizer(config);
+    if (TrainingOptions.quoted(tokenizer).equals(settings.get("data.tokenizer"))) {
       folder.checkTokenizer();
+    } else if (!tokenizer.isEmpty() && Files.isDirectory(Path.of(tokenizer))) {
+      folder.checkTokenizer(Path.of(tokenizer));
     }
   }
 }

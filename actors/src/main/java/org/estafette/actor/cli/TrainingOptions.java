@@ -237,6 +237,12 @@ final class TrainingOptions {
       kept.keySet().removeAll(parse(set).keySet());
       derived.putAll(kept);
     }
+    Map<String, String> given = settings();
+    if (recorded == null
+        && !given.containsKey("model.digest")
+        && (given.containsKey("model.init") || given.containsKey("data.tokenizer"))) {
+      derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
+    }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
     return read(recorded);
   }

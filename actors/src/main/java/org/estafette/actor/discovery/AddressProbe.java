@@ -111,7 +111,7 @@ public record AddressProbe(String host, boolean tls, int timeout) {
       case OTHER ->
           new ProbeResult(
               Kind.NOT_A_NODE,
-              at + " answers, but it is not an Estafette node",
+              at + " answers, but it is not an Estafette node, or one that is too busy to reply",
               "the port for control messages",
               "use the address that `estafette train` prints after \"join\"; its HTTP port (8558)"
                   + " and its tensor port will not work");

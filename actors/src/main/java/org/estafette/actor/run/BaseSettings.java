@@ -61,6 +61,7 @@ public final class BaseSettings {
     if (initIsTheAdapter(m)) {
       adapter = ModelFolder.open(init).adapters();
       put(settings, ADAPTER, init);
+      put(settings, TOKENIZER, tokenizer(config)); // It must not move to the base with model.init.
     } else if (!m.adapter().isEmpty() && !resumed) {
       adapter = ModelFolder.open(Path.of(m.adapter()), init).adapters();
     }
@@ -121,6 +122,7 @@ public final class BaseSettings {
     put(settings, INIT, folder);
     if (initIsTheAdapter(m)) {
       put(settings, ADAPTER, m.init());
+      put(settings, TOKENIZER, tokenizer(config));
     } else if (!m.init().isEmpty() && tokenizer(config).equals(m.init())) {
       put(settings, TOKENIZER, folder);
     }

@@ -1,8 +1,11 @@
 package org.estafette.actor.session;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
@@ -11,6 +14,9 @@ import org.estafette.algorithm.privacy.PrivacyAccount;
 
 /** Refuses a resume after which the ε that a run reports would not be true. */
 final class PrivateResume {
+  /** Keys of {@code data} that may name a file, which may have moved. */
+  private static final List<String> PLACES = List.of("tokenizer", "validation");
+
   private static final String NEW_RUN =
       "start a new run from its model with --init or --model, which has a guarantee of its own";
 
@@ -68,10 +74,27 @@ final class PrivateResume {
   private static void checkSplit(RunConfig before, RunConfig now) {
     checkSame("shards.count", before.shards().count(), now.shards().count());
     checkSame("seed", before.seed(), now.seed());
-    for (String key : List.of("data.partition", "data.alpha")) {
-      String path = "estafette." + key;
-      checkSame(key, before.source().getAnyRef(path), now.source().getAnyRef(path));
+    checkSame("model.context", before.model().context(), now.model().context());
+    Config was = before.source().getConfig("estafette.data");
+    Config is = now.source().getConfig("estafette.data");
+    for (Map.Entry<String, ConfigValue> e : was.withFallback(is).entrySet()) {
+      String key = e.getKey();
+      if (!key.equals("path") && !key.equals("cache")) {
+        Object former = valueOf(was, key);
+        Object current = valueOf(is, key);
+        if (!PLACES.contains(key) || !isPlace(former) || !isPlace(current)) {
+          checkSame("data." + key, former, current);
+        }
+      }
     }
+  }
+
+  private static Object valueOf(Config data, String key) {
+    return data.hasPath(key) ? data.getAnyRef(key) : "";
+  }
+
+  private static boolean isPlace(Object value) {
+    return value instanceof String path && !path.isEmpty();
   }
 
   private static void checkSame(String key, Object before, Object now) {

@@ -386,9 +386,11 @@ final class PeerExchange implements WorkerExchange {
       super.train(round, inRun(order), inRun(overlapped));
     }
 
+    /** Calls of {@code endOverlap} arrive here too. */
     @Override
-    public void endOverlap(long round, @Nullable TrainOrder overlapped) {
-      super.endOverlap(round, overlapped == null ? null : inRun(overlapped));
+    @SuppressWarnings("deprecation")
+    public void rebase(long round, @Nullable TrainOrder overlapped) {
+      super.rebase(round, overlapped == null ? null : inRun(overlapped));
     }
 
     @Override

@@ -137,6 +137,31 @@ final class BaseModelCommandsTest {
     assertThatThrownBy(() -> open(node)).hasMessageContaining(tokenizer + " has SHA-256");
   }
 
+  @Test
+  void aRunShouldRefuseATokenizerWithOtherSettings() throws IOException {
+    run(START + " --model @/base" + LORA);
+    Path settings = dir.resolve("base/tokenizer_config.json");
+    Files.writeString(settings, Files.readString(settings).replace("</s>", "<unk>"));
+    assertThat(refusal(RESUME)).contains(settings + " has SHA-256");
+  }
+
+  @Test
+  void trainingOnFromACheckpointShouldNeedOnlyTheBasesTokenizer() throws IOException {
+    // The checkpoint's copy then differs: it names the tokenizer's class.
+    Path settings = dir.resolve("base/tokenizer_config.json");
+    Files.writeString(settings, Files.readString(settings).replace("tokenizer_class", "unused"));
+    run(START + " --model @/base" + LORA);
+    assertThat(PretrainedSettings.of(dir.resolve("run"), null).settings())
+        .containsEntry("data.tokenizer", TrainingOptions.absolute(dir.resolve("base")));
+  }
+
+  @Test
+  void aCopyOfAConfigurationShouldTakeAnotherModel() throws IOException {
+    run(START + " --model @/base" + LORA);
+    TinyFolders.model(dir.resolve("other"), "'rope_theta': 5");
+    run("simulate @/run/config.conf --plain --out @/second --set model.init=@/other");
+  }
+
   private static void open(RunConfig config) throws Exception {
     TrainingParts.open(config, new ReadProgressPrinter(System.err, true), notice -> {}).close();
   }
@@ -199,8 +224,13 @@ final class BaseModelCommandsTest {
             Map.of(
                 "model.init",
                 TrainingOptions.absolute(dir.resolve("adapter")),
+                "data.tokenizer",
+                TrainingOptions.absolute(dir.resolve("adapter")),
                 "model.lora.rank",
                 "4"));
+    Path conf = Files.writeString(dir.resolve("config.conf"), ConfigReader.render(released));
+    RunConfig resumed = ConfigReader.recorded(conf, BaseSettings.recorded(released, true));
+    assertThat(BaseSettings.tokenizer(resumed)).isEqualTo(dir.resolve("adapter").toString());
     assertThat(BaseSettings.recorded(released, true))
         .containsEntry("model.init", TrainingOptions.absolute(dir.resolve("base")))
         .containsEntry("model.adapter", TrainingOptions.absolute(dir.resolve("adapter")))
@@ -217,6 +247,9 @@ final class BaseModelCommandsTest {
       assertThat(refusal(command)).contains("base has no tokenizer");
     }
     assertThat(run("checkpoint export @/base @/out").err()).contains("has no tokenizer");
+    Files.createDirectory(dir.resolve("empty"));
+    assertThat(refusal(START + " --model @/base --tokenizer @/empty"))
+        .contains("empty has no tokenizer");
     run(START + " --model @/base --tokenizer @/tokenizer.json");
   }
 

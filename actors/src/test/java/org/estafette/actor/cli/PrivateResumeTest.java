@@ -91,6 +91,7 @@ class PrivateResumeTest {
         "--tokens 12800 --set privacy.epsilon=20 --workers 8 | add --set shards.count=4",
         "--tokens 12800 --set privacy.epsilon=20 --seed 2 | add --set seed=1",
         "--tokens 12800 --set privacy.epsilon=20 --set data.alpha=2 | add --set data.alpha=0.3",
+        "--tokens 12800 --set privacy.epsilon=20 --validation 0.5 | add --set data.validation=0.1",
         "--set privacy.epsilon=20 | --tokens N --set privacy.epsilon=TOTAL",
       })
   void aResumeThatWouldBreakTheGuaranteeShouldBeRefusedAndChangeNothing(

@@ -35,6 +35,18 @@ final class ReleasedExamplesTest {
     }
   }
 
+  @Test
+  void thoseOfTheSecondReleaseShouldCompileUnchangedToo() throws Exception {
+    Path sources = Path.of("src/test/resources/released/1e0611e0/examples").toAbsolutePath();
+    Path to = dir.resolve("second");
+    InProcessCli.Result r =
+        InProcessCli.call(dir, "compile", sources.toString(), "--to", to.toString());
+    assertThat(r.status()).as(r.err()).isZero();
+    for (String name : List.of("Bigram", "CsvRows", "Mixer", "TrainBook")) {
+      assertThat(to.resolve("org/example/" + name + ".class")).exists();
+    }
+  }
+
   private static void run(String example, String more, long pushes, double loss) throws Exception {
     Path folder = EXAMPLES.resolve(example);
     List<String> command =

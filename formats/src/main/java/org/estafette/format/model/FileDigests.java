@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.estafette.format.GitLfs;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.WeightFiles;
@@ -39,8 +40,15 @@ public record FileDigests(Map<String, String> sha256) {
   public static final String NAME = "base_model_sha256.json";
 
   /** The files that decide which token gets which ID. */
-  private static final List<String> TOKENIZER =
+  private static final List<String> VOCABULARY =
       List.of("tokenizer.json", "vocab.json", "merges.txt");
+
+  /** These and the settings, which decide on special tokens and on how text is split. */
+  private static final List<String> TOKENIZER =
+      Stream.concat(
+              VOCABULARY.stream(),
+              Stream.of("tokenizer_config.json", "special_tokens_map.json", "added_tokens.json"))
+          .toList();
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -95,13 +103,14 @@ public record FileDigests(Map<String, String> sha256) {
   /** The tokenizer in a folder, or a tokenizer.json of any name. */
   public static FileDigests ofTokenizer(Path tokenizer) throws IOException {
     if (Files.isRegularFile(tokenizer)) {
-      return new FileDigests(Map.of(TOKENIZER.getFirst(), digest(tokenizer)));
+      return new FileDigests(Map.of(VOCABULARY.getFirst(), digest(tokenizer)));
     }
-    // The other files are only read if there is no tokenizer.json.
-    boolean single = Files.exists(tokenizer.resolve(TOKENIZER.getFirst()));
+    // The other vocabularies are only read if there is no tokenizer.json.
+    boolean single = Files.exists(tokenizer.resolve(VOCABULARY.getFirst()));
     Map<String, String> digests = new TreeMap<>();
-    for (String name : single ? TOKENIZER.subList(0, 1) : TOKENIZER) {
-      if (Files.exists(tokenizer.resolve(name))) {
+    for (String name : TOKENIZER) {
+      boolean unread = single && VOCABULARY.indexOf(name) > 0;
+      if (!unread && Files.exists(tokenizer.resolve(name))) {
         digests.put(name, digest(tokenizer.resolve(name)));
       }
     }

@@ -232,8 +232,12 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
    * @throws ModelFileException with the reason
    */
   public void checkTokenizer() throws IOException {
-    Path folder = tokenizerFolder();
-    if (!hasTokenizer()) {
+    checkTokenizer(tokenizerFolder());
+  }
+
+  /** As {@link #checkTokenizer()}, for a tokenizer in another folder. */
+  public void checkTokenizer(Path folder) throws IOException {
+    if (vocabularyFile(folder) == null && form.vocabulary() != GptConfig.BYTES) {
       throw new ModelFileException(
           String.format(
               Locale.ROOT,

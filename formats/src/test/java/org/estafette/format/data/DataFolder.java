@@ -20,7 +20,7 @@ import org.estafette.algorithm.method.OptionValues;
 /** A folder of data files, opened as a run opens it, with a context of one token. */
 final class DataFolder {
   static final Path RESOURCES =
-      Path.of(System.getProperty("estafette.root"), "actors/src/test/resources");
+      Path.of(System.getProperty("estafette.root"), "formats/src/test/resources");
 
   final Path path;
   final List<String> notices = new ArrayList<>();
