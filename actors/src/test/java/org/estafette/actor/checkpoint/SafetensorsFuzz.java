@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
 
@@ -30,7 +31,7 @@ public final class SafetensorsFuzz {
           throw new IllegalStateException(
               "tensors of " + bytes + " bytes in a file of " + data.length);
         }
-      } catch (CheckpointException e) {
+      } catch (ModelFileException e) {
         if (!String.valueOf(e.getMessage()).contains(file.getFileName().toString())) {
           throw new IllegalStateException("the message does not name the file: " + e, e);
         }
