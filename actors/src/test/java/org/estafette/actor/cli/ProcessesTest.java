@@ -133,7 +133,7 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("acceptance")
+  @Tag("nightly")
   @Timeout(300)
   void shouldInjectPlannedFaultsIntoWorkerProcesses() throws Exception {
     Path plan =
@@ -186,7 +186,7 @@ final class ProcessesTest {
   }
 
   @Test
-  @Tag("acceptance")
+  @Tag("nightly")
   void shouldRepairTheTreeAroundAnInnerWorkerThatIsKilledAndAttachItsReplacement()
       throws Exception {
     Path text = TinyRuns.text(dir);
@@ -245,7 +245,7 @@ final class ProcessesTest {
 
   /** By Ctrl+C, and then by closing the terminal. */
   @Test
-  @Tag("acceptance")
+  @Tag("nightly")
   void shouldCheckpointWhenInterruptedAndFinishWhenResumed() throws Exception {
     Path text = TinyRuns.text(dir);
     String[] command = train(text, "600000");

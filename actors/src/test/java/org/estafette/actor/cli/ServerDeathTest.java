@@ -264,7 +264,7 @@ final class ServerDeathTest {
   }
 
   @Test
-  @Tag("acceptance")
+  @Tag("nightly")
   void shouldEndAServerThatWasFrozenWhileAnotherTookOver() throws Exception {
     // Enough for the run to outlast the frozen server.
     Process p = train("", "600000", "--standby", "--set", "workers.speeds=[0.1]");

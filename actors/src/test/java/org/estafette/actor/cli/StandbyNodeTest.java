@@ -30,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("process")
 @Timeout(900)
-@Tag("acceptance")
 final class StandbyNodeTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(240);
   private static final Pattern GOES_ON =
@@ -202,6 +201,7 @@ final class StandbyNodeTest {
   }
 
   @Test
+  @Tag("acceptance")
   void shouldContinueWhenAPlainTrainIsKilled() throws Exception {
     assertFailover(List.of());
   }
@@ -211,12 +211,14 @@ final class StandbyNodeTest {
    * The cluster ends with its oldest node, and the standby node begins another.
    */
   @Test
+  @Tag("acceptance")
   void shouldContinueWhenALauncherWithItsServersIsKilled() throws Exception {
     assertFailover(List.of("--processes", "--standby"));
     assertThat(output("standby")).contains("no heartbeat for ", "the run continues here");
   }
 
   @Test
+  @Tag("nightly")
   void shouldContinueAmongNodesWithKeys() throws Exception {
     Path keys = dir.resolve("keys");
     KeyFolderGenerator.create(keys, List.of(), 9, false);
