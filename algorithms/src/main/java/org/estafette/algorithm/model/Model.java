@@ -59,6 +59,15 @@ public interface Model extends AutoCloseable {
     return false;
   }
 
+  /**
+   * Whether the model understands the marks of {@link Batch.Tokens}, which chats need. Its loss is
+   * then the mean over the {@link Batch#counted counted} targets; without any, loss and gradient
+   * are 0.
+   */
+  default boolean readsExamples() {
+    return false;
+  }
+
   /** Memory for its activations; by default the model allocates its own. */
   default ModelMemory memory() {
     return ModelMemory.ITS_OWN;

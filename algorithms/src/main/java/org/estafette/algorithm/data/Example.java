@@ -1,0 +1,57 @@
+package org.estafette.algorithm.data;
+
+import java.util.Arrays;
+import java.util.BitSet;
+
+/** A text that is trained on as a whole, such as a chat, and the tokens of it that are learned. */
+public final class Example {
+  private final int[] tokens;
+  private final BitSet counted;
+
+  /**
+   * Takes over both arguments.
+   *
+   * @param counted the positions whose tokens the model learns to predict; the first token follows
+   *     nothing, so it never counts
+   */
+  public Example(int[] tokens, BitSet counted) {
+    this.tokens = tokens;
+    this.counted = counted;
+    counted.clear(0);
+    counted.clear(tokens.length, Math.max(tokens.length, counted.length()));
+  }
+
+  /** Number of tokens. */
+  public int length() {
+    return tokens.length;
+  }
+
+  /** The token at a position. */
+  public int token(int position) {
+    return tokens[position];
+  }
+
+  /** The tokens from {@code from} to just before {@code to}. */
+  public int[] tokens(int from, int to) {
+    return Arrays.copyOfRange(tokens, from, to);
+  }
+
+  /** Whether the token at a position counts in the loss. */
+  public boolean counts(int position) {
+    return counted.get(position);
+  }
+
+  /** Number of tokens that count in the loss. */
+  public int counted() {
+    return counted.cardinality();
+  }
+
+  /** Writes inputs and targets into a batch, from index {@code at} on. */
+  public void copyTo(Batch.Tokens batch, int at) {
+    System.arraycopy(tokens, 0, batch.inputs(), at, tokens.length);
+    for (int i = 1; i < tokens.length; i++) {
+      batch.targets()[at + i - 1] = counted.get(i) ? tokens[i] : Batch.Tokens.IGNORED;
+    }
+    batch.targets()[at + tokens.length - 1] = Batch.Tokens.END;
+  }
+}
