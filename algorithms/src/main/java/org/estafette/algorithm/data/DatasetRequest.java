@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param notices receives notices for the user, one sentence each
  * @param measuring whether the data is only for evaluation, so that all of it is validation data
  * @param folder where a dataset may keep files between runs; run folders are in it, too
+ * @param sampling how batches are made of the samples: {@code data.order} and {@code
+ *     data.pack-tokens}
  */
 public record DatasetRequest(
     Map<String, String> options,
@@ -32,10 +34,37 @@ public record DatasetRequest(
     ReadProgress progress,
     Consumer<String> notices,
     boolean measuring,
-    String folder) {
+    String folder,
+    Sampling sampling) {
   /** Copies the options. */
   public DatasetRequest {
     options = Map.copyOf(options);
+  }
+
+  /** With the default sampling. */
+  public DatasetRequest(
+      Map<String, String> options,
+      int shards,
+      int sequenceLength,
+      long seed,
+      Partition partition,
+      OptionValues values,
+      ReadProgress progress,
+      Consumer<String> notices,
+      boolean measuring,
+      String folder) {
+    this(
+        options,
+        shards,
+        sequenceLength,
+        seed,
+        partition,
+        values,
+        progress,
+        notices,
+        measuring,
+        folder,
+        Sampling.DEFAULT);
   }
 
   /** For a dataset that declares no options and partitions the data in its own way. */

@@ -1,0 +1,212 @@
+package org.estafette.algorithm.data;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+
+/**
+ * Whole examples, such as chats, packed into sequences with the marks of {@link Batch.Tokens}. An
+ * epoch has every example of a shard once, and the validation batches have every held-out example
+ * once. Sequences of padding fill up the last batch of both.
+ *
+ * <p>A batch of preferences has two sequences for each of its size: sequence 2r packs chosen
+ * answers, and sequence 2r + 1 the rejected ones in the same order.
+ */
+public final class ExampleDataset implements CountedValidation, CountedEpochs {
+  private static final long PARTITION_KEY = CounterRandom.key("dealing of examples");
+
+  private final Examples examples;
+  private final Tokenizer tokenizer;
+  private final int length;
+  private final int sides;
+  private final PackedShard[] shards;
+  private final long[] shardTokens;
+  private final Packs validation;
+  private final double bytesPerToken;
+
+  /**
+   * Assigns the training examples to shards.
+   *
+   * @throws IllegalArgumentException if an example is longer than the context, a shard would be
+   *     empty, or the partition needs sources
+   */
+  public ExampleDataset(Examples examples, Tokenizer tokenizer, DatasetRequest request) {
+    this.examples = examples;
+    this.tokenizer = tokenizer;
+    this.length = request.sequenceLength();
+    this.sides = examples.paired() ? 2 : 1;
+    checkLengths(examples.training());
+    checkLengths(examples.validation());
+    int wanted = request.sampling().packTokens();
+    int limit = wanted == 0 ? length : Math.min(wanted, length);
+    this.shards = new PackedShard[examples.training().isEmpty() ? 0 : request.shards()];
+    this.shardTokens = new long[Math.max(1, shards.length)];
+    if (shards.length > 0) {
+      deal(request, limit);
+    }
+    // Shuffled, so that the first few batches are a sample of the whole.
+    int[] heldOut = new int[examples.validation().size() / sides];
+    Arrays.setAll(heldOut, position -> RowShards.validationRow(heldOut.length, position));
+    this.validation = new Packs(examples.validation(), sides, heldOut, limit);
+    this.bytesPerToken = bytesPerCountedToken(examples.validation(), tokenizer);
+  }
+
+  private void checkLengths(List<Example> all) {
+    int longest = all.stream().mapToInt(Example::length).max().orElse(0);
+    if (longest > length) {
+      throw new IllegalArgumentException(
+          "an example has " + longest + " tokens (expected at most model.context=" + length + ")");
+    }
+  }
+
+  private void deal(DatasetRequest request, int limit) {
+    List<Example> training = examples.training();
+    int count = training.size() / sides;
+    Partition partition = request.partition();
+    if (partition instanceof Partition.BySource
+        || partition instanceof Partition.BalancedDirichlet) {
+      throw new IllegalArgumentException(
+          "data.partition divides the data by its sources, and examples have none (expected iid,"
+              + " or dirichlet for shards of different sizes)");
+    }
+    if (count < shards.length) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "training examples=%d (expected at least one for each of %d shards): use more data"
+                  + " or fewer workers, or give the run's length with --epochs",
+              count,
+              shards.length));
+    }
+    long[] weights = new long[count];
+    for (int i = 0; i < count * sides; i++) {
+      weights[i / sides] += training.get(i).length();
+    }
+    long[] hashes = new long[count];
+    long key = CounterRandom.key(PARTITION_KEY, request.seed());
+    Arrays.setAll(hashes, sample -> CounterRandom.bits(key, sample));
+    int[] shardOf =
+        ShardAssigner.assign(
+            partition, weights, hashes, new int[count], 1, shards.length, 1, request.seed());
+    for (int s = 0; s < shards.length; s++) {
+      int shard = s;
+      int[] own = IntStream.range(0, count).filter(sample -> shardOf[sample] == shard).toArray();
+      long seed = CounterRandom.key(request.seed(), shard);
+      shards[s] = new PackedShard(training, sides, own, limit, request.sampling().order(), seed);
+      shardTokens[s] = Arrays.stream(own).mapToLong(sample -> weights[sample]).sum();
+    }
+  }
+
+  private static double bytesPerCountedToken(List<Example> all, Tokenizer tokenizer) {
+    long bytes = 0;
+    long tokens = 0;
+    for (Example example : all) {
+      int[] counted =
+          IntStream.range(0, example.length()).filter(example::counts).map(example::token).toArray();
+      bytes += tokenizer.decode(counted).getBytes(StandardCharsets.UTF_8).length;
+      tokens += counted.length;
+    }
+    return bytes == 0 ? 1 : (double) bytes / tokens;
+  }
+
+  /** The examples that it packs. */
+  public Examples examples() {
+    return examples;
+  }
+
+  /** Tokens of a sequence, T. */
+  public int sequenceLength() {
+    return length;
+  }
+
+  @Override
+  public int shards() {
+    return shardTokens.length;
+  }
+
+  @Override
+  public long shardTokens(int shard) {
+    return shardTokens[shard];
+  }
+
+  @Override
+  public Batch newBatch(int size) {
+    return Batch.Tokens.of(size * sides, length);
+  }
+
+  @Override
+  public void fill(Batch batch, int shard, long step) {
+    shards[shard].fill(check(batch), step);
+  }
+
+  @Override
+  public long steps(int shard, double epochs, int batchSize) {
+    return shards[shard].steps(epochs, batchSize);
+  }
+
+  @Override
+  public long tokens(int shard, long steps, int batchSize) {
+    return shards[shard].tokens(steps, batchSize);
+  }
+
+  /** Beyond the last example, there is only padding. */
+  @Override
+  public void fillValidation(Batch batch, long step) {
+    validation.fill(check(batch), step * batch.size());
+  }
+
+  /**
+   * Includes the last batch, even if padding fills it up.
+   *
+   * @param batchSize the sequences of a batch, its {@link Batch#size}
+   */
+  @Override
+  public long validationBatches(int batchSize) {
+    return Math.max(1, Math.ceilDiv(validationSamples(), batchSize));
+  }
+
+  /** The sequences that the held-out examples fill. */
+  @Override
+  public long validationSamples() {
+    return (long) validation.count() * sides;
+  }
+
+  @Override
+  public Tokenizer tokenizer() {
+    return tokenizer;
+  }
+
+  @Override
+  public double bytesPerToken() {
+    return bytesPerToken;
+  }
+
+  @Override
+  public String toString() {
+    return String.format(
+        Locale.ROOT,
+        "%,d training %s of %,d tokens, %,d for validation (%s)",
+        examples.training().size() / sides,
+        examples.paired() ? "pairs" : "examples",
+        Arrays.stream(shardTokens).sum(),
+        examples.validation().size() / sides,
+        tokenizer);
+  }
+
+  private Batch.Tokens check(Batch batch) {
+    if (batch instanceof Batch.Tokens tokens && tokens.length() == length) {
+      return tokens;
+    }
+    throw new IllegalArgumentException(
+        "batch="
+            + batch.getClass().getSimpleName()
+            + (batch instanceof Batch.Tokens tokens ? " of length " + tokens.length() : "")
+            + " (expected Tokens of length "
+            + length
+            + ", as created by newBatch)");
+  }
+}

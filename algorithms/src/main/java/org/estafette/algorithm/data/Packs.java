@@ -1,0 +1,87 @@
+package org.estafette.algorithm.data;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Examples divided into packs, each of which fills one sequence. A pack of preferences fills two:
+ * one with the chosen answers, and one with the rejected ones.
+ *
+ * <p>The examples keep their order, and a pack ends where the next would not fit. Sorting them by
+ * length would pack more tightly, but models skip padding, and a step would be no fair sample.
+ */
+final class Packs {
+  private final List<Example> examples;
+  private final int sides;
+  private final int[] samples;
+
+  /** Where each pack begins in {@link #samples}, and the end of the last. */
+  private final int[] starts;
+
+  /**
+   * @param sides examples of a sample: 2 for preferences, otherwise 1
+   * @param samples in their order; sample k begins with example k·sides
+   * @param limit tokens up to which a sequence is filled; a longer example is left alone in its own
+   */
+  Packs(List<Example> examples, int sides, int[] samples, int limit) {
+    this.examples = examples;
+    this.sides = sides;
+    this.samples = samples;
+    int[] found = new int[samples.length + 1];
+    int[] filled = new int[sides];
+    int count = 0;
+    for (int i = 0; i < samples.length; i++) {
+      boolean fits = i > 0;
+      for (int side = 0; side < sides; side++) {
+        fits &= filled[side] + example(i, side).length() <= limit;
+      }
+      if (!fits) {
+        found[count++] = i;
+        Arrays.fill(filled, 0);
+      }
+      for (int side = 0; side < sides; side++) {
+        filled[side] += example(i, side).length();
+      }
+    }
+    found[count] = samples.length;
+    this.starts = Arrays.copyOf(found, count + 1);
+  }
+
+  int count() {
+    return starts.length - 1;
+  }
+
+  /** The tokens of the first packs. */
+  long tokens(long packs) {
+    long tokens = 0;
+    for (int i = 0; i < starts[(int) Math.min(packs, count())]; i++) {
+      for (int side = 0; side < sides; side++) {
+        tokens += example(i, side).length();
+      }
+    }
+    return tokens;
+  }
+
+  /** Fills a batch with the sequences from {@code first} on. Those beyond the last are padding. */
+  void fill(Batch.Tokens batch, long first) {
+    for (int row = 0; row < batch.size(); row++) {
+      long pack = (first + row) / sides;
+      int side = (int) ((first + row) % sides);
+      int at = row * batch.length();
+      int end = at + batch.length();
+      if (pack < count()) {
+        for (int i = starts[(int) pack]; i < starts[(int) pack + 1]; i++) {
+          Example example = example(i, side);
+          example.copyTo(batch, at);
+          at += example.length();
+        }
+      }
+      Arrays.fill(batch.inputs(), at, end, 0);
+      Arrays.fill(batch.targets(), at, end, Batch.Tokens.PADDING);
+    }
+  }
+
+  private Example example(int position, int side) {
+    return examples.get(samples[position] * sides + side);
+  }
+}

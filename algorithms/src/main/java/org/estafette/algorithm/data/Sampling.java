@@ -1,0 +1,13 @@
+package org.estafette.algorithm.data;
+
+/**
+ * How a dataset makes batches of its samples.
+ *
+ * @param order the order of the samples in an epoch
+ * @param packTokens the tokens up to which a sequence is filled with examples; 0 for the context. A
+ *     longer example gets a sequence of its own
+ */
+public record Sampling(DataOrder order, int packTokens) {
+  /** Shuffled, in full sequences. */
+  public static final Sampling DEFAULT = new Sampling(new ShuffledOrder(), 0);
+}
