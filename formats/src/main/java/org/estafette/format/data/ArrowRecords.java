@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import org.apache.arrow.flatbuf.Message;
 import org.apache.arrow.flatbuf.MessageHeader;
 import org.apache.arrow.flatbuf.RecordBatch;
 import org.apache.arrow.flatbuf.Schema;
-import org.apache.arrow.flatbuf.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,9 @@ final class ArrowRecords implements Records {
   private final List<String> names = new ArrayList<>();
 
   /** The wanted columns, in the order of their buffers. */
-  private final Map<String, Column> columns = new LinkedHashMap<>();
+  private final Map<String, ArrowColumn> columns = new LinkedHashMap<>();
+
+  private final Map<String, @Nullable Object> values = new HashMap<>();
 
   /** Bytes of the current batch's buffers that have been read or skipped. */
   private long consumed;
@@ -47,36 +49,12 @@ final class ArrowRecords implements Records {
   private int row = -1;
   private long rowsBefore;
 
-  /** A column of strings, with its buffers in the current batch. */
-  private static final class Column {
-    final int firstBuffer;
-    final boolean longOffsets;
-    ByteBuffer present = ByteBuffer.allocate(0);
-    ByteBuffer offsets = present;
-    byte[] bytes = {};
-    String text = "";
-
-    Column(int firstBuffer, boolean longOffsets) {
-      this.firstBuffer = firstBuffer;
-      this.longOffsets = longOffsets;
-    }
-
-    void moveTo(int row) {
-      boolean isNull = present.hasRemaining() && (present.get(row / 8) >> (row % 8) & 1) == 0;
-      int length = isNull ? 0 : offset(row + 1) - offset(row);
-      text = new String(bytes, offset(row), length, StandardCharsets.UTF_8);
-    }
-
-    private int offset(int row) {
-      return longOffsets ? Math.toIntExact(offsets.getLong(8 * row)) : offsets.getInt(4 * row);
-    }
-  }
-
   /**
    * @param file for messages
+   * @param nested whether columns may hold more than strings, and none needs to be there
    * @throws UnreadableDataException if it has none of the wanted columns
    */
-  ArrowRecords(String file, InputStream bytes, Set<String> wanted) throws IOException {
+  ArrowRecords(String file, InputStream bytes, Set<String> wanted, boolean nested) throws IOException {
     this.file = file;
     this.in = new BufferedInputStream(bytes);
     in.mark(FILE_MARK.length);
@@ -88,53 +66,40 @@ final class ArrowRecords implements Records {
       if (message == null || message.headerType() != MessageHeader.Schema) {
         throw unreadable("it does not begin with the schema of an Arrow file");
       }
-      readSchema((Schema) message.header(new Schema()), wanted);
+      readSchema((Schema) message.header(new Schema()), wanted, nested);
     } catch (EOFException | RuntimeException e) {
       throw damaged(e);
     }
   }
 
-  private void readSchema(Schema schema, Set<String> wanted) throws UnreadableDataException {
+  private void readSchema(Schema schema, Set<String> wanted, boolean nested)
+      throws UnreadableDataException {
+    int first = 0;
+    String unknown = null;
     for (int i = 0; i < schema.fieldsLength(); i++) {
       Field field = schema.fields(i);
-      byte type = field.typeType();
-      if ((type == Type.Utf8 || type == Type.LargeUtf8) && field.dictionary() == null) {
+      ArrowColumn column = new ArrowColumn(field, first);
+      boolean readable = nested ? column.holdsValues() : column.holdsStrings();
+      if (readable) {
         names.add(field.name());
-        if (wanted.contains(field.name())) {
-          int first = 0;
-          for (int before = 0; before < i; before++) {
-            first += buffers(schema.fields(before));
-          }
-          columns.put(field.name(), new Column(first, type == Type.LargeUtf8));
-        }
-      } else if (wanted.contains(field.name())) {
-        throw unreadable("the column \"" + field.name() + "\" does not hold plain strings");
       }
+      if (unknown == null && !ArrowColumn.isKnown(field)) {
+        unknown = field.name();
+      }
+      if (wanted.contains(field.name())) {
+        if (!readable) {
+          throw unreadable("the column \"" + field.name() + "\" does not hold plain strings");
+        }
+        if (unknown != null) {
+          throw unreadable("the type of the column \"" + unknown + "\" is unknown");
+        }
+        columns.put(field.name(), column);
+      }
+      first = column.endBuffer();
     }
-    if (columns.isEmpty()) {
+    if (columns.isEmpty() && !nested) {
       throw UnreadableDataException.noColumn(file, wanted, names);
     }
-  }
-
-  /** How many buffers a column has in each batch. */
-  private int buffers(Field field) throws UnreadableDataException {
-    if (field.dictionary() != null) {
-      return 2;
-    }
-    int count =
-        switch (field.typeType()) {
-          case Type.Null -> 0;
-          case Type.Struct_, Type.FixedSizeList -> 1;
-          case Type.Int, Type.FloatingPoint, Type.Bool, Type.Decimal, Type.FixedSizeBinary -> 2;
-          case Type.Date, Type.Time, Type.Timestamp, Type.Interval, Type.Duration -> 2;
-          case Type.List, Type.LargeList, Type.Map -> 2;
-          case Type.Binary, Type.LargeBinary, Type.Utf8, Type.LargeUtf8 -> 3;
-          default -> throw unreadable("the type of the column \"" + field.name() + "\" is unknown");
-        };
-    for (int i = 0; i < field.childrenLength(); i++) {
-      count += buffers(field.children(i));
-    }
-    return count;
   }
 
   @Override
@@ -152,9 +117,7 @@ final class ArrowRecords implements Records {
         }
         in.skipNBytes(message.bodyLength() - consumed);
       }
-      for (Column column : columns.values()) {
-        column.moveTo(row);
-      }
+      columns.forEach((name, column) -> values.put(name, column.value(row)));
       return true;
     } catch (EOFException | RuntimeException e) {
       throw damaged(e);
@@ -165,10 +128,8 @@ final class ArrowRecords implements Records {
     if (batch.compression() != null) {
       throw unreadable("it is compressed Arrow, or Feather");
     }
-    for (Column column : columns.values()) {
-      column.present = numbers(buffer(batch.buffers(column.firstBuffer)));
-      column.offsets = numbers(buffer(batch.buffers(column.firstBuffer + 1)));
-      column.bytes = buffer(batch.buffers(column.firstBuffer + 2));
+    for (ArrowColumn column : columns.values()) {
+      column.load(index -> numbers(buffer(batch.buffers(index))));
     }
     rowsBefore += rows;
     rows = batch.length();
@@ -221,8 +182,12 @@ final class ArrowRecords implements Records {
 
   @Override
   public @Nullable String text(String field) {
-    Column column = columns.get(field);
-    return column == null ? null : column.text;
+    return values.get(field) instanceof String text ? text : columns.containsKey(field) ? "" : null;
+  }
+
+  @Override
+  public @Nullable Object value(String field) {
+    return values.get(field);
   }
 
   @Override

@@ -27,6 +27,12 @@ final class CorpusStream implements AutoCloseable {
   /** Texts up to this size are read once; longer ones need a first pass for size and checksum. */
   private static final int SINGLE_PASS_BYTES = 1 << 26;
 
+  /** Reads the records of a file. */
+  @FunctionalInterface
+  interface RecordReader {
+    boolean read(Records records) throws IOException;
+  }
+
   private final Path path;
   private final boolean single;
   private final String field;
@@ -170,6 +176,11 @@ final class CorpusStream implements AutoCloseable {
     return Math.min(read, size());
   }
 
+  /** Counts the bytes {@link #read} from an earlier number again. */
+  void rewind(long bytes) {
+    read = bytes;
+  }
+
   /** A fingerprint of the data: names, sizes and modification times of all files. */
   String identity() {
     StringBuilder all = new StringBuilder(path.toAbsolutePath().normalize().toString());
@@ -259,7 +270,7 @@ final class CorpusStream implements AutoCloseable {
   private boolean read(DocumentCandidate file, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     String source = sources.of(file.composed().name());
-    boolean hasRecords = format(file) != DataFile.TEXT;
+    boolean hasRecords = hasRecords(file);
     if (hasRecords) {
       boolean[] found = {false};
       try {
@@ -294,7 +305,7 @@ final class CorpusStream implements AutoCloseable {
    * Whether record files make up at least half the data; a file without the text field is then an
    * error.
    */
-  private boolean isMostlyRecords() {
+  boolean isMostlyRecords() {
     return 2
             * files.stream()
                 .filter(file -> format(file) != DataFile.TEXT)
@@ -306,24 +317,38 @@ final class CorpusStream implements AutoCloseable {
   private boolean records(DocumentCandidate file, String source, StreamedDocument.Sink sink)
       throws UnreadableDataException {
     RecordTexts texts = new RecordTexts(label(file), field);
+    boolean more = records(file, Set.of(field), false, rows -> texts.read(rows, source, sink));
+    recordsWithoutText += texts.recordsWithoutText();
+    return more;
+  }
+
+  /**
+   * Opens a file that {@link #hasRecords} for a reader, and returns its answer.
+   *
+   * @param nested whether columns may hold more than strings
+   */
+  boolean records(DocumentCandidate file, Set<String> wanted, boolean nested, RecordReader reader)
+      throws UnreadableDataException {
     try (InputStream in = stream(file);
         Records records =
             format(file) == DataFile.PARQUET
-                ? parquet(file)
-                : format(file)
-                    .open(label(file), in, TextDecoder.charset(encoding), Set.of(field))) {
+                ? parquet(file, wanted, nested)
+                : format(file).open(label(file), in, TextDecoder.charset(encoding), wanted, nested)) {
       if (records instanceof CsvRecords csv && !csv.charset().name().startsWith("UTF-")) {
         converted.add(csv.charset().name());
       }
-      boolean more = texts.read(records, source, sink);
-      recordsWithoutText += texts.recordsWithoutText();
-      return more;
+      return reader.read(records);
     } catch (IOException e) {
       throw UnreadableDataException.wrap(label(file), 0, e);
     }
   }
 
-  private Records parquet(DocumentCandidate file) throws UnreadableDataException {
+  boolean hasRecords(DocumentCandidate file) {
+    return format(file) != DataFile.TEXT;
+  }
+
+  private Records parquet(DocumentCandidate file, Set<String> wanted, boolean nested)
+      throws UnreadableDataException {
     if (zip != null) {
       throw new UnreadableDataException(
           label(file), "Parquet files cannot be read from a zip; extract it first");
@@ -331,7 +356,8 @@ final class CorpusStream implements AutoCloseable {
     long before = read;
     return ParquetRecords.open(
         single ? path : path.resolve(file.name()),
-        Set.of(field),
+        wanted,
+        nested,
         share -> read = before + (long) (share * file.size()));
   }
 
@@ -413,7 +439,8 @@ final class CorpusStream implements AutoCloseable {
     return DataFile.unpacked(() -> new CountingStream(file.stream().open()), formats != null);
   }
 
-  private String label(DocumentCandidate file) {
+  /** A file's name in messages. */
+  String label(DocumentCandidate file) {
     return single ? path.toString() : path + (zip == null ? "/" : "!") + file.name();
   }
 

@@ -185,6 +185,11 @@ final class CsvRecords implements Records {
   }
 
   @Override
+  public @Nullable Object value(String field) {
+    return text(field);
+  }
+
+  @Override
   public List<String> fields() {
     return columns;
   }

@@ -71,10 +71,19 @@ enum DataFile {
    */
   Records open(String file, InputStream in, @Nullable Charset encoding, Set<String> wanted)
       throws IOException {
+    return open(file, in, encoding, wanted, false);
+  }
+
+  /**
+   * @param nested whether columns may hold more than strings
+   */
+  Records open(
+      String file, InputStream in, @Nullable Charset encoding, Set<String> wanted, boolean nested)
+      throws IOException {
     return switch (this) {
       case JSON_RECORDS -> new JsonRecords(file, in, wanted);
       case CSV -> new CsvRecords(file, in, encoding, wanted);
-      case ARROW -> new ArrowRecords(file, in, wanted);
+      case ARROW -> new ArrowRecords(file, in, wanted, nested);
       case TEXT, PARQUET -> throw new IllegalStateException(this + " is no stream of records");
     };
   }

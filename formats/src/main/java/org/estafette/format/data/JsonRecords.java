@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.estafette.format.chat.JsonValues;
 import org.jspecify.annotations.Nullable;
 
 /** The objects of JSON lines, or of an array. */
@@ -34,8 +35,11 @@ final class JsonRecords implements Records {
   private final String file;
   private final Set<String> wanted;
   private final JsonParser json;
-  private final Map<String, String> texts = new HashMap<>();
+  private final Map<String, @Nullable Object> values = new HashMap<>();
   private final List<String> fields = new ArrayList<>();
+
+  /** Where the current record begins. */
+  private int line;
 
   /**
    * @param file for messages
@@ -55,23 +59,25 @@ final class JsonRecords implements Records {
           return true;
         } else if (token != JsonToken.START_ARRAY && token != JsonToken.END_ARRAY) {
           throw new UnreadableDataException(
-              file, position() + ": found " + token + " (expected the start of a record)");
+              file, here() + ": found " + token + " (expected the start of a record)");
         }
       }
       return false;
     } catch (JsonProcessingException e) {
       throw new UnreadableDataException(
-          file, 0, position() + " is not valid JSON: " + e.getOriginalMessage(), e);
+          file, 0, here() + " is not valid JSON: " + e.getOriginalMessage(), e);
     }
   }
 
   private void readObject() throws IOException {
-    texts.clear();
+    values.clear();
+    line = json.currentTokenLocation().getLineNr();
     fields.clear();
     while (json.nextToken() == JsonToken.FIELD_NAME) {
       String name = json.currentName();
-      if (json.nextToken() == JsonToken.VALUE_STRING && wanted.contains(name)) {
-        texts.put(name, json.getText());
+      json.nextToken();
+      if (wanted.contains(name)) {
+        values.put(name, JsonValues.read(json));
       }
       json.skipChildren();
       if (fields.size() < MAX_NAMES) {
@@ -82,7 +88,12 @@ final class JsonRecords implements Records {
 
   @Override
   public @Nullable String text(String field) {
-    return texts.get(field);
+    return values.get(field) instanceof String text ? text : null;
+  }
+
+  @Override
+  public @Nullable Object value(String field) {
+    return values.get(field);
   }
 
   @Override
@@ -92,6 +103,10 @@ final class JsonRecords implements Records {
 
   @Override
   public String position() {
+    return "line " + line;
+  }
+
+  private String here() {
     return "line " + json.currentLocation().getLineNr();
   }
 

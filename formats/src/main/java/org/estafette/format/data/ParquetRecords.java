@@ -4,11 +4,18 @@ import dev.hardwood.InputFile;
 import dev.hardwood.metadata.PhysicalType;
 import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.RowReader;
+import dev.hardwood.row.PqList;
+import dev.hardwood.row.PqMap;
+import dev.hardwood.row.PqStruct;
 import dev.hardwood.schema.ColumnProjection;
 import dev.hardwood.schema.ColumnSchema;
+import dev.hardwood.schema.SchemaNode;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
 import java.util.logging.Level;
@@ -30,41 +37,47 @@ final class ParquetRecords implements Records {
   private final List<String> columns;
   private final List<String> read;
   private final RowReader rows;
-  private final String[] texts;
+  private final boolean nested;
+  private final @Nullable Object[] values;
   private long row;
 
   private ParquetRecords(
-      Path file, ParquetFileReader parquet, Set<String> wanted, DoubleConsumer progress)
+      Path file, ParquetFileReader parquet, Set<String> wanted, boolean nested, DoubleConsumer progress)
       throws IOException {
     this.file = file;
     this.progress = progress;
     this.parquet = parquet;
+    this.nested = nested;
     this.columns =
+        nested ? parquet.getFileSchema().getRootNode().children().stream().map(SchemaNode::name).toList() :
         parquet.getFileSchema().getColumns().stream()
             .filter(c -> c.type() == PhysicalType.BYTE_ARRAY && c.maxRepetitionLevel() == 0)
             .map(ColumnSchema::name)
             .toList();
     this.read = columns.stream().filter(wanted::contains).distinct().toList();
-    if (read.isEmpty()) {
+    if (read.isEmpty() && !nested) {
       throw UnreadableDataException.noColumn(file.toString(), wanted, columns);
     }
-    this.texts = new String[read.size()];
-    ColumnProjection projection = ColumnProjection.columns(read.toArray(String[]::new));
+    this.values = new Object[read.size()];
+    // Rows can only be counted through a column.
+    List<String> projected = read.isEmpty() ? columns.subList(0, 1) : read;
+    ColumnProjection projection = ColumnProjection.columns(projected.toArray(String[]::new));
     this.rows = parquet.buildRowReader().projection(projection).build();
   }
 
   /**
    * Opens a file.
    *
+   * @param nested whether columns may hold more than strings, and none needs to be there
    * @param progress receives the fraction of rows read
    * @throws UnreadableDataException if it has none of the wanted columns, or is damaged
    */
-  static ParquetRecords open(Path file, Set<String> wanted, DoubleConsumer progress)
+  static ParquetRecords open(Path file, Set<String> wanted, boolean nested, DoubleConsumer progress)
       throws UnreadableDataException {
     try {
       ParquetFileReader parquet = ParquetFileReader.open(InputFile.of(file));
       try {
-        return new ParquetRecords(file, parquet, wanted, progress);
+        return new ParquetRecords(file, parquet, wanted, nested, progress);
       } catch (IOException | RuntimeException e) {
         parquet.close();
         throw e;
@@ -84,8 +97,8 @@ final class ParquetRecords implements Records {
       }
       rows.next();
       progress.accept((double) row++ / parquet.getFileMetaData().numRows());
-      for (int i = 0; i < texts.length; i++) {
-        texts[i] = rows.isNull(i) ? "" : rows.getString(i);
+      for (int i = 0; i < values.length; i++) {
+        values[i] = rows.isNull(i) ? null : nested ? plain(rows.getValue(i)) : rows.getString(i);
       }
       return true;
     } catch (RuntimeException e) {
@@ -93,10 +106,42 @@ final class ParquetRecords implements Records {
     }
   }
 
+  /** The library's views of a row as lists and maps. */
+  private static @Nullable Object plain(@Nullable Object value) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    switch (value) {
+      case PqStruct struct -> {
+        for (int i = 0; i < struct.getFieldCount(); i++) {
+          if (!struct.isNull(i)) {
+            fields.put(struct.getFieldName(i), plain(struct.getValue(i)));
+          }
+        }
+      }
+      case PqMap map ->
+          map.getEntries()
+              .forEach(e -> fields.put(String.valueOf(plain(e.getKey())), plain(e.getValue())));
+      case PqList list -> {
+        return list.values().stream().map(ParquetRecords::plain).toList();
+      }
+      case byte[] bytes -> {
+        return new String(bytes, StandardCharsets.UTF_8);
+      }
+      case null, default -> {
+        return value;
+      }
+    }
+    return fields;
+  }
+
   @Override
   public @Nullable String text(String field) {
+    return value(field) instanceof String text ? text : read.contains(field) ? "" : null;
+  }
+
+  @Override
+  public @Nullable Object value(String field) {
     int column = read.indexOf(field);
-    return column < 0 ? null : texts[column];
+    return column < 0 ? null : values[column];
   }
 
   @Override

@@ -1,6 +1,7 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
+import org.estafette.format.chat.FieldNames;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a document of the text field of each record. */
@@ -60,7 +61,8 @@ final class RecordTexts {
                   + field
                   + "\" (expected one of "
                   + records.fields()
-                  + " in data.field)");
+                  + " in data.field)"
+ + FieldNames.advice(records.fields()));
     }
     if (++withoutText == MAX_WITHOUT_TEXT) {
       checkTexts();

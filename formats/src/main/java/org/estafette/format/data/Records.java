@@ -20,7 +20,15 @@ interface Records extends Closeable {
   /** The text in a wanted field; null if the record has no such text, empty for an empty cell. */
   @Nullable String text(String field);
 
-  /** Names of the record's fields, for messages. */
+  /**
+   * What a wanted field holds, as in JSON: a string, number, boolean, list or map. Objects in tables
+   * lack the fields that are null, since they have a place for those of all other rows.
+   *
+   * @return null if the record has no such field, or it is null
+   */
+  @Nullable Object value(String field);
+
+  /** Names of the record's fields, for messages; of a table, those that can be wanted. */
   List<String> fields();
 
   /** Where the record is, such as "line 7". */

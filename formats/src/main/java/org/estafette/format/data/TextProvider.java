@@ -32,7 +32,7 @@ import org.estafette.format.tokenizer.TokenizerFolder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code data.kind = "text"}: text in files. A small corpus with byte tokens stays in memory;
+ * {@code data.kind = "text"}: text in files, or {@link ChatData chats}. A small corpus with byte tokens stays in memory;
  * everything else goes through {@link TokenCache}.
  */
 @AutoService(DatasetProvider.class)
@@ -92,7 +92,7 @@ public final class TextProvider implements DatasetProvider {
   public MethodInfo methodInfo() {
     return MethodInfo.of(
         "text",
-        "Text files, a folder or a zip of them, JSON, CSV, Parquet, Arrow, token files of nanoGPT"
+        "Text files, a folder or a zip of them, JSON, CSV, Parquet, Arrow, chats, token files of nanoGPT"
             + " and llm.c; without data.path the JDK's Java sources.",
         VALIDATION,
         MAX_BYTES,
@@ -100,12 +100,21 @@ public final class TextProvider implements DatasetProvider {
         FIELD,
         TOKENIZER,
         CACHE,
-        RULES);
+        RULES,
+        ChatData.FIELDS,
+        ChatData.TEMPLATE,
+        ChatData.DATE);
   }
 
   @Override
   public Dataset open(DatasetRequest request) {
     try {
+      Optional<ChatData> chats = chats(request);
+      if (chats.isPresent()) {
+        try (ChatData data = chats.get()) {
+          return data.dataset();
+        }
+      }
       String named = request.text("path", "");
       Path path = named.isEmpty() ? CorpusReader.jdkSources() : Path.of(named);
       String folder = request.get(TOKENIZER);
@@ -143,6 +152,35 @@ public final class TextProvider implements DatasetProvider {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** See {@link ChatData#open}. */
+  static Optional<ChatData> chats(DatasetRequest request) throws IOException {
+    String named = request.text("path", "");
+    Path path = Path.of(named);
+    if (!named.isEmpty() && byNames(request)) {
+      Path heldOut = validationPath(request, path);
+      TokenSplits tokens = tokenFiles(request, path, heldOut, use(request, heldOut));
+      if (tokens.all().isEmpty()
+          || (request.get(TOKENIZER).isEmpty() && !tokens.all().equals(List.of(path)))) {
+        TextSources texts = texts(request, path, heldOut);
+        try {
+          if (ChatData.isIn(texts, request, request.get(FIELD))) {
+            Tokenizer tokenizer = tokenizer(request.get(TOKENIZER), request.get(RULES));
+            return Optional.of(
+                new ChatData(request, texts, tokenizer, share(request), byteLimit(request)));
+          }
+        } catch (RuntimeException e) {
+          texts.close();
+          throw e;
+        }
+        texts.close();
+      }
+    }
+    if (!request.get(ChatData.FIELDS).isEmpty() || !request.get(ChatData.TEMPLATE).isEmpty()) {
+      request.notices().accept("note      data.fields and data.chat-template have no effect: the data is read as text");
+    }
+    return Optional.empty();
   }
 
   private static Tokenizer tokenizer(String path, int rules) {

@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Set;
+import org.estafette.format.chat.FieldNames;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown if data cannot be read; the message names the file, the position and the reason. */
@@ -48,7 +49,8 @@ public class UnreadableDataException extends IOException {
             + String.join("\" or \"", wanted)
             + "\" (expected one of "
             + columns
-            + " in data.field)");
+            + " in data.field)"
+ + FieldNames.advice(columns));
   }
 
   static String reason(IOException e) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.estafette.algorithm.tokenizer.ChatMessage;
 import org.estafette.format.tokenizer.jinja.Function;
+import org.estafette.format.tokenizer.jinja.Rendering;
 import org.estafette.format.tokenizer.jinja.Template;
 import org.jspecify.annotations.Nullable;
 
@@ -98,10 +99,15 @@ final class ChatTemplate {
    * @param more other variables, such as {@code tools} or {@code add_generation_prompt}
    */
   String write(List<? extends Map<String, ?>> messages, Map<String, ?> more) {
+    return render(messages, more).text();
+  }
+
+  /** As {@link #write}, with the places that the template marks as the assistant's. */
+  Rendering render(List<? extends Map<String, ?>> messages, Map<String, ?> more) {
     Map<String, @Nullable Object> all = new LinkedHashMap<>(variables);
     all.putAll(more);
     all.put("messages", messages.stream().map(ChatTemplate::prepared).toList());
-    return template.render(all);
+    return template.rendering(all);
   }
 
   /** Transformers drops fields that are null, and offers reasoning under its common names. */

@@ -92,6 +92,20 @@ final class HuggingFaceTokenizer implements Tokenizer {
     return words;
   }
 
+  NativeTokenizer library() {
+    return tokenizer;
+  }
+
+  /** The texts of the special tokens by their names, such as "bos_token". */
+  Map<String, String> specialByName() {
+    return special;
+  }
+
+  /** The IDs of the added tokens by their texts. */
+  Map<String, Integer> added() {
+    return json.special();
+  }
+
   private @Nullable WordCache verifiedWordCache(boolean former) {
     WordCache cache =
         new WordCache(tokenizer, json.special().keySet(), json.splitsAtPunctuation(), former);

@@ -1,5 +1,6 @@
 package org.estafette.format.tokenizer;
 
+import ai.djl.huggingface.tokenizers.jni.CharSpan;
 import ai.djl.huggingface.tokenizers.jni.TokenizersLibrary;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Reference;
@@ -53,25 +54,57 @@ final class NativeTokenizer {
   int[] encode(String text, boolean addSpecialTokens) {
     long encoding = TokenizersLibrary.LIB.encode(handle, wellFormed(text), addSpecialTokens);
     try {
-      long[] wide = TokenizersLibrary.LIB.getTokenIds(encoding);
-      int[] tokens = new int[wide.length];
-      for (int i = 0; i < tokens.length; i++) {
-        tokens[i] = (int) wide[i];
-      }
-      return tokens;
+      return tokens(encoding);
     } finally {
       TokenizersLibrary.LIB.deleteEncoding(encoding);
       Reference.reachabilityFence(this);
     }
   }
 
+  /** The tokens of a text with their places in it, before any normalization. */
+  LocatedTokens locate(String text) {
+    long encoding = TokenizersLibrary.LIB.encode(handle, wellFormed(text), false);
+    try {
+      CharSpan[] spans = TokenizersLibrary.LIB.getTokenCharSpans(encoding);
+      // The library counts code points.
+      int[] index = new int[text.codePointCount(0, text.length()) + 1];
+      for (int i = 1; i < index.length; i++) {
+        index[i] = text.offsetByCodePoints(index[i - 1], 1);
+      }
+      int[] starts = new int[spans.length];
+      int[] ends = new int[spans.length];
+      for (int i = 0; i < spans.length; i++) {
+        starts[i] = index[spans[i].getStart()];
+        ends[i] = index[spans[i].getEnd()];
+      }
+      return new LocatedTokens(tokens(encoding), starts, ends);
+    } finally {
+      TokenizersLibrary.LIB.deleteEncoding(encoding);
+      Reference.reachabilityFence(this);
+    }
+  }
+
+  private static int[] tokens(long encoding) {
+    long[] wide = TokenizersLibrary.LIB.getTokenIds(encoding);
+    int[] tokens = new int[wide.length];
+    for (int i = 0; i < tokens.length; i++) {
+      tokens[i] = (int) wide[i];
+    }
+    return tokens;
+  }
+
   /** The text of tokens, without special tokens. */
   String decode(int... tokens) {
+    return decode(tokens, true);
+  }
+
+  /** The text of tokens. */
+  String decode(int[] tokens, boolean skipSpecialTokens) {
     long[] wide = new long[tokens.length];
     for (int i = 0; i < wide.length; i++) {
       wide[i] = tokens[i];
     }
-    String text = TokenizersLibrary.LIB.decode(handle, wide, true);
+    String text = TokenizersLibrary.LIB.decode(handle, wide, skipSpecialTokens);
     Reference.reachabilityFence(this);
     return text;
   }

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.estafette.format.tokenizer.jinja.Lexer.Kind;
 import org.estafette.format.tokenizer.jinja.Lexer.Token;
@@ -90,7 +91,9 @@ final class StatementParser {
       // Marks the assistant's text for training. Like a macro, it keeps its variables to itself.
       case "generation" -> {
         Statement body = body("endgeneration");
-        yield (scope, out) -> body.run(new Scope(scope), out);
+        yield (scope, out) ->
+            ((GeneratedTexts) Objects.requireNonNull(scope.get(GeneratedTexts.NAME)))
+                .run(body, new Scope(scope), out);
       }
       default -> throw tokens.error("unknown tag: " + word);
     };

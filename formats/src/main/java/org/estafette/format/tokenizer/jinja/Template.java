@@ -33,15 +33,22 @@ public final class Template {
    * @throws IllegalArgumentException if the template rejects them, or an operation is invalid
    */
   public String render(Map<String, ?> variables) {
+    return rendering(variables).text();
+  }
+
+  /** As {@link #render}, with the places of the {@code generation} blocks. */
+  public Rendering rendering(Map<String, ?> variables) {
     StringBuilder out = new StringBuilder();
+    GeneratedTexts generated = new GeneratedTexts(out);
     Scope scope = Globals.scope();
+    scope.set(GeneratedTexts.NAME, generated);
     variables.forEach((name, value) -> scope.set(name, value(value)));
     try {
       body.run(scope, out);
     } catch (StackOverflowError e) {
       throw new IllegalArgumentException("a macro of the template calls itself without end", e);
     }
-    return out.toString();
+    return generated.rendering();
   }
 
   /** A caller's value in the types that templates calculate with. */

@@ -1,0 +1,91 @@
+package org.estafette.format.chat;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.estafette.algorithm.data.Example;
+import org.estafette.format.chat.EncodedRecord.Fate;
+
+/** Counts records by what becomes of them, and their tokens. */
+public final class ChatTally {
+  private final int context;
+  private final Map<Fate, Integer> counts = new EnumMap<>(Fate.class);
+  private final Map<Fate, String> firstPlaces = new EnumMap<>(Fate.class);
+  private int[] lengths = new int[1024];
+  private int records;
+  private long tokens;
+  private long counted;
+
+  public ChatTally(int context) {
+    this.context = context;
+  }
+
+  /** Counts a record, and returns its examples as they are trained on; none if it is left out. */
+  public List<Example> add(EncodedRecord record) {
+    Fate fate = record.fate(context);
+    counts.merge(fate, 1, Integer::sum);
+    firstPlaces.putIfAbsent(fate, record.place());
+    if (records == lengths.length) {
+      lengths = Arrays.copyOf(lengths, 2 * records);
+    }
+    lengths[records++] = record.length();
+    List<Example> kept = fate == Fate.WHOLE || fate == Fate.CUT ? record.cut(context) : List.of();
+    for (Example example : kept) {
+      tokens += example.length();
+      counted += example.counted();
+    }
+    return kept;
+  }
+
+  public int records() {
+    return records;
+  }
+
+  public int count(Fate fate) {
+    return counts.getOrDefault(fate, 0);
+  }
+
+  /** Tokens of the examples that are kept. */
+  public long tokens() {
+    return tokens;
+  }
+
+  /** Those of them that count in the loss. */
+  public long counted() {
+    return counted;
+  }
+
+  /** The length that this share of the records does not exceed before it is cut. */
+  public int length(double share) {
+    int[] sorted = IntStream.of(lengths).limit(records).sorted().toArray();
+    return records == 0 ? 0 : sorted[Math.max(0, (int) Math.ceil(share * records) - 1)];
+  }
+
+  /** A line for each kind of record that is not trained on as it is. */
+  public List<String> notices() {
+    List<String> lines = new ArrayList<>();
+    String tooLong = String.format(Locale.ROOT, "the context of %,d tokens (model.context)", context);
+    add(Fate.CUT, "cut", "to " + tooLong, lines);
+    add(Fate.TOO_LONG, "left out", "whose answer begins beyond " + tooLong, lines);
+    add(Fate.NOTHING_TO_LEARN, "left out", "with nothing to learn", lines);
+    return lines;
+  }
+
+  private void add(Fate fate, String done, String why, List<String> lines) {
+    if (count(fate) > 0) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "caution   %s %,d of %,d examples %s; the first is in %s",
+              done,
+              count(fate),
+              records,
+              why,
+              firstPlaces.get(fate)));
+    }
+  }
+}

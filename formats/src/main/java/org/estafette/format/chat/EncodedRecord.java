@@ -1,0 +1,50 @@
+package org.estafette.format.chat;
+
+import java.util.BitSet;
+import java.util.List;
+import org.estafette.algorithm.data.Example;
+
+/**
+ * The examples of a record, at their full length.
+ *
+ * @param place its file and position
+ * @param sides one example, or the chosen and the rejected one
+ * @param answered whether it has anything to learn, within the context or not
+ */
+public record EncodedRecord(String place, List<Example> sides, boolean answered) {
+  /** What becomes of a record. */
+  public enum Fate {
+    WHOLE,
+    /** It loses its end. */
+    CUT,
+    /** It is left out, because nothing that counts is within the context. */
+    TOO_LONG,
+    /** It is left out, because no token counts. */
+    NOTHING_TO_LEARN
+  }
+
+  /** Tokens of its longer side. */
+  public int length() {
+    return Math.max(sides.getFirst().length(), sides.getLast().length());
+  }
+
+  public Fate fate(int context) {
+    if (cut(context).stream().allMatch(side -> side.counted() > 0)) {
+      return length() > context ? Fate.CUT : Fate.WHOLE;
+    }
+    return answered && length() > context ? Fate.TOO_LONG : Fate.NOTHING_TO_LEARN;
+  }
+
+  /** The examples without the tokens beyond the context. */
+  public List<Example> cut(int context) {
+    return sides.stream().map(side -> side.length() <= context ? side : cut(side, context)).toList();
+  }
+
+  private static Example cut(Example whole, int length) {
+    BitSet counted = new BitSet();
+    for (int i = 0; i < length; i++) {
+      counted.set(i, whole.counts(i));
+    }
+    return new Example(whole.tokens(0, length), counted);
+  }
+}

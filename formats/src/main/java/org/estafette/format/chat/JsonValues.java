@@ -1,0 +1,63 @@
+package org.estafette.format.chat;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** JSON as strings, numbers, booleans, lists and maps. */
+public final class JsonValues {
+  /** Made on first use, since plain text needs none. */
+  private static final class Readers {
+    static final JsonMapper MAPPER = new JsonMapper();
+    static final ObjectReader PART = MAPPER.readerFor(Object.class);
+
+    /** Pandas writes lists into cells with single quotes. */
+    static final ObjectReader WHOLE =
+        PART.with(JsonReadFeature.ALLOW_SINGLE_QUOTES)
+            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+  }
+
+  private JsonValues() {}
+
+  /** Reads the value that begins at a parser's current token. */
+  public static @Nullable Object read(JsonParser json) throws IOException {
+    return json.currentToken() == JsonToken.VALUE_STRING
+        ? json.getText()
+        : Readers.PART.readValue(json);
+  }
+
+  /** The list or object that a string spells; any other value as it is. */
+  static @Nullable Object unpacked(@Nullable Object value) {
+    if (value instanceof String text && (text.strip().startsWith("[") || text.strip().startsWith("{"))) {
+      try {
+        return Readers.WHOLE.readValue(text);
+      } catch (JsonProcessingException e) {
+        return text; // The caller says what it expected instead.
+      }
+    }
+    return value;
+  }
+
+  static String written(Object value) {
+    return Readers.MAPPER.valueToTree(value).toString();
+  }
+
+  /** A value in a message to the user. */
+  static String described(@Nullable Object value) {
+    return switch (value) {
+      case null -> "missing";
+      case String text -> "the text " + VisibleText.quoted(text);
+      case List<?> list -> list.isEmpty() ? "an empty list" : "a list";
+      case Map<?, ?> map -> "an object";
+      default -> value.toString();
+    };
+  }
+}

@@ -1,0 +1,46 @@
+package org.estafette.format.chat;
+
+import java.util.Collection;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Writes text from data files so that it cannot steer a terminal. */
+public final class VisibleText {
+  private static final int MAX_QUOTED = 40;
+  private static final int MAX_LISTED = 20;
+
+  private VisibleText() {}
+
+  /** The text with escapes for control characters, and for those that reorder text. */
+  public static String of(String text) {
+    StringBuilder out = new StringBuilder();
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      switch (c) {
+        case '\n' -> out.append("\\n");
+        case '\r' -> out.append("\\r");
+        case '\t' -> out.append("\\t");
+        default -> {
+          boolean reorders = (c >= 0x2028 && c <= 0x202E) || (c >= 0x2066 && c <= 0x2069);
+          if (Character.isISOControl(c) || reorders) {
+            out.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
+          } else {
+            out.append(c);
+          }
+        }
+      }
+    }
+    return out.toString();
+  }
+
+  /** The beginning of a text, in quotes. */
+  static String quoted(String text) {
+    return '"' + of(text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text) + '"';
+  }
+
+  /** The first names, in quotes. */
+  static String listed(Collection<String> names) {
+    return names.stream().limit(MAX_LISTED).map(VisibleText::quoted).collect(Collectors.joining(", "))
+        + (names.size() > MAX_LISTED ? " and more" : "");
+  }
+}

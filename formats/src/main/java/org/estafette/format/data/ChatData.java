@@ -1,0 +1,274 @@
+package org.estafette.format.data;
+
+import java.io.IOException;
+import java.time.LocalDate;
+import java.time.ZoneId;
+import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.Examples;
+import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.random.CounterRandom;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.chat.BadRecordException;
+import org.estafette.format.chat.ChatReader;
+import org.estafette.format.chat.ChatTally;
+import org.estafette.format.chat.EncodedRecord;
+import org.estafette.format.chat.FieldNames;
+import org.estafette.format.chat.HeldOutExamples;
+import org.estafette.format.chat.RawRecord;
+import org.estafette.format.tokenizer.ChatTokenizer;
+
+/** The data of a run if it consists of chats, completions or preferences; held in memory. */
+public final class ChatData implements AutoCloseable {
+  static final Option<String> FIELDS =
+      Option.text(
+          "fields",
+          "",
+          "The data's names for the fields of chats, as in \"prompt=question,completion=answer\""
+              + " (docs/chats.md).");
+  static final Option<String> TEMPLATE =
+      Option.text(
+          "chat-template",
+          "",
+          "The text of a chat template; \"\": the model's own, or else a plain one.");
+  static final Option<String> DATE =
+      Option.text(
+          "chat-date",
+          "",
+          "What a chat template takes for today, as in \"2026-03-31\"; a run records its first day.");
+
+  /** Records that are encoded at once, on all cores. */
+  private static final int BATCH = 256;
+
+  /** Records whose lengths stand for those of all. */
+  private static final int SAMPLE = 2000;
+
+  /** The sample is drawn from this many bytes of the files. */
+  private static final long MAX_SAMPLED_BYTES = 1 << 27;
+
+  /** Tokens take 4 bytes each, and may fill half of the heap. */
+  private static final long MAX_TOKENS = Runtime.getRuntime().maxMemory() / 8;
+
+  private final DatasetRequest request;
+  private final TextSources sources;
+  private final List<TextSources.Part> parts;
+  private final long byteLimit;
+  private final FieldNames names;
+  private final ChatTokenizer tokenizer;
+  private final ChatReader reader;
+  private final ChatTally tally;
+
+  /**
+   * @param sources closed with this object
+   * @param share for validation, unless there are files for that
+   * @param byteLimit of the files for training, and of those for validation
+   */
+  ChatData(
+      DatasetRequest request, TextSources sources, Tokenizer base, double share, long byteLimit) {
+    this.request = request;
+    this.sources = sources;
+    this.parts = sources.parts(share);
+    this.byteLimit = byteLimit;
+    this.names = new FieldNames(request.get(FIELDS));
+    this.tokenizer = new ChatTokenizer(base, request.get(TEMPLATE), date(request.get(DATE)));
+    this.reader = new ChatReader(tokenizer, names, request.sequenceLength());
+    this.tally = new ChatTally(request.sequenceLength());
+  }
+
+  /**
+   * Opens the data of a request to {@link TextProvider}.
+   *
+   * @return empty if the data is something else than chats
+   */
+  public static Optional<ChatData> open(DatasetRequest request) throws IOException {
+    return TextProvider.chats(request);
+  }
+
+  /** Whether the files are to be read as chats. */
+  static boolean isIn(TextSources sources, DatasetRequest request, String textField) {
+    FieldNames names = new FieldNames(request.get(FIELDS));
+    return names.isGiven()
+        || (!textField.isEmpty()
+            && new ChatFiles(sources.main(), names).holdChats(textField, request.notices()));
+  }
+
+  private static LocalDate date(String given) {
+    try {
+      return given.isEmpty() ? LocalDate.now(ZoneId.systemDefault()) : LocalDate.parse(given);
+    } catch (DateTimeParseException e) {
+      throw new IllegalArgumentException(
+          "data.chat-date = " + given + " (expected a date such as 2026-03-31)", e);
+    }
+  }
+
+  public ChatTokenizer tokenizer() {
+    return tokenizer;
+  }
+
+  /** Whether the template can write the date. */
+  public boolean isDated() {
+    return tokenizer.source().contains("strftime_now");
+  }
+
+  /** Reads everything, and tells the request's notices what was found. */
+  Dataset dataset() throws UnreadableDataException {
+    sources.notices().forEach(request.notices());
+    List<List<Example>> read = new ArrayList<>();
+    for (TextSources.Part part : parts) {
+      List<Example> examples = new ArrayList<>();
+      read(part.corpus(), record -> examples.addAll(tally.add(record)));
+      if (examples.isEmpty()) {
+        throw withoutExamples(part.corpus());
+      }
+      read.add(examples);
+    }
+    notices().forEach(request.notices());
+    return new ExampleDataset(split(read), reader.tokenizer(), request);
+  }
+
+  private Examples split(List<List<Example>> read) throws UnreadableDataException {
+    boolean paired = reader.isPaired();
+    if (request.measuring()) {
+      return new Examples(List.of(), read.getFirst(), paired);
+    }
+    if (read.size() > 1) {
+      return new Examples(read.getFirst(), read.getLast(), paired);
+    }
+    if (read.getFirst().size() == (paired ? 2 : 1)) {
+      throw new UnreadableDataException(
+          sources.main().path().toString(),
+          "it has only one example (expected another to hold out, or data in --validation)");
+    }
+    return HeldOutExamples.split(
+        read.getFirst(), paired, parts.getFirst().validation(), request.seed());
+  }
+
+  private UnreadableDataException withoutExamples(CorpusStream corpus) {
+    List<String> reasons =
+        tally.notices().stream().map(line -> line.replaceFirst("^caution +", ": ")).toList();
+    List<String> files = corpus.files().stream().map(DocumentCandidate::name).toList();
+    return new UnreadableDataException(
+        corpus.path().toString(),
+        "there is no example to learn from in "
+            + (corpus.isSingle() || files.isEmpty() ? "it" : SplitFiles.listed(files))
+            + " (expected chats with an answer of the assistant, in JSON, CSV, Parquet or Arrow)"
+            + String.join("", reasons));
+  }
+
+  /**
+   * Reads everything without keeping it, and tells the request's notices what was found.
+   *
+   * @param each receives the records for training, and then those for validation
+   */
+  public ChatTally inspect(Consumer<EncodedRecord> each) throws UnreadableDataException {
+    sources.notices().forEach(request.notices());
+    for (TextSources.Part part : parts) {
+      read(part.corpus(), each.andThen(tally::add));
+    }
+    notices().forEach(request.notices());
+    return tally;
+  }
+
+  private List<String> notices() {
+    List<String> lines = new ArrayList<>(reader.notices());
+    lines.addAll(tally.notices());
+    return lines;
+  }
+
+  private void read(CorpusStream corpus, Consumer<EncodedRecord> each)
+      throws UnreadableDataException {
+    List<RawRecord> batch = new ArrayList<>();
+    long before = tally.tokens();
+    long[] bytes = {0};
+    List<String> skipped =
+        new ChatFiles(corpus, names)
+            .read(record -> {
+              batch.add(record);
+              bytes[0] += byteLimit == Long.MAX_VALUE ? 0 : record.values().toString().length();
+              if (batch.size() == BATCH) {
+                encode(batch).forEach(each);
+                batch.clear();
+                checkSize(corpus, before);
+                request.progress().on(corpus.read(), corpus.size() + 1, tally.records());
+              }
+              return bytes[0] < byteLimit;
+            });
+    encode(batch).forEach(each);
+    request.progress().on(corpus.size(), corpus.size(), tally.records());
+    corpus.notices().forEach(request.notices());
+    if (!skipped.isEmpty()) {
+      request.notices().accept("files     leaving out what holds no chats: " + SplitFiles.listed(skipped));
+    }
+    if (bytes[0] >= byteLimit) {
+      request.notices().accept("chats     read only the first records, limited by data.max-bytes");
+    }
+  }
+
+  private List<EncodedRecord> encode(List<RawRecord> records) throws UnreadableDataException {
+    try {
+      return reader.encode(records);
+    } catch (BadRecordException e) {
+      throw new UnreadableDataException(e.file(), 0, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Refuses data that is far too large as soon as the part that was read shows it. */
+  private void checkSize(CorpusStream corpus, long tokensBefore) throws UnreadableDataException {
+    long tokens = tally.tokens() - tokensBefore;
+    double expected = (double) tokens * corpus.size() / Math.max(1, corpus.read());
+    boolean foreseen =
+        byteLimit == Long.MAX_VALUE && tokens > MAX_TOKENS / 100 && expected > 2.0 * MAX_TOKENS;
+    if (foreseen || tally.tokens() > MAX_TOKENS) {
+      throw new UnreadableDataException(
+          corpus.path().toString(),
+          String.format(
+              Locale.ROOT,
+              "its chats have about %,.0f million tokens (expected at most %,d million, which fill"
+                  + " half of Java's heap); read a part with data.max-bytes, or allow more memory,"
+                  + " as with ESTAFETTE_OPTS=-Xmx16g",
+              (tokensBefore + expected) / 1e6,
+              MAX_TOKENS / 1_000_000));
+    }
+  }
+
+  /**
+   * The lengths of the records: of all if they are only measured, otherwise of a sample.
+   *
+   * @throws UnreadableDataException if one of them is bad
+   */
+  public ChatTally lengths() throws UnreadableDataException {
+    if (request.measuring()) {
+      return inspect(record -> {});
+    }
+    List<RawRecord> sample = new ArrayList<>();
+    long[] seen = {0};
+    for (TextSources.Part part : parts) {
+      CorpusStream corpus = part.corpus();
+      new ChatFiles(corpus, names)
+          .read(record -> {
+            long place = CounterRandom.below(request.seed(), seen[0], ++seen[0]);
+            if (sample.size() < SAMPLE) {
+              sample.add(record);
+            } else if (place < SAMPLE) {
+              sample.set((int) place, record);
+            }
+            return corpus.read() < Math.min(byteLimit, MAX_SAMPLED_BYTES) || sample.size() < SAMPLE;
+          });
+    }
+    encode(sample).forEach(tally::add);
+    return tally;
+  }
+
+  @Override
+  public void close() throws UnreadableDataException {
+    sources.close();
+  }
+}

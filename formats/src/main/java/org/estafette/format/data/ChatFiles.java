@@ -1,0 +1,143 @@
+package org.estafette.format.data;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.estafette.format.chat.FieldNames;
+import org.estafette.format.chat.RawRecord;
+
+/** Reads the files of a corpus as records of chats. */
+final class ChatFiles {
+  /** Receives records. */
+  @FunctionalInterface
+  interface Sink {
+    /** Returns whether more are wanted. */
+    boolean accept(RawRecord record) throws IOException;
+  }
+
+  /** What the first records of a file hold. */
+  private static final class Beginning {
+    int records;
+    boolean text;
+    boolean damaged;
+
+    /** The value of data.fields for its chats; empty if it has none. */
+    String chats = "";
+  }
+
+  private final CorpusStream corpus;
+  private final FieldNames names;
+
+  ChatFiles(CorpusStream corpus, FieldNames names) {
+    this.corpus = corpus;
+    this.names = names;
+  }
+
+  /**
+   * Whether the files hold chats. Records with the text field stay text, as they have always been.
+   *
+   * @param notices is told if they could be read as chats, too
+   */
+  boolean holdChats(String textField, Consumer<String> notices) {
+    if (!corpus.isMostlyRecords()) {
+      return false;
+    }
+    for (DocumentCandidate file : corpus.files()) {
+      Beginning first = beginning(file, textField);
+      if (first.text && !first.chats.isEmpty()) {
+        notices.accept(
+            "note      the records are read as the text in \""
+                + textField
+                + "\"; to learn only the answers in them, add --fields "
+                + first.chats);
+      }
+      if (first.text || !first.chats.isEmpty()) {
+        return !first.text;
+      }
+    }
+    return false;
+  }
+
+  private Beginning beginning(DocumentCandidate file, String textField) {
+    Beginning first = new Beginning();
+    Set<String> wanted = new HashSet<>(names.wanted());
+    wanted.add(textField);
+    try {
+      read(
+          file,
+          wanted,
+          record -> {
+            first.text = record.values().get(textField) instanceof String;
+            first.chats = first.chats.isEmpty() ? record.selection(names) : first.chats;
+            return ++first.records < RecordTexts.MAX_WITHOUT_TEXT && !first.text;
+          });
+    } catch (UnreadableDataException e) {
+      first.damaged = true; // Reading it will fail in the same way and report it.
+    }
+    return first;
+  }
+
+  /**
+   * Reads all records, from the beginning.
+   *
+   * @return the names of the files in a folder that hold no records, such as notes and settings
+   */
+  List<String> read(Sink sink) throws UnreadableDataException {
+    corpus.rewind(0);
+    List<String> skipped = new ArrayList<>();
+    for (DocumentCandidate file : corpus.files()) {
+      if (!corpus.hasRecords(file) || isSettings(file)) {
+        skipped.add(file.name());
+      } else if (!read(file, names.wanted(), sink)) {
+        break;
+      }
+    }
+    return skipped;
+  }
+
+  private boolean isSettings(DocumentCandidate file) {
+    if (corpus.files().size() == 1 || !DataFile.extension(file.name()).equals("json")) {
+      return false;
+    }
+    long before = corpus.read();
+    Beginning first = beginning(file, "");
+    corpus.rewind(before);
+    return first.records <= 1 && first.chats.isEmpty() && !first.damaged;
+  }
+
+  private boolean read(DocumentCandidate file, Set<String> wanted, Sink sink)
+      throws UnreadableDataException {
+    if (!corpus.hasRecords(file) || file.size() == 0) {
+      return true;
+    }
+    String label = corpus.label(file);
+    UnsupportedFormats.checkDownloaded(label, file);
+    return corpus.records(
+        file,
+        wanted,
+        true,
+        records -> {
+          String previous = "";
+          for (long number = 1; records.next(); number++) {
+            Map<String, Object> values = new HashMap<>();
+            for (String name : wanted) {
+              values.compute(name, (field, none) -> records.value(field));
+            }
+            // A JSON array may be all on one line.
+            String position = records.position();
+            String exact = position.equals(previous) ? position + ", record " + number : position;
+            previous = position;
+            boolean cells = records instanceof CsvRecords;
+            if (!sink.accept(new RawRecord(label, exact, records.fields(), values, cells))) {
+              return false;
+            }
+          }
+          return true;
+        });
+  }
+}
