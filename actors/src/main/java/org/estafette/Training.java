@@ -65,10 +65,10 @@ public final class Training implements AutoCloseable {
           "this JVM lacks some of the flags that make training fast; see docs/library.md");
     }
     OpenedRun run = config.open();
-    TrainingParts parts = TrainingParts.open(run.config(), ReadProgress.NONE, config::report);
+    TrainingParts parts = run.openParts(ReadProgress.NONE, config::report);
     try {
       parts.memory().check(run.config().workers().count(), true);
-      RunFolder folder = run.begin();
+      RunFolder folder = run.with(parts).begin();
       try {
         Resumption resumed =
             config.resumes()

@@ -92,6 +92,15 @@ public final class TrainingConfig {
     };
   }
 
+  /**
+   * The length of the run in passes over the data, like {@code --epochs}.
+   *
+   * @param count above 0; it may be a fraction
+   */
+  public TrainingConfig epochs(double count) {
+    return set("epochs", count);
+  }
+
   /** The output folder of a new run, which must be new or empty. Default: one below runs/. */
   public TrainingConfig folder(Path newFolder) {
     return new TrainingConfig(file, resumed, newFolder, settings, progress, messages);
@@ -114,7 +123,13 @@ public final class TrainingConfig {
   OpenedRun open() throws IOException {
     if (resumed == null) {
       Map<String, String> all = withBase(ConfigReader.read(file, settings));
-      return OpenedRun.fresh(ConfigReader.read(file, all), folder);
+      return OpenedRun.fresh(
+          ConfigReader.read(file, all),
+          folder,
+          (first, data, settled) -> {
+            all.putAll(settled);
+            return ConfigReader.read(file, all);
+          });
     }
     RunFolder existing = RunFolder.open(resumed);
     Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), settings));

@@ -25,7 +25,7 @@ final class FolderChoice {
                 + options.out
                 + " (expected a new or an empty folder; to continue the run in it, add --resume)");
       }
-      return OpenedRun.fresh(options.readWithBase(null), options.out);
+      return OpenedRun.fresh(options.readWithBase(null), options.out, options::readWithData);
     }
     Path path = options.out != null ? options.out : newest(Path.of(options.read(null).runFolder()));
     RunFolder folder;

@@ -10,6 +10,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.Examples;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
@@ -63,6 +67,25 @@ record PretrainedSettings(
     double rate = Math.min(MAX_RATE, RATE / form.width());
     defaults.put("inner.rate", String.format(Locale.ROOT, "%.2g", rate));
     return new PretrainedSettings(folder, settings, defaults);
+  }
+
+  /**
+   * The defaults once the data is known.
+   *
+   * @param first the configuration with which it was opened
+   */
+  Map<String, String> defaults(RunConfig first, Dataset data) {
+    Map<String, String> all = new LinkedHashMap<>(defaults);
+    if (data instanceof ExampleDataset packed && first.model().context() > CONTEXT) {
+      // A context beyond the usual one takes memory, so it ends with the longest example.
+      Examples examples = packed.examples();
+      int longest =
+          Stream.concat(examples.training().stream(), examples.validation().stream())
+              .mapToInt(Example::length)
+              .reduce(CONTEXT, Math::max);
+      all.put("model.context", String.valueOf(longest));
+    }
+    return all;
   }
 
   /** An adapter's copy of its base's tokenizer is not used, so that nodes need only the base. */

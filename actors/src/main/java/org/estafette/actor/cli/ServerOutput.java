@@ -71,7 +71,9 @@ final class ServerOutput {
    */
   int end(RunResult ended, Summary summary, @Nullable List<String> program) throws IOException {
     SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
-    if (program != null && ended.checkpoint() != null) {
+    // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
+    boolean complete = ended.finished() && !config.privacy().differentiallyPrivate();
+    if (program != null && ended.checkpoint() != null && !complete) {
       SummaryPrinter.resumption(out, folder, config, summary, program);
     }
     if (json) {

@@ -47,14 +47,13 @@ final class SimulateCommand implements Callable<Integer> {
     PrintStream out = options.json ? System.err : System.out;
     OpenedRun run = FolderChoice.open(options);
     try (TrainingParts parts =
-        TrainingParts.open(
-            run.config(),
+        run.openParts(
             new ReadProgressPrinter(out, options.plain),
             line -> out.println("  " + line))) {
       ConfiguredMailbox.check(parts.config());
-      RunFolder folder = run.begin();
+      RunFolder folder = run.with(parts).begin();
       try {
-        return simulate(folder, run.config(), parts, out);
+        return simulate(folder, parts.config(), parts, out);
       } catch (Exception e) {
         run.rollBack(folder);
         throw e;

@@ -15,6 +15,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.EpochRules;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.StepBudget;
 import org.estafette.actor.run.TrainingParts;
@@ -143,6 +144,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       run = TrainingProgram.withoutProgram(run, nodesOnly);
     }
     RunConfig config = run.config();
+    if (program.given()) {
+      EpochRules.checkProgram(config);
+    }
     if (config.workers().count() > 1024) {
       throw new ConfigException(
           "estafette.workers.count = "
@@ -154,7 +158,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     if (standby != null) {
       return LauncherProcess.start(
-          program.given() ? probeModel(run, out) : run,
+          program.given() ? probeModel(run, out) : settled(run, out),
           standby,
           processes,
           nodesOnly,
@@ -163,11 +167,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           options.json,
           out);
     }
-    try (TrainingParts parts = open(config, null, out)) {
+    try (TrainingParts parts = open(run, out)) {
       parts.memory().check(nodesOnly ? 0 : config.workers().count(), true);
-      RunFolder folder = run.begin();
+      RunFolder folder = run.with(parts).begin();
       try {
-        return train(folder, config, parts, out);
+        return train(folder, parts.config(), parts, out);
       } catch (Exception e) {
         run.rollBack(folder);
         throw e;
@@ -175,13 +179,22 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
   }
 
-  private TrainingParts open(RunConfig config, @Nullable Processes processes, PrintStream out)
+  private TrainingParts open(OpenedRun run, PrintStream out)
       throws UnreadableDataException {
-    return TrainingParts.open(
-        config,
+    return run.openParts(
         new ReadProgressPrinter(out, options.plain),
-        line -> out.println("  " + line),
-        processes);
+        line -> out.println("  " + line));
+  }
+
+  /**
+   * For a server in another process, which gets the settings that follow from the data. It prints
+   * the notices itself.
+   */
+  private OpenedRun settled(OpenedRun run, PrintStream out) throws UnreadableDataException {
+    try (TrainingParts parts =
+        run.openParts(new ReadProgressPrinter(out, options.plain), line -> {})) {
+      return run.with(parts);
+    }
   }
 
   /** The folder comes first, because the processes need a place for their output. */
@@ -196,7 +209,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       if (here) {
         config = model(trainers, config, folder, out);
       }
-      try (TrainingParts parts = open(config, here ? trainers : null, out)) {
+      try (TrainingParts parts =
+          TrainingParts.open(
+              config,
+              new ReadProgressPrinter(out, options.plain),
+              line -> out.println("  " + line),
+              here ? trainers : null)) {
         return train(folder, config, parts, out);
       }
     } catch (Exception e) {

@@ -7,11 +7,16 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.run.ConfigSource;
+import org.estafette.algorithm.data.Dataset;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,6 +67,14 @@ final class TrainingOptions {
       paramLabel = "N",
       description = "Tokens to train on, over all workers.")
   @Nullable Long tokens;
+
+  @Option(
+      names = "--epochs",
+      paramLabel = "N",
+      description =
+          "Passes over the data, instead of --tokens; may be a fraction. Default with --model: 1"
+              + " to 3, by the data's size.")
+  @Nullable Double epochs;
 
   @Option(names = "--seed", paramLabel = "N", description = "Random seed.")
   @Nullable Long seed;
@@ -128,6 +141,7 @@ final class TrainingOptions {
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
+    put(settings, "epochs", epochs);
     put(settings, "seed", seed);
     put(settings, "device", device == null ? null : quoted(device));
     if (faults != null) {
@@ -204,6 +218,9 @@ final class TrainingOptions {
     if (conf == null) {
       own.remove("tuning"); // It is on anyway, and by name it would change what a count means.
     }
+    if (model != null && recorded == null && !hasLength()) {
+      own.put("epochs", "auto");
+    }
     own.putAll(settings());
     if (conf == null) {
       return recorded == null ? ConfigReader.read(null, own) : ConfigReader.recorded(recorded, own);
@@ -218,6 +235,22 @@ final class TrainingOptions {
       }
       throw e;
     }
+  }
+
+  private boolean hasLength() {
+    Set<String> typed =
+        settings().keySet().stream().map(ConfigReader::currentName).collect(Collectors.toSet());
+    return Stream.of("tokens", "epochs")
+        .anyMatch(key -> typed.contains(key) || (conf != null && ConfigReader.sets(conf, key)));
+  }
+
+  /** Reads the configuration of a new run again, as a {@link ConfigSource}. */
+  RunConfig readWithData(RunConfig first, Dataset dataset, Map<String, String> settled) {
+    if (pretrained != null) {
+      defaults = pretrained.defaults(first, dataset);
+    }
+    derived.putAll(settled);
+    return read(null);
   }
 
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */

@@ -9,6 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.algorithm.codec.CodecProvider;
+import org.estafette.algorithm.data.DataOrder;
+import org.estafette.algorithm.data.DataOrderProvider;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.PartitionProvider;
@@ -33,6 +35,7 @@ import org.estafette.algorithm.peer.PeerProvider;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.AggregationProvider;
 import org.estafette.algorithm.schedule.LearningRateProvider;
+import org.estafette.algorithm.train.DataTransformProvider;
 import org.estafette.algorithm.train.GradientSource;
 import org.estafette.algorithm.train.InnerOptimizerProvider;
 import org.estafette.topology.NameSuggestion;
@@ -119,6 +122,17 @@ public final class MethodKind<P extends MethodProvider> {
           PartitionProvider.class,
           new Alternative<>(Partition.class, partition -> options -> partition));
 
+  /** Data orders: how an epoch goes through the samples. */
+  public static final MethodKind<DataOrderProvider> ORDER =
+      new MethodKind<>(
+          "data.order",
+          DataOrderProvider.class,
+          new Alternative<>(DataOrder.class, order -> options -> order));
+
+  /** Data transforms: what changes a batch before the model learns from it. */
+  public static final MethodKind<DataTransformProvider> TRANSFORM =
+      new MethodKind<>("data.transform", DataTransformProvider.class);
+
   /** Shard choices: which shard a worker trains on next. */
   public static final MethodKind<ShardChoiceProvider> SHARD_CHOICE =
       new MethodKind<>(
@@ -146,6 +160,8 @@ public final class MethodKind<P extends MethodProvider> {
           STALENESS,
           GRAPH,
           PARTITION,
+          ORDER,
+          TRANSFORM,
           SHARD_CHOICE);
 
   /**
@@ -191,7 +207,7 @@ public final class MethodKind<P extends MethodProvider> {
   /** The section with the options of users' classes. */
   String ownSection() {
     // data.options belongs to the dataset.
-    return this == PARTITION ? key + "-options" : section() + ".options";
+    return this == PARTITION || this == ORDER || this == TRANSFORM ? key + "-options" : section() + ".options";
   }
 
   /**

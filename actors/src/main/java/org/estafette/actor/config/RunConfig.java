@@ -19,6 +19,7 @@ public record RunConfig(
     StrategyKind strategyKind,
     OwnStrategy ownStrategy,
     long tokens,
+    Epochs epochs,
     Processors device,
     WorkersSection workers,
     LocalStepsSection localSteps,
@@ -77,7 +78,7 @@ public record RunConfig(
       new Keys()
           .add(NAME, SEED, STRATEGY)
           .section(STRATEGY_OPTIONS, "For a strategy of your own.")
-          .add(Tuning.MODE, TOKENS)
+          .add(Tuning.MODE, TOKENS, Epochs.KEY)
           .include(Processors.KEYS)
           .include(WorkersSection.KEYS)
           .include(LocalStepsSection.KEYS)
@@ -130,6 +131,7 @@ public record RunConfig(
         strategy,
         new OwnStrategy(own ? named : "", v.map(STRATEGY_OPTIONS)),
         v.get(TOKENS),
+        Epochs.read(v),
         Processors.read(v),
         workers,
         localSteps,
@@ -227,6 +229,11 @@ public record RunConfig(
             .filter(p -> p.graphNeeds() instanceof GraphRequirements.OwnGraph)
             .map(p -> ((GraphRequirements.OwnGraph) p.graphNeeds()).kind())
         : Optional.empty();
+  }
+
+  /** Whether the command line or the program has set a key relative to {@code estafette}. */
+  public boolean typed(String key) {
+    return ConfigReader.isTyped(source.getValue("estafette." + key));
   }
 
   /** The number at a key relative to {@code estafette}. */

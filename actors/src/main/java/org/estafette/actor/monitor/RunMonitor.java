@@ -53,6 +53,7 @@ public final class RunMonitor {
   private final ParticipantTracker participants = new ParticipantTracker();
   private final TelemetryCollector telemetry = new TelemetryCollector();
   private long budgetTokens;
+  private boolean budgetEstimated;
   private double loss = Double.NaN;
   private @Nullable Score validation;
   private long tokens;
@@ -295,7 +296,10 @@ public final class RunMonitor {
           write(left);
         }
       }
-      case Decision.Finished f -> point(at);
+      case Decision.Finished f -> {
+        budgetTokens = budgetEstimated ? f.tokens() : budgetTokens;
+        point(at);
+      }
       case Decision.Assigned a -> beginIfFirst(at);
       case Decision.Mixed m -> mixed(at, m);
       case Decision.Rewired r -> {
@@ -508,5 +512,10 @@ public final class RunMonitor {
   /** The current counts. */
   public Snapshot now() {
     return snapshot;
+  }
+
+  /** Says that the run's steps have only about its budget of tokens; the end corrects it. */
+  public synchronized void budgetIsEstimated() {
+    budgetEstimated = true;
   }
 }

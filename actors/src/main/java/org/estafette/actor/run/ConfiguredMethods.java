@@ -158,7 +158,7 @@ final class ConfiguredMethods {
       policy = new StalenessPolicy.Threshold(s.max().getAsLong(), policy);
     }
     LocalSteps steps = localSteps(config);
-    ShardChoice choice = shardChoice(config);
+    ShardChoice choice = EpochRules.apply(config) ? new ShardChoice.Shared() : shardChoice(config);
     return new ServerPlan(
         run,
         config.outer().weight(),

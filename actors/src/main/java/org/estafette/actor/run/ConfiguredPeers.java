@@ -9,6 +9,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.mailbox.Delivery;
 import org.estafette.algorithm.mailbox.UpdateQueue;
 import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.peer.GraphView;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerPaces;
@@ -81,7 +82,12 @@ public final class ConfiguredPeers {
 
   /** Chooses how many local steps each worker without a server takes. */
   public static PeerPaces paces(RunConfig config) {
-    return new PeerPaces(ConfiguredMethods.localSteps(config), !config.schedule().perShard());
+    // By epochs, the workers have equal parts of the data, so they must take equal numbers of steps.
+    LocalSteps schedule =
+        EpochRules.apply(config) && config.withoutServer()
+            ? new LocalSteps.Fixed(plan(config, 0).steps())
+            : ConfiguredMethods.localSteps(config);
+    return new PeerPaces(schedule, !config.schedule().perShard());
   }
 
   private static Pace pace(RunConfig config) {

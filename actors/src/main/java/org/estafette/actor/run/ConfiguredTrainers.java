@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfiguredTrainers {
   private final RunConfig config;
   private final Dataset dataset;
+  private final ConfiguredBatches batches;
   private final ConfiguredModel model;
   private final StepBudget budget;
   private final WorkerDevices devices;
@@ -27,6 +28,7 @@ public final class ConfiguredTrainers {
   ConfiguredTrainers(
       RunConfig config,
       Dataset dataset,
+      ConfiguredBatches batches,
       ConfiguredModel model,
       StepBudget budget,
       WorkerDevices devices,
@@ -34,6 +36,7 @@ public final class ConfiguredTrainers {
       ProcessUsage usage) {
     this.config = config;
     this.dataset = dataset;
+    this.batches = batches;
     this.model = model;
     this.budget = budget;
     this.devices = devices;
@@ -44,6 +47,11 @@ public final class ConfiguredTrainers {
   /** The data that the trainers read. */
   public Dataset dataset() {
     return dataset;
+  }
+
+  /** The number of shards that a round can name. */
+  public int shards() {
+    return batches.shards();
   }
 
   /** A new trainer for evaluation or sampling. */
@@ -103,7 +111,9 @@ public final class ConfiguredTrainers {
     boolean asyncCopies =
         overlap == ExchangeSection.Overlap.ON
             || overlap == ExchangeSection.Overlap.AUTO && !devices.of(index).name().equals("cpu");
-    return newTrainer(index, encoder, asyncCopies);
+    DeviceTrainer trainer = newTrainer(index, encoder, asyncCopies);
+    batches.feed(trainer);
+    return trainer;
   }
 
   private DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder, boolean asyncCopies) {

@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -22,6 +23,8 @@ import org.estafette.algorithm.Message;
 import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.codec.Encoding;
+import org.estafette.algorithm.server.OpenSteps;
+import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -44,6 +47,12 @@ final class SimulationCodec {
   interface SavedAssignment {
     @JsonProperty("ahead")
     TrainOrder overlapped();
+  }
+
+  /** Earlier releases can read the states of runs that they could have made. */
+  interface SavedServer {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    List<OpenSteps> open();
   }
 
   /** JSON and the vectors that it refers to. */
@@ -95,6 +104,7 @@ final class SimulationCodec {
         JsonMapper.builder().disable(MapperFeature.AUTO_DETECT_IS_GETTERS).build();
     mapper.registerModule(module);
     mapper.addMixIn(Assignment.class, SavedAssignment.class);
+    mapper.addMixIn(ServerState.class, SavedServer.class);
     kinds(mapper, ScheduledEvent.What.class);
     kinds(mapper, Message.class);
     kinds(mapper, Outcome.class);

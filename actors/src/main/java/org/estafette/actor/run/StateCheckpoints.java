@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.AveragingOuter;
+import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.memory.FlatVector;
@@ -64,7 +66,8 @@ public final class StateCheckpoints {
       boolean finished,
       long[] shardProgress,
       List<WorkerRecord> workers,
-      @Nullable GuardState guard) {}
+      @Nullable GuardState guard,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<OpenSteps> open) {}
 
   StateCheckpoints(Path folder, int keep, String run, ConfiguredModel model, PrivacyBudget privacy)
       throws IOException {
@@ -232,7 +235,8 @@ public final class StateCheckpoints {
                 state.finished(),
                 state.shardProgress(),
                 state.workers(),
-                guard)));
+                guard,
+                state.open())));
     b.attribute("tokens", state.tokens()).attribute("local_steps", state.localSteps());
     b.attribute("vectors", new ArrayList<>(state.vectors().keySet()));
     b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
@@ -283,7 +287,8 @@ public final class StateCheckpoints {
         List.of(),
         Double.NaN,
         vectors,
-        s.guard() == null ? GuardState.NONE : s.guard());
+        s.guard() == null ? GuardState.NONE : s.guard(),
+        s.open() == null ? List.of() : s.open());
   }
 
   /** The model parameters in a checkpoint of that model. */

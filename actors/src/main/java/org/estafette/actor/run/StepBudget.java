@@ -1,8 +1,12 @@
 package org.estafette.actor.run;
 
+import java.util.Objects;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.CountedEpochs;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.ProcessModel;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The length of a run in local steps. Users give it in tokens; if external processes read the data,
@@ -11,15 +15,70 @@ import org.estafette.algorithm.model.ProcessModel;
 public final class StepBudget {
   private final long tokens;
   private final boolean measuresTokens;
+  private final int batchSize;
+
+  /** The steps that all workers share; null if each has a shard of its own. */
+  private final @Nullable CountedEpochs shared;
+
+  /** The shared steps are a multiple of this: workers without a server take whole rounds. */
+  private final int round;
+
+  /** Whether batches have padding, whose tokens don't count. */
+  private final boolean padded;
+
+  /** The steps of {@link #tokens} if they are shared; finding them takes a pass over the data. */
+  private final long sharedSteps;
 
   /** If external processes read the data, 1 until their first report. */
   private volatile double tokensPerStep;
 
-  StepBudget(RunConfig config, Dataset dataset) {
+  StepBudget(RunConfig config, Dataset dataset, ConfiguredBatches batches) {
     this.tokens = config.tokens();
     this.measuresTokens = config.data().kind().name().equals(ProcessModel.KIND);
+    this.batchSize = config.model().stepBatch();
+    this.shared = batches.shared() ? batches.counted().orElse(null) : null;
+    this.round =
+        shared != null && config.withoutServer()
+            ? batches.shards() * ConfiguredPeers.plan(config, 0).steps()
+            : 1;
+    this.padded = dataset instanceof ExampleDataset;
+    this.sharedSteps =
+        shared == null ? 0 : wholeRounds(shared.stepsOfTokens(0, tokens, batchSize));
     // An underestimate is corrected later; an overestimate could end the run before that.
-    this.tokensPerStep = measuresTokens ? 1 : dataset.newBatch(config.model().stepBatch()).tokens();
+    this.tokensPerStep = measuresTokens ? 1 : meanTokens(dataset);
+  }
+
+  private double meanTokens(Dataset dataset) {
+    if (!(dataset instanceof ExampleDataset packed) || packed.examples().training().isEmpty()) {
+      return dataset.newBatch(batchSize).tokens();
+    }
+    double all = 0;
+    long steps = 0;
+    for (int shard = 0; shard < packed.shards(); shard++) {
+      all += packed.shardTokens(shard);
+      steps += packed.stepsOfEpochs(shard, 1, batchSize);
+    }
+    return all / steps;
+  }
+
+  private long wholeRounds(long steps) {
+    return Math.ceilDiv(steps, round) * round;
+  }
+
+  /** The tokens of a run of that many epochs of shared steps. */
+  long tokensOfEpochs(double epochs) {
+    CountedEpochs data = Objects.requireNonNull(shared);
+    return data.tokens(0, wholeRounds(data.stepsOfEpochs(0, epochs, batchSize)), batchSize);
+  }
+
+  /** Whether all workers go through the data together, in epochs. */
+  public boolean byEpochs() {
+    return shared != null;
+  }
+
+  /** Whether the steps may have a few tokens more or less than the budget. */
+  public boolean estimated() {
+    return padded && (shared == null || round > 1);
   }
 
   /** Tokens of the whole run, as configured at its start. */
@@ -34,15 +93,20 @@ public final class StepBudget {
 
   /** Local steps of a run of that many tokens. */
   public long steps(long tokens) {
+    if (shared != null) {
+      return tokens == this.tokens
+          ? sharedSteps
+          : wholeRounds(shared.stepsOfTokens(0, tokens, batchSize));
+    }
     return Math.max(1, (long) Math.ceil(tokens / tokensPerStep));
   }
 
   /**
    * The tokens that count against the budget after these steps. Unless the tokens of a step are
-   * measured, a step counts in full even if it had fewer.
+   * measured or counted without padding, a step counts in full even if it had fewer.
    */
   public long spent(long steps, long tokens) {
-    return measuresTokens ? tokens : Math.max(tokens, steps * tokensPerStep());
+    return measuresTokens || padded ? tokens : Math.max(tokens, steps * tokensPerStep());
   }
 
   /** Tokens of one local step. */

@@ -1,5 +1,7 @@
 package org.estafette.actor.run;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +10,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.InnerSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
+import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class TrainingOverview {
   private final RunConfig config;
   private final Dataset dataset;
+  private final StepBudget budget;
   private final ConfiguredModel model;
   private final WorkerDevices devices;
   private final @Nullable Processes processes;
@@ -22,11 +26,13 @@ public final class TrainingOverview {
   TrainingOverview(
       RunConfig config,
       Dataset dataset,
+      StepBudget budget,
       ConfiguredModel model,
       WorkerDevices devices,
       @Nullable Processes processes) {
     this.config = config;
     this.dataset = dataset;
+    this.budget = budget;
     this.model = model;
     this.devices = devices;
     this.processes = processes;
@@ -43,6 +49,10 @@ public final class TrainingOverview {
   public Map<String, String> facts() {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("data", dataset.toString());
+    long size = ConfiguredBatches.size(config, dataset);
+    if (size > 0) {
+      facts.put("length", length(size));
+    }
     facts.put("model", model.describe());
     if (processes == null) {
       facts.put("device", devices.describe());
@@ -71,5 +81,22 @@ public final class TrainingOverview {
               + String.format(Locale.ROOT, "%.2f", ConfiguredServers.gain(config)));
     }
     return facts;
+  }
+
+  private String length(long size) {
+    BigDecimal passes = BigDecimal.valueOf((double) config.tokens() / size);
+    String count =
+        passes
+            .round(new MathContext(Math.max(2, passes.precision() - passes.scale() + 1)))
+            .stripTrailingZeros()
+            .toPlainString();
+    return String.format(
+        Locale.ROOT,
+        "%s %s over the data: %,d %s in %,d steps",
+        count,
+        count.equals("1") ? "pass" : "passes",
+        config.tokens(),
+        dataset.newBatch(1) instanceof Batch.Tokens ? "tokens" : "rows",
+        budget.steps());
   }
 }

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -15,8 +17,11 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
 import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.data.Sampling;
 import org.estafette.format.data.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
 
@@ -51,11 +56,12 @@ public final class TrainingParts implements AutoCloseable {
     ProcessUsage usage = new ProcessUsage(processes != null, devices::uses);
     this.model = new ConfiguredModel(config, dataset, devices.of(0), notices);
     ConfiguredMethods.checkGradients(config, () -> model.create(devices.of(0)));
-    this.budget = new StepBudget(config, dataset);
+    ConfiguredBatches batches = new ConfiguredBatches(config, dataset);
+    this.budget = new StepBudget(config, dataset, batches);
     this.privacy = new PrivacyBudget(config, budget::steps);
     this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
     this.trainers =
-        new ConfiguredTrainers(config, dataset, model, budget, devices, processes, usage);
+        new ConfiguredTrainers(config, dataset, batches, model, budget, devices, processes, usage);
     // Wrong codec options and personal tensors are reported before anything is started.
     codecs.pushes(PersistentMemory.NONE);
     ConfiguredPrivacy.personal(config, model.layout());
@@ -71,7 +77,7 @@ public final class TrainingParts implements AutoCloseable {
   public static TrainingParts open(
       RunConfig config, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
-    return open(config, false, progress, notices, null);
+    return open(config, progress, notices, null);
   }
 
   /**
@@ -82,7 +88,19 @@ public final class TrainingParts implements AutoCloseable {
   public static TrainingParts open(
       RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
-    return open(config, validationOnly, progress, notices, null);
+    // Other data than the run's may be measured, and none of it is trained on.
+    String shards = config.withoutServer() ? String.valueOf(config.shards().count()) : "1";
+    RunConfig measuring =
+        config.epochs().off() && config.data().order().name().equals("shuffled")
+            ? config
+            : ConfigReader.with(config, Map.of("epochs", "off", "data.order", "shuffled", "shards.count", shards));
+    return open(
+        measuring,
+        notices,
+        null,
+        () ->
+            new SettledData(
+                measuring, dataset(measuring, null, validationOnly, progress, notices)));
   }
 
   /**
@@ -96,15 +114,62 @@ public final class TrainingParts implements AutoCloseable {
       Consumer<String> notices,
       @Nullable Processes processes)
       throws UnreadableDataException {
-    return open(config, false, progress, notices, processes);
+    if (processes == null && !config.epochs().off() && config.data().size() == 0) {
+      return openNew(config, ConfigSource.SAME, progress, notices);
+    }
+    EpochRules.check(config);
+    return open(
+        config, notices, processes, () -> SettledData.recorded(config, opener(progress, notices)));
+  }
+
+  /**
+   * Opens the parts of a new run. Their {@link #config} has the settings that follow from the data,
+   * and is the one to record.
+   */
+  public static TrainingParts openNew(
+      RunConfig config,
+      ConfigSource source,
+      ReadProgress progress,
+      Consumer<String> notices)
+      throws UnreadableDataException {
+    return open(
+        config,
+        notices,
+        null,
+        () -> SettledData.fresh(config, source, opener(progress, notices)));
+  }
+
+  /**
+   * Opens the parts of a resumed run that is given another number of epochs. Their {@link #config}
+   * has the tokens of these.
+   */
+  public static TrainingParts openLengthened(
+      RunConfig config, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    EpochRules.check(config);
+    return open(
+        config, notices, null, () -> SettledData.lengthened(config, opener(progress, notices)));
+  }
+
+  /** Reads the data, which takes longest, and so waits until all else is checked. */
+  @FunctionalInterface
+  private interface DataReader {
+    SettledData read() throws UnreadableDataException;
+  }
+
+  private static SettledData.Opener opener(ReadProgress progress, Consumer<String> notices) {
+    Set<String> said = ConcurrentHashMap.newKeySet(); // The data may be opened twice.
+    Consumer<String> once =
+        notice -> {
+          if (said.add(notice)) {
+            notices.accept(notice);
+          }
+        };
+    return (config, read) -> dataset(config, read, false, progress, once);
   }
 
   private static TrainingParts open(
-      RunConfig config,
-      boolean validationOnly,
-      ReadProgress progress,
-      Consumer<String> notices,
-      @Nullable Processes processes)
+      RunConfig config, Consumer<String> notices, @Nullable Processes processes, DataReader reader)
       throws UnreadableDataException {
     if (config.withoutServer()) {
       ConfiguredPeers.check(config);
@@ -119,8 +184,9 @@ public final class TrainingParts implements AutoCloseable {
     WorkerDevices devices =
         WorkerDevices.open(config.model().external() ? Processors.CPU : config.device(), notices);
     try {
-      return new TrainingParts(
-          config, dataset(config, validationOnly, progress, notices), devices, notices, processes);
+      SettledData data = reader.read();
+      UnusedKeys.report(config, data.dataset(), notices);
+      return new TrainingParts(data.config(), data.dataset(), devices, notices, processes);
     } catch (IllegalArgumentException e) {
       devices.close();
       throw new ConfigException(String.valueOf(e.getMessage()));
@@ -131,7 +197,7 @@ public final class TrainingParts implements AutoCloseable {
   }
 
   private static Dataset dataset(
-      RunConfig config, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
+      RunConfig config, @Nullable ExampleDataset read, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     DataSection data = config.data();
     Map<String, String> options = new TreeMap<>(data.kind().options());
@@ -142,10 +208,10 @@ public final class TrainingParts implements AutoCloseable {
       return MethodKind.DATA.make(
           data.kind(),
           provider ->
-              provider.open(
+              open(provider, read,
                   new DatasetRequest(
                       options,
-                      config.shards().count(),
+                      EpochRules.apply(config) ? 1 : config.shards().count(),
                       config.model().context(),
                       config.seed(),
                       ConfiguredMethods.partition(config),
@@ -153,13 +219,21 @@ public final class TrainingParts implements AutoCloseable {
                       progress,
                       notices,
                       validationOnly,
-                      config.runFolder())));
+                      config.runFolder(),
+ new Sampling(ConfiguredBatches.order(config), data.packTokens()))));
     } catch (UncheckedIOException e) {
       if (e.getCause() instanceof UnreadableDataException unreadable) {
         throw unreadable;
       }
       throw e;
     }
+  }
+
+  private static Dataset open(
+      DatasetProvider provider, @Nullable ExampleDataset read, DatasetRequest request) {
+    return read == null
+        ? provider.open(request)
+        : new ExampleDataset(read.examples(), read.tokenizer(), request);
   }
 
   public RunConfig config() {
@@ -213,7 +287,7 @@ public final class TrainingParts implements AutoCloseable {
 
   /** Describes the run to users. */
   public TrainingOverview overview() {
-    return new TrainingOverview(config, dataset, model, devices, processes);
+    return new TrainingOverview(config, dataset, budget, model, devices, processes);
   }
 
   /**

@@ -14,6 +14,8 @@ import java.util.function.Predicate;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
 import org.jspecify.annotations.Nullable;
 
@@ -116,6 +118,13 @@ final class UnusedKeys {
                 + ")"));
   }
 
+  /** Reports the keys that have no effect on this kind of data. */
+  static void report(RunConfig config, Dataset data, Consumer<String> notices) {
+    if (config.data().packTokens() > 0 && !(data instanceof ExampleDataset)) {
+      notices.accept("caution   no effect in this run: data.pack-tokens (needs chats)");
+    }
+  }
+
   /** Whether a key, relative to {@code estafette}, has no effect in this run. */
   static boolean isUnused(String key, RunConfig config) {
     return needs(key, config).isPresent();
@@ -129,7 +138,7 @@ final class UnusedKeys {
         .or(() ->
             Optional.ofNullable(
                 MethodKind.neededBy(
-                    key.replace(".options.", ".").replace(".partition-options.", "."),
+                    key.replaceAll("\\.(partition-|order-|transform-)?options\\.", "."),
                     config.source().getConfig("estafette"))));
   }
 

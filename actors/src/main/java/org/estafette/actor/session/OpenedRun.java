@@ -5,10 +5,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.Comparator;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.run.ConfigSource;
+import org.estafette.actor.run.EpochRules;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -20,16 +27,23 @@ import org.slf4j.LoggerFactory;
  * @param out where to create the new folder; null for the default, below {@code runs/}
  * @param previousConfig the configuration before the resume; null for a new run
  * @param metricsBytes size of the metrics file before the resume
+ * @param source reads the configuration of a new run again, once its data is open
  */
 public record OpenedRun(
     RunConfig config,
     @Nullable RunFolder existing,
     @Nullable Path out,
     @Nullable String previousConfig,
-    long metricsBytes) {
+    long metricsBytes,
+    ConfigSource source) {
   /** A new run. */
   public static OpenedRun fresh(RunConfig config, @Nullable Path out) {
-    return new OpenedRun(config, null, out, null, 0);
+    return fresh(config, out, ConfigSource.SAME);
+  }
+
+  /** A new run, some of whose settings follow its data. */
+  public static OpenedRun fresh(RunConfig config, @Nullable Path out, ConfigSource source) {
+    return new OpenedRun(config, null, out, null, 0, source);
   }
 
   /**
@@ -39,13 +53,42 @@ public record OpenedRun(
    */
   public static OpenedRun resumed(RunFolder folder, RunConfig config) throws IOException {
     PrivateResume.check(folder, config);
+    if (!config.epochs().off() || config.data().size() > 0) {
+      EpochRules.checkResume(ConfigReader.recorded(folder.config(), Map.of()), config);
+    }
     return new OpenedRun(
-        config, folder, null, Files.readString(folder.config()), metricsBytes(folder));
+        config, folder, null, Files.readString(folder.config()), metricsBytes(folder), ConfigSource.SAME);
   }
 
   /** A copy with another configuration and folder; the folder is null if not yet created. */
   public OpenedRun with(RunConfig other, @Nullable RunFolder folder) {
-    return new OpenedRun(other, folder, out, previousConfig, metricsBytes);
+    return new OpenedRun(other, folder, out, previousConfig, metricsBytes, source);
+  }
+
+  /**
+   * Opens the data and the devices. The run must {@link #begin} {@link #with} the configuration of
+   * these parts, which has what follows from the data.
+   */
+  public TrainingParts openParts(
+      ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    if (previousConfig == null) {
+      return TrainingParts.openNew(config, source, progress, notices);
+    }
+    return hasNewEpochs(previousConfig)
+        ? TrainingParts.openLengthened(config, progress, notices)
+        : TrainingParts.open(config, progress, notices);
+  }
+
+  private boolean hasNewEpochs(String before) {
+    return !config.epochs().off()
+        && (config.typed("epochs")
+            || !ConfigReader.parse(before, Map.of(), key -> {}).epochs().equals(config.epochs()));
+  }
+
+  /** A copy with the configuration of its parts. */
+  public OpenedRun with(TrainingParts parts) {
+    return with(parts.config(), existing);
   }
 
   /** Creates the folder, writes the effective configuration and directs the log there. */

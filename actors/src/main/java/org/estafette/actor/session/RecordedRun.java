@@ -61,6 +61,9 @@ public final class RecordedRun implements AutoCloseable {
           new RunMonitor(
               parts.config().tokens(),
               fenced ? new FencedMetrics(folder.checkpoints(), System::nanoTime, sink) : sink);
+      if (parts.budget().estimated()) {
+        monitor.budgetIsEstimated();
+      }
       if (parts.budget().measuresTokens()) { // The scripts choose their batches themselves.
         monitor.follow(new IdenticalLosses(messages));
       }

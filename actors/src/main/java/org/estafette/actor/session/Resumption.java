@@ -43,7 +43,9 @@ public record Resumption(
               + folder.path()
               + " has finished its "
               + budget.tokens()
-              + " tokens; train it further with --tokens N --resume");
+              + " tokens; train it further with "
+              + (budget.byEpochs() ? "a larger --epochs N" : "--tokens N")
+              + " --resume");
     }
     return new Resumption(from, state, checkpoints.counters(from));
   }

@@ -302,7 +302,7 @@ final class PeerExchange implements WorkerExchange {
     hasParameters = true; // A worker that trains has valid parameters.
     return new TrainOrder(
         order.steps(),
-        Math.floorMod(order.shard(), setup.trainers().dataset().shards()),
+        Math.floorMod(order.shard(), setup.trainers().shards()),
         order.shardStep() + a.stepsBefore(),
         order.scheduleStep() + positionBefore(a),
         order.scheduleStride());

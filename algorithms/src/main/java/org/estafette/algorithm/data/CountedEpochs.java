@@ -1,17 +1,15 @@
 package org.estafette.algorithm.data;
 
 /**
- * A dataset whose steps go through each shard in epochs, so that a run can be as long as a number
- * of them.
+ * Batches that go through each shard in epochs, so that a run can be as long as a number of them.
+ * The batch size is the one given to {@link Dataset#newBatch}.
  */
-public interface CountedEpochs extends Dataset {
-  /**
-   * The steps, from 0 on, that the first epochs of a shard take. A part of a step counts as one.
-   *
-   * @param epochs above 0
-   * @param batchSize as given to {@link #newBatch}
-   */
-  long steps(int shard, double epochs, int batchSize);
+public interface CountedEpochs extends BatchSource {
+  /** The steps that the first epochs of a shard take. A part of a step counts as one. */
+  long stepsOfEpochs(int shard, double epochs, int batchSize);
+
+  /** The fewest first steps of a shard that have that many {@link #tokens}. */
+  long stepsOfTokens(int shard, long tokens, int batchSize);
 
   /** The tokens or rows in the first steps of a shard, without padding. */
   long tokens(int shard, long steps, int batchSize);

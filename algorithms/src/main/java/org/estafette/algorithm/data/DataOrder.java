@@ -14,6 +14,11 @@ public interface DataOrder {
    */
   Arrangement arrange(Samples samples, long seed);
 
+  /** Whether it goes by the samples' lengths, and so is refused for data that has only one. */
+  default boolean comparesLengths() {
+    return false;
+  }
+
   /** The samples of a shard, numbered from 0 as they stand in the data. */
   interface Samples {
     /** Their number; at least 1. */

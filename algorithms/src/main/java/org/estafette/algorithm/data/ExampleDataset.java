@@ -144,8 +144,13 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
   }
 
   @Override
-  public long steps(int shard, double epochs, int batchSize) {
-    return shards[shard].steps(epochs, batchSize);
+  public long stepsOfEpochs(int shard, double epochs, int batchSize) {
+    return shards[shard].stepsOfEpochs(epochs, batchSize);
+  }
+
+  @Override
+  public long stepsOfTokens(int shard, long tokens, int batchSize) {
+    return shards[shard].stepsOfTokens(tokens, batchSize);
   }
 
   @Override

@@ -11,7 +11,7 @@ import org.estafette.algorithm.random.CounterRandom;
  *
  * <p>Filling a batch allocates nothing.
  */
-public final class ImageDataset implements Images, CountedValidation {
+public final class ImageDataset implements Images, CountedValidation, IndexedDataset {
   private static final long AUGMENTATION_KEY = CounterRandom.key("augmentation");
 
   private final ImageTable training;
@@ -120,14 +120,27 @@ public final class ImageDataset implements Images, CountedValidation {
     Batch.Rows rows = RowDataset.checkWidth(batch, form().size());
     for (int i = 0; i < rows.size(); i++) {
       long position = step * rows.size() + i;
-      int row = shards.row(shard, position);
-      long augmentationKey = CounterRandom.key(key, shard, position);
-      rows.labels()[i] = training.labels()[row];
-      if (augmentation.equals(Augmentation.NONE)) {
-        copy(training, row, rows.features(), i);
-      } else {
-        copyAugmented(row, rows.features(), i, augmentationKey);
-      }
+      copyTraining(shards.row(shard, position), CounterRandom.key(key, shard, position), rows, i);
+    }
+  }
+
+  @Override
+  public long samples(int shard) {
+    return shards.size(shard);
+  }
+
+  @Override
+  public void copySample(int shard, long sample, long position, Batch into, int row) {
+    Batch.Rows rows = RowDataset.checkWidth(into, form().size());
+    copyTraining(shards.own(shard, sample), CounterRandom.key(key, shard, position), rows, row);
+  }
+
+  private void copyTraining(int image, long augmentationKey, Batch.Rows into, int row) {
+    into.labels()[row] = training.labels()[image];
+    if (augmentation.equals(Augmentation.NONE)) {
+      copy(training, image, into.features(), row);
+    } else {
+      copyAugmented(image, into.features(), row, augmentationKey);
     }
   }
 

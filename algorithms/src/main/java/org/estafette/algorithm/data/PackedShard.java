@@ -35,7 +35,7 @@ final class PackedShard implements DataOrder.Samples {
     this.sides = sides;
     this.own = own;
     this.limit = limit;
-    this.arrangement = order.arrange(this, seed);
+    this.arrangement = CheckedArrangement.of(order, this, seed);
   }
 
   @Override
@@ -69,10 +69,23 @@ final class PackedShard implements DataOrder.Samples {
     packs(epoch).fill(batch, within * batch.size());
   }
 
-  synchronized long steps(double epochs, int size) {
+  synchronized long stepsOfEpochs(double epochs, int size) {
     long steps = 0;
     for (int epoch = 0; epoch < epochs; epoch++) {
       steps += CountedEpochs.roundUp(Math.min(1, epochs - epoch) * stepsOf(epoch, size));
+    }
+    return steps;
+  }
+
+  synchronized long stepsOfTokens(long tokens, int size) {
+    long steps = 0;
+    long left = tokens;
+    for (int epoch = 0; left > 0; epoch++) {
+      Packs packs = packs(epoch);
+      for (int pack = 0; pack < packs.count() && left > 0; pack += size) {
+        left -= packs.tokens(pack, pack + (long) size);
+        steps++;
+      }
     }
     return steps;
   }
@@ -81,7 +94,7 @@ final class PackedShard implements DataOrder.Samples {
     long tokens = 0;
     long left = steps;
     for (int epoch = 0; left > 0; left -= stepsOf(epoch++, size)) {
-      tokens += packs(epoch).tokens(left * size);
+      tokens += packs(epoch).tokens(0, left * size);
     }
     return tokens;
   }

@@ -51,10 +51,10 @@ final class Packs {
     return starts.length - 1;
   }
 
-  /** The tokens of the first packs. */
-  long tokens(long packs) {
+  /** The tokens of the packs from {@code from} to just before {@code to}, as far as there are any. */
+  long tokens(int from, long to) {
     long tokens = 0;
-    for (int i = 0; i < starts[(int) Math.min(packs, count())]; i++) {
+    for (int i = starts[from]; i < starts[(int) Math.min(to, count())]; i++) {
       for (int side = 0; side < sides; side++) {
         tokens += example(i, side).length();
       }

@@ -7,7 +7,7 @@ package org.estafette.algorithm.data;
  *
  * <p>Filling a batch allocates nothing.
  */
-public final class RowDataset implements CountedValidation {
+public final class RowDataset implements CountedValidation, IndexedDataset {
   private final RowTable training;
   private final RowTable validation;
   private final int validationRows;
@@ -85,6 +85,16 @@ public final class RowDataset implements CountedValidation {
     for (int i = 0; i < rows.size(); i++) {
       training.copyRow(shards.row(shard, step * rows.size() + i), rows, i);
     }
+  }
+
+  @Override
+  public long samples(int shard) {
+    return shards.size(shard);
+  }
+
+  @Override
+  public void copySample(int shard, long sample, long position, Batch into, int row) {
+    training.copyRow(shards.own(shard, sample), checkWidth(into, width()), row);
   }
 
   @Override

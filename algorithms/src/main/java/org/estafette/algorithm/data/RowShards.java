@@ -63,6 +63,11 @@ final class RowShards {
     return rows[(int) Permutations.at(epochKey, rows.length, position % rows.length)];
   }
 
+  /** The row with that number among a shard's. */
+  int own(int shard, long index) {
+    return own[shard][(int) index];
+  }
+
   /** The number of rows of each class in a shard. */
   int[] classes(int shard, int[] labels) {
     int[] counts = new int[Arrays.stream(labels).max().orElse(-1) + 1];

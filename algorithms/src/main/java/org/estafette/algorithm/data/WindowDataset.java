@@ -9,7 +9,7 @@ import org.estafette.algorithm.random.Permutations;
  * (seed, shard, step, row); validation iterates over non-overlapping windows, in an order that is
  * shuffled once, so that the first few batches are a sample of the whole.
  */
-abstract class WindowDataset implements CountedValidation {
+abstract class WindowDataset implements CountedValidation, IndexedDataset {
   /** For partitioning, text is cut into about this many pieces per shard. */
   static final int PIECES_PER_SHARD = 32;
 
@@ -53,6 +53,18 @@ abstract class WindowDataset implements CountedValidation {
     for (int row = 0; row < tokens.size(); row++) {
       copyTraining(shard, CounterRandom.below(key, row, positions), tokens, row);
     }
+  }
+
+  @Override
+  public final long samples(int shard) {
+    return Math.ceilDiv(shardTokens(shard) - 1, length);
+  }
+
+  /** The last window overlaps the one before it, so that the end of the text is not left out. */
+  @Override
+  public final void copySample(int shard, long sample, long position, Batch into, int row) {
+    long start = Math.min(sample * length, shardTokens(shard) - 1 - length);
+    copyTraining(shard, start, check(into), row);
   }
 
   @Override

@@ -22,6 +22,17 @@ public interface ShardChoice {
     }
   }
 
+  /**
+   * All workers take their rounds from the only shard, and the server sees to it that each of its
+   * steps enters the model exactly once.
+   */
+  record Shared() implements ShardChoice {
+    @Override
+    public int choose(int slot, long[] sizes, long[] progress, double uniform) {
+      return 0;
+    }
+  }
+
   /** The shard with the least progress; ties are broken at random. */
   record LeastVisited() implements ShardChoice {
     @Override

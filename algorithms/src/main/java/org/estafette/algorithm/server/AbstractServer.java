@@ -309,7 +309,8 @@ abstract class AbstractServer implements Server {
         held,
         windowEnds,
         vectors,
-        guard.state());
+        guard.state(),
+        scheduler.openSteps());
   }
 
   @Override
@@ -320,6 +321,7 @@ abstract class AbstractServer implements Server {
     outer.restoreCounter(saved.counter());
     scheduler.restore(saved.localSteps(), saved.shardProgress(), saved.workers());
     knownWorkers.restore(saved.workers());
+    scheduler.restoreOpenSteps(saved.open());
     guard.restore(saved.guard());
     snapshots.restore(saved.vectors());
     epoch = saved.epoch();

@@ -27,6 +27,7 @@ final class AdmissionGuard {
   private final FlatVector parameters;
   private final KnownWorkers knownWorkers;
   private final GuardPlan plan;
+  private final boolean sharesSteps;
   private final NormHistory history;
   private final @Nullable Outliers outliers;
   private double norm = Double.NaN;
@@ -36,6 +37,7 @@ final class AdmissionGuard {
     this.run = server.run();
     this.parameters = parameters;
     this.plan = server.guard();
+    this.sharesSteps = server.sharesSteps();
     this.history = new NormHistory(plan);
     this.outliers = plan.outliers() ? new Outliers(parameters.length(), server.seed()) : null;
   }
@@ -115,6 +117,11 @@ final class AdmissionGuard {
               + " (expected at most the "
               + member.busySteps
               + " that were assigned)");
+    }
+    boolean assigned = member.busySteps > 0 || member.quarantinedRound;
+    if (sharesSteps && (!assigned || h.round() != member.round)) {
+      // Its steps went back to the queue, so another worker may have them by now.
+      return new Outcome.Refused(Refusal.ROUND_OVER, "round " + h.round() + " is not assigned");
     }
     Outcome.Refused badValues = checkValues(push);
     if (badValues == null && member.guardStatus.quarantined()) {

@@ -36,6 +36,10 @@ final class KnownWorkers {
     boolean waiting;
     int busySteps;
     int busyShard;
+
+    /** Where its round begins in the shard. */
+    long busyStart;
+
     double assignedAt;
     double pushedAt;
 

@@ -1,9 +1,11 @@
 package org.estafette.algorithm.server;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntUnaryOperator;
 import org.estafette.algorithm.Assignment;
+import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.train.TrainOrder;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +16,10 @@ final class RoundScheduler {
 
   private final ServerPlan plan;
   private final KnownWorkers knownWorkers;
+
+  /** Null unless all workers share one shard. */
+  private final @Nullable StepQueue queue;
+
   private long[] shardProgress;
   private long done;
   private long outstanding;
@@ -35,6 +41,7 @@ final class RoundScheduler {
     this.knownWorkers = knownWorkers;
     this.plan = plan;
     this.budget = plan.budget();
+    this.queue = plan.sharesSteps() ? new StepQueue() : null;
     this.shardProgress = new long[plan.shardSizes().length];
   }
 
@@ -75,9 +82,19 @@ final class RoundScheduler {
     long share =
         splitsEvenly && unassignedWorkers > 1 ? Math.ceilDiv(left, unassignedWorkers) : left;
     unassignedWorkers = Math.max(0, unassignedWorkers - 1);
-    int steps = (int) Math.min(wanted, share);
+    int steps = (int) Math.min(wanted, Math.min(share, shareOfTheRest(member)));
     TrainOrder order = reserve(first, steps);
     return assign(member, at, round, order, reason(member, steps < wanted));
+  }
+
+  /**
+   * The most steps with which a worker does not hold up the end of a run on a shared shard: its
+   * part, by speed, of all that is not in the model yet. Such runs often have few rounds.
+   */
+  private long shareOfTheRest(KnownWorkers.Member member) {
+    return queue == null
+        ? Long.MAX_VALUE
+        : Math.max(1, Math.round((budget - done) / knownWorkers.stepsPerStepOf(member)));
   }
 
   /**
@@ -111,6 +128,7 @@ final class RoundScheduler {
       KnownWorkers.Member member, double at, long round, TrainOrder order, String reason) {
     member.busySteps = order.steps();
     member.busyShard = order.shard();
+    member.busyStart = order.shardStep();
     member.assignedAt = at;
     member.waiting = false;
     member.overlaps = shouldOverlap(member, member.busySteps);
@@ -165,11 +183,12 @@ final class RoundScheduler {
               + (shardProgress.length - 1)
               + ")");
     }
-    return order(member, 1, shard, shardProgress[shard], before);
+    return order(member, 1, shard, queue == null ? shardProgress[shard] : queue.next(), before);
   }
 
   /** Takes a round's steps from the budget and the shard. */
-  private TrainOrder reserve(TrainOrder first, int steps) {
+  private TrainOrder reserve(TrainOrder first, int wanted) {
+    int steps = queue == null ? wanted : queue.take(wanted);
     shardProgress[first.shard()] += steps;
     outstanding += steps;
     return new TrainOrder(
@@ -179,6 +198,13 @@ final class RoundScheduler {
   private void giveBack(TrainOrder order) {
     shardProgress[order.shard()] -= order.steps();
     outstanding -= order.steps();
+    requeue(order.shardStep(), order.steps());
+  }
+
+  private void requeue(long start, int steps) {
+    if (queue != null) {
+      queue.giveBack(start, steps);
+    }
   }
 
   /**
@@ -192,7 +218,7 @@ final class RoundScheduler {
       return new Assignment(member.round, member.order, "the same round again", member.overlapped);
     }
     int shard = member.busyShard;
-    long start = shardProgress[shard] - member.busySteps;
+    long start = queue == null ? shardProgress[shard] - member.busySteps : member.busyStart;
     return new Assignment(
         member.round, order(member, member.busySteps, shard, start, 0), "the same round again");
   }
@@ -218,6 +244,7 @@ final class RoundScheduler {
   void recordPush(KnownWorkers.Member member, int steps) {
     outstanding -= member.busySteps;
     shardProgress[member.busyShard] += steps - member.busySteps;
+    requeue(member.busyStart + steps, member.busySteps - steps);
     member.busySteps = 0;
     done += steps;
   }
@@ -232,6 +259,7 @@ final class RoundScheduler {
     int steps = member.busySteps;
     outstanding -= steps;
     shardProgress[member.busyShard] -= steps;
+    requeue(member.busyStart, steps);
     member.busySteps = 0;
     member.order = null;
     TrainOrder overlapped = member.overlapped;
@@ -289,6 +317,40 @@ final class RoundScheduler {
     this.done = localSteps;
     this.outstanding = workers.stream().mapToLong(WorkerRecord::busySteps).sum();
     this.shardProgress = progress.clone();
+  }
+
+  /** The steps of a shared shard that were handed out and are not in the model; otherwise none. */
+  List<OpenSteps> openSteps() {
+    if (queue == null) {
+      return List.of();
+    }
+    List<OpenSteps> open = new ArrayList<>(queue.returned());
+    for (KnownWorkers.Member m : knownWorkers.all()) {
+      if (m.busySteps > 0) {
+        open.add(new OpenSteps(m.busyStart, m.busySteps, m.id.slot()));
+      }
+      if (m.overlapped != null) {
+        open.add(new OpenSteps(m.overlapped.shardStep(), m.overlapped.steps(), OpenSteps.NOBODY));
+      }
+    }
+    return open;
+  }
+
+  /** The reverse of {@link #openSteps}, once the steps done and the workers are restored. */
+  void restoreOpenSteps(List<OpenSteps> open) {
+    if (queue == null) {
+      return;
+    }
+    queue.restore(done + open.stream().mapToLong(OpenSteps::steps).sum());
+    for (OpenSteps steps : open) {
+      KnownWorkers.Member holder =
+          steps.slot() == OpenSteps.NOBODY ? null : knownWorkers.find(PeerId.worker(steps.slot()));
+      if (holder != null && holder.busySteps > 0) {
+        holder.busyStart = steps.start();
+      } else {
+        queue.giveBack(steps.start(), steps.steps());
+      }
+    }
   }
 
   private String reason(KnownWorkers.Member member, boolean cut) {

@@ -131,6 +131,11 @@ public record ServerPlan(
     return Double.isNaN(weight);
   }
 
+  /** Whether all workers share one shard, each step of which must enter the model once. */
+  boolean sharesSteps() {
+    return shards instanceof ShardChoice.Shared;
+  }
+
   /** This plan with another guard. */
   public ServerPlan with(GuardPlan other) {
     return with(other, overlapAbove, rate);

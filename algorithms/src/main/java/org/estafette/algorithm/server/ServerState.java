@@ -26,6 +26,8 @@ import org.estafette.memory.FlatVector;
  * @param vectors {@code parameters}, the outer optimizer's vectors and, with delay compensation,
  *     what each worker pulled. {@link Server#state} does not copy them; the caller does
  * @param guard the guard's statistics
+ * @param open if all workers share one shard: its steps that were handed out and are not in the
+ *     model
  */
 public record ServerState(
     int schema,
@@ -41,10 +43,31 @@ public record ServerState(
     List<HeldAnswer> held,
     double windowEnds,
     SequencedMap<String, FlatVector> vectors,
-    GuardState guard) {
-  /** States saved by releases without guard statistics have none. */
+    GuardState guard,
+    List<OpenSteps> open) {
+  /** States saved by releases without guard statistics or open steps have none. */
   public ServerState {
     guard = guard == null ? GuardState.NONE : guard;
+    open = open == null ? List.of() : List.copyOf(open);
+  }
+
+  /** For a server without open steps. */
+  public ServerState(
+      int schema,
+      long epoch,
+      long version,
+      long counter,
+      long localSteps,
+      long tokens,
+      long sent,
+      boolean finished,
+      long[] shardProgress,
+      List<WorkerRecord> workers,
+      List<HeldAnswer> held,
+      double windowEnds,
+      SequencedMap<String, FlatVector> vectors,
+      GuardState guard) {
+    this(schema, epoch, version, counter, localSteps, tokens, sent, finished, shardProgress, workers, held, windowEnds, vectors, guard, List.of());
   }
 
   /** For a server whose guard has no statistics yet. */
@@ -136,6 +159,7 @@ public record ServerState(
         held,
         windowEnds,
         other,
-        guard);
+        guard,
+        open);
   }
 }

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.train;
 
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
@@ -14,12 +15,12 @@ final class DeviceLosses implements Losses {
 
   private final Device device;
   private final Model model;
-  private final Dataset data;
   private final Batch batch;
   private final DeviceVector parameters;
   private final DeviceVector gradient;
   private final boolean direct;
   private final double clipNorm;
+  private BatchSource data;
   private int shard;
   private long current;
   private int merged = 1;
@@ -44,12 +45,17 @@ final class DeviceLosses implements Losses {
       double clipNorm) {
     this.device = device;
     this.model = model;
-    this.data = data;
+    this.data = data::fill;
     this.batch = batch;
     this.parameters = parameters;
     this.gradient = gradient;
     this.direct = device.onHost(parameters) != null;
     this.clipNorm = clipNorm;
+  }
+
+  /** Replaces the dataset as the source of the batches. */
+  void readFrom(BatchSource batches) {
+    data = batches;
   }
 
   /** Starts a round at this batch, which is not filled yet. */

@@ -7,10 +7,12 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
@@ -111,6 +113,19 @@ public final class DeviceTrainer implements LocalTrainer {
         options
             .optimizer()
             .on(device, model.layout(), parameters, gradient, moments, memory.work, losses);
+  }
+
+  /**
+   * Takes the training batches from another source than the dataset's own, and transforms them.
+   *
+   * @param seed for the transform's random choices
+   */
+  public void trainOn(BatchSource batches, DataTransform transform, long seed) {
+    long key = CounterRandom.key(CounterRandom.key("data transform"), seed);
+    losses.readFrom((into, ofShard, number) -> {
+      batches.fill(into, ofShard, number);
+      transform.apply(into, CounterRandom.key(key, ofShard, number), model, parameters);
+    });
   }
 
   @Override

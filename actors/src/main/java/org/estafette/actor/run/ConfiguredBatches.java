@@ -1,0 +1,113 @@
+package org.estafette.actor.run;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.MethodChoice;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.BatchSource;
+import org.estafette.algorithm.data.CountedEpochs;
+import org.estafette.algorithm.data.DataOrder;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.IndexedDataset;
+import org.estafette.algorithm.data.OrderedBatches;
+import org.estafette.algorithm.data.ShuffledOrder;
+import org.estafette.algorithm.model.ProcessModel;
+import org.estafette.algorithm.train.DataTransform;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.jspecify.annotations.Nullable;
+
+/** A dataset with the configured order and transform: what the workers train on. */
+final class ConfiguredBatches {
+  private final RunConfig config;
+  private final Dataset dataset;
+
+  /** Null if the dataset draws its batches in its own way. */
+  private final @Nullable CountedEpochs counted;
+
+  /**
+   * @throws ConfigException if the dataset would ignore the order
+   */
+  ConfiguredBatches(RunConfig config, Dataset dataset) {
+    this.config = config;
+    this.dataset = dataset;
+    DataOrder order = order(config);
+    boolean arranged = !(order instanceof ShuffledOrder);
+    if (arranged && !countsEpochs(dataset)) {
+      throw ignored("data.order", "whose samples have no numbers (expected shuffled)");
+    }
+    if (order.comparesLengths() && dataset instanceof IndexedDataset) {
+      throw ignored("data.order", "whose samples are equally long (expected chats)");
+    }
+    if (config.model().external() && !ConfigReader.isDefault(config, "data.transform")) {
+      throw ignored("data.transform", "which your program reads itself (expected none)");
+    }
+    transform(); // A transform that does not suit the data is refused before anything is started.
+    if (dataset instanceof CountedEpochs own) {
+      this.counted = own;
+    } else if (dataset instanceof IndexedDataset indexed && (arranged || shared())) {
+      this.counted = new OrderedBatches(indexed, order, config.seed());
+    } else {
+      this.counted = null;
+    }
+  }
+
+  private ConfigException ignored(String key, String why) {
+    return new ConfigException(
+        String.format(
+            Locale.ROOT,
+            "estafette.%s = %s with data of kind %s, %s",
+            key,
+            config.source().getString("estafette." + key),
+            config.data().kind().name(),
+            why));
+  }
+
+  static boolean countsEpochs(Dataset dataset) {
+    return dataset instanceof CountedEpochs || dataset instanceof IndexedDataset;
+  }
+
+  /** The tokens or rows of the training data; 0 if only the user's program knows. */
+  static long size(RunConfig config, Dataset dataset) {
+    return config.data().kind().name().equals(ProcessModel.KIND)
+        ? 0
+        : IntStream.range(0, dataset.shards()).mapToLong(dataset::shardTokens).sum();
+  }
+
+  static DataOrder order(RunConfig config) {
+    MethodChoice choice = config.data().order();
+    return MethodKind.ORDER.make(
+        choice, provider -> provider.create(MethodKind.ORDER.values(choice, provider)));
+  }
+
+  private DataTransform transform() {
+    MethodChoice choice = config.data().transform();
+    return MethodKind.TRANSFORM.make(
+        choice,
+        provider -> provider.create(dataset, MethodKind.TRANSFORM.values(choice, provider)));
+  }
+
+  /** Whether the workers share the dataset's only shard, and take each of its steps once. */
+  boolean shared() {
+    return EpochRules.apply(config);
+  }
+
+  /** The batches, if they go through the data in epochs. */
+  Optional<CountedEpochs> counted() {
+    return Optional.ofNullable(counted);
+  }
+
+  /** The shards that rounds can name. Without a server to share one, each worker has its own. */
+  int shards() {
+    return shared() && config.withoutServer() ? config.workers().count() : dataset.shards();
+  }
+
+  /** Makes a trainer train on these batches. */
+  void feed(DeviceTrainer trainer) {
+    BatchSource source = counted != null ? counted : dataset::fill;
+    trainer.trainOn(shared() ? source.dealtTo(shards()) : source, transform(), config.seed());
+  }
+}

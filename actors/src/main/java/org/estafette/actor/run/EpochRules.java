@@ -1,0 +1,126 @@
+package org.estafette.actor.run;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+
+/** Says which runs can go through their data in epochs, all workers together. */
+public final class EpochRules {
+  /** A setting that rules epochs out, and why. */
+  private record Conflict(String reason, Predicate<RunConfig> holds) {}
+
+  private static final String PROGRAM = "a program of your own, which reads its data itself";
+  private static final String SHARED = ": by epochs, all workers share all the data";
+
+  private static final List<Conflict> CONFLICTS =
+      List.of(
+          new Conflict(PROGRAM, c -> c.model().external()),
+          new Conflict(
+              "a strategy of your own, which hands out the rounds itself",
+              c -> c.ownStrategy().named()),
+          new Conflict(
+              "simulation.regions.servers = true: a region trains on while its push is in flight,"
+                  + " and keeps only a part of that work",
+              c -> c.simulation().regions().servers()),
+          new Conflict(
+              "the privacy settings, which protect each worker's own data" + SHARED,
+              c ->
+                  c.privacy().differentiallyPrivate()
+                      || c.privacy().masked()
+                      || !c.privacy().personal().isEmpty()),
+          new Conflict("data.partition" + SHARED, c -> !c.data().partition().name().equals("iid")),
+          new Conflict("shards.count" + SHARED, c -> !ConfigReader.isDefault(c, "shards.count")),
+          new Conflict("shards.choice" + SHARED, c -> !c.shards().choice().name().equals("own")),
+          new Conflict("schedule.scope = shard" + SHARED, c -> c.schedule().perShard()));
+
+  /** The keys that decide which samples a step has, besides the size of its batch. */
+  private static final List<String> STEP_KEYS =
+      List.of("seed", "model.context", "data.order", "data.pack-tokens");
+
+  private EpochRules() {}
+
+  /** Whether the run's workers share one shard, and take each of its steps once. */
+  static boolean apply(RunConfig config) {
+    return !config.epochs().off() && allow(config);
+  }
+
+  static boolean allow(RunConfig config) {
+    return conflict(config).isEmpty();
+  }
+
+  private static Optional<String> conflict(RunConfig config) {
+    return CONFLICTS.stream().filter(c -> c.holds().test(config)).map(Conflict::reason).findFirst();
+  }
+
+  /**
+   * @throws ConfigException if a number of epochs is given for a run that cannot keep it
+   */
+  static void check(RunConfig config) {
+    Optional<String> conflict = conflict(config);
+    if (conflict.isPresent() && config.epochs().count() > 0) {
+      throw refusal(config, conflict.get());
+    }
+  }
+
+  /**
+   * Refuses epochs for a user's program, before it is started.
+   *
+   * @throws ConfigException if the run has any
+   */
+  public static void checkProgram(RunConfig config) {
+    if (!config.epochs().off()) {
+      throw refusal(config, PROGRAM);
+    }
+  }
+
+  static ConfigException refusal(RunConfig config, String with) {
+    return new ConfigException(
+        "estafette.epochs = "
+            + config.source().getAnyRef("estafette.epochs")
+            + " with "
+            + with
+            + " (expected the run's length as --tokens N)");
+  }
+
+  /**
+   * Checks that a resumed run finds its place in the data, which it has saved as numbers of steps.
+   *
+   * @throws ConfigException if those numbers would stand for other samples
+   */
+  public static void checkResume(RunConfig before, RunConfig now) {
+    if (before.epochs().off() != now.epochs().off()) {
+      throw new ConfigException(
+          before.epochs().off()
+              ? "--resume with --epochs: the run began by tokens, so it has no record of the"
+                  + " samples that it has seen (expected --tokens N)"
+              : "--resume with epochs = off: the run began by epochs (expected --epochs N or"
+                  + " --tokens N alone)");
+    }
+    if (now.epochs().off()) {
+      return;
+    }
+    checkSame("model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());
+    for (String key : STEP_KEYS) {
+      String path = "estafette." + key;
+      checkSame(key, before.source().getAnyRef(path), now.source().getAnyRef(path));
+    }
+  }
+
+  private static void checkSame(String key, Object before, Object now) {
+    if (!before.toString().equals(now.toString())) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "--resume with %s = %s (expected %s, as before): a run by epochs would repeat some"
+                  + " samples and leave out others; to change it, start a new run from the"
+                  + " checkpoint with --model",
+              key,
+              now,
+              before));
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package org.estafette.actor.run;
+
+import com.typesafe.config.Config;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Epochs;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.Examples;
+import org.estafette.format.data.UnreadableDataException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run's data, and its configuration with the settings that follow from the data. They are settled
+ * once and recorded, so that nodes and a resumed run only read them.
+ */
+record SettledData(RunConfig config, Dataset dataset) {
+  /** Opens the data of a configuration. */
+  @FunctionalInterface
+  interface Opener {
+    /**
+     * @param read if not null, its examples are packed anew, which saves reading them again
+     */
+    Dataset open(RunConfig config, @Nullable ExampleDataset read) throws UnreadableDataException;
+  }
+
+  /**
+   * Opens the data of a run that has recorded its settings.
+   *
+   * @throws ConfigException if the data is not what the run's epochs were counted on
+   */
+  static SettledData recorded(RunConfig config, Opener opener) throws UnreadableDataException {
+    Dataset dataset = opener.open(config, null);
+    long size = ConfiguredBatches.size(config, dataset);
+    if (EpochRules.apply(config) && size != config.data().size()) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              "the training data has %,d tokens (expected %,d, as when the run began): a run by"
+                  + " epochs needs the same data on every node and when it is resumed",
+              size,
+              config.data().size()));
+    }
+    return new SettledData(config, dataset);
+  }
+
+  /** Opens the data of a resumed run that is given another number of epochs. */
+  static SettledData lengthened(RunConfig config, Opener opener) throws UnreadableDataException {
+    checkOneLength(config);
+    Dataset dataset = recorded(config, opener).dataset();
+    String epochs = String.valueOf(config.epochs().of(config.data().size()));
+    return new SettledData(ConfigReader.with(config, Map.of("epochs", epochs)), dataset).counted();
+  }
+
+  /** Opens the data of a new run, and settles what follows from it. */
+  static SettledData fresh(RunConfig given, ConfigSource source, Opener opener)
+      throws UnreadableDataException {
+    checkOneLength(given);
+    boolean byTokens = given.epochs().off() || given.typed("tokens");
+    RunConfig first =
+        byTokens && !given.epochs().off()
+            ? ConfigReader.with(given, Map.of("epochs", "off", "data.size", "0"))
+            : given;
+    EpochRules.check(first);
+    Dataset read = opener.open(first, null);
+    RunConfig config = source.read(first, read, length(first, read, given != first));
+    SettledData data = new SettledData(config, reopened(first, read, config, opener));
+    return EpochRules.apply(config) ? data.counted() : data;
+  }
+
+  private static void checkOneLength(RunConfig config) {
+    boolean epochs = !config.epochs().off() && config.typed("epochs");
+    // A run's own config.conf has both, and the size with which one was turned into the other.
+    boolean inFile =
+        !config.epochs().off()
+            && !epochs
+            && !config.typed("tokens")
+            && config.data().size() == 0
+            && !ConfigReader.isDefault(config, "tokens");
+    if ((epochs && config.typed("tokens")) || inFile) {
+      throw new ConfigException(
+          "both epochs and tokens are given (expected one of them: each sets the run's length)");
+    }
+  }
+
+  /**
+   * The settings for the run's length.
+   *
+   * @param overridden whether tokens on the command line have replaced the epochs of a file
+   */
+  private static Map<String, String> length(RunConfig config, Dataset data, boolean overridden) {
+    long size = ConfiguredBatches.size(config, data);
+    boolean counts = EpochRules.allow(config) && ConfiguredBatches.countsEpochs(data);
+    Epochs epochs = config.epochs();
+    if (epochs.off() && counts && data instanceof ExampleDataset && config.tokens() / size < Epochs.MOST) {
+      // Steps of examples differ in size. Only in a known order do they add up to the tokens.
+      return settings(String.valueOf((double) config.tokens() / size), size, config.tokens());
+    }
+    if (epochs.off()) {
+      return overridden ? settings("off", 0, config.tokens()) : Map.of();
+    }
+    if (!counts && !epochs.automatic()) {
+      throw EpochRules.refusal(
+          config, "data of kind " + config.data().kind().name() + ", whose samples have no numbers");
+    }
+    long tokens = size == 0 ? config.tokens() : (long) Math.ceil(epochs.of(size) * size);
+    return settings(counts ? String.valueOf(epochs.of(size)) : "off", size, tokens);
+  }
+
+  private static Map<String, String> settings(String epochs, long size, long tokens) {
+    return Map.of(
+        "epochs", epochs, "data.size", String.valueOf(size), "tokens", String.valueOf(tokens));
+  }
+
+  private static Dataset reopened(RunConfig first, Dataset read, RunConfig config, Opener opener)
+      throws UnreadableDataException {
+    boolean sameFiles = reading(first).equals(reading(config));
+    int context = config.model().context();
+    if (read instanceof ExampleDataset packed) {
+      Examples examples = packed.examples();
+      boolean fit =
+          context <= first.model().context()
+              && Stream.concat(examples.training().stream(), examples.validation().stream())
+                  .allMatch(example -> example.length() <= context);
+      return opener.open(config, sameFiles && fit ? packed : null);
+    }
+    boolean same =
+        sameFiles
+            && context == first.model().context()
+            && EpochRules.apply(config) == EpochRules.apply(first);
+    return same ? read : opener.open(config, null);
+  }
+
+  /** The keys that decide what is read. */
+  private static Config reading(RunConfig config) {
+    return config.source().getConfig("estafette.data").withoutPath("size").withoutPath("pack-tokens");
+  }
+
+  /** With the exact tokens of the epochs, so that the run ends at exactly 100 %. */
+  private SettledData counted() {
+    StepBudget budget = new StepBudget(config, dataset, new ConfiguredBatches(config, dataset));
+    Map<String, String> exact =
+        settings(
+            String.valueOf(config.epochs().count()),
+            ConfiguredBatches.size(config, dataset),
+            budget.tokensOfEpochs(config.epochs().count()));
+    return new SettledData(ConfigReader.with(config, exact), dataset);
+  }
+}
