@@ -43,6 +43,7 @@ public final class Main {
           RunsCommand.class,
           TopologyCommand.class,
           TokenizerCommand.class,
+          DataCommand.class,
           HistoryCommand.class,
           DoctorCommand.class,
           CompileCommand.class,

@@ -15,6 +15,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.run.ChatSettings;
 import org.estafette.actor.run.ConfigSource;
 import org.estafette.algorithm.data.Dataset;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ final class TrainingOptions {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "Text, JSON, CSV, Parquet or Arrow: a file, a folder or a zip. Default: the Java sources"
+          "Text or chats, also in JSON, CSV, Parquet or Arrow: a file, a folder or a zip. Default: the Java sources"
               + " of the running JDK.")
   @Nullable Path data;
 
@@ -58,6 +59,8 @@ final class TrainingOptions {
       paramLabel = "PATH",
       description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
   @Nullable Path tokenizer;
+
+  @Mixin ChatOptions chats = new ChatOptions();
 
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
   @Nullable Integer workers;
@@ -139,6 +142,7 @@ final class TrainingOptions {
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
+    settings.putAll(chats.settings());
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
     put(settings, "epochs", epochs);
@@ -278,6 +282,33 @@ final class TrainingOptions {
     }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
     return read(recorded);
+  }
+
+  /** As {@link #readWithBase} for a new run, with the settings that follow from its chats. */
+  RunConfig readNew() throws IOException {
+    return withChats(readWithBase(null));
+  }
+
+  /** As {@link #readNew}, but without the digests of the model's files, which take long. */
+  RunConfig readWithoutWeights() throws IOException {
+    RunConfig config = read(null);
+    if (pretrained != null) {
+      pretrained.checkTokenizer(config);
+    }
+    return withChats(config);
+  }
+
+  private RunConfig withChats(RunConfig config) throws IOException {
+    boolean contextGiven =
+        setsContext(set) || (conf != null && ConfigReader.sets(conf, ChatSettings.CONTEXT));
+    Map<String, String> settings = ChatSettings.of(config, contextGiven, false);
+    derived.putAll(settings);
+    return settings.isEmpty() ? config : read(null);
+  }
+
+  /** Whether the pairs of {@code --set} choose the context. */
+  static boolean setsContext(List<String> pairs) {
+    return ChatSettings.setsContext(parse(pairs));
   }
 
   /** The file at that path, or the bundled plan with that name. */

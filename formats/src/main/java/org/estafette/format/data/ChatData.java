@@ -62,6 +62,7 @@ public final class ChatData implements AutoCloseable {
   private final List<TextSources.Part> parts;
   private final long byteLimit;
   private final FieldNames names;
+  private final LocalDate today;
   private final ChatTokenizer tokenizer;
   private final ChatReader reader;
   private final ChatTally tally;
@@ -78,7 +79,8 @@ public final class ChatData implements AutoCloseable {
     this.parts = sources.parts(share);
     this.byteLimit = byteLimit;
     this.names = new FieldNames(request.get(FIELDS));
-    this.tokenizer = new ChatTokenizer(base, request.get(TEMPLATE), date(request.get(DATE)));
+    this.today = parsedDate(request.get(DATE));
+    this.tokenizer = new ChatTokenizer(base, request.get(TEMPLATE), today);
     this.reader = new ChatReader(tokenizer, names, request.sequenceLength());
     this.tally = new ChatTally(request.sequenceLength());
   }
@@ -100,7 +102,7 @@ public final class ChatData implements AutoCloseable {
             && new ChatFiles(sources.main(), names).holdChats(textField, request.notices()));
   }
 
-  private static LocalDate date(String given) {
+  private static LocalDate parsedDate(String given) {
     try {
       return given.isEmpty() ? LocalDate.now(ZoneId.systemDefault()) : LocalDate.parse(given);
     } catch (DateTimeParseException e) {
@@ -113,9 +115,9 @@ public final class ChatData implements AutoCloseable {
     return tokenizer;
   }
 
-  /** Whether the template can write the date. */
-  public boolean isDated() {
-    return tokenizer.source().contains("strftime_now");
+  /** What the template takes for today; empty if it never asks. */
+  public Optional<LocalDate> date() {
+    return tokenizer.source().contains("strftime_now") ? Optional.of(today) : Optional.empty();
   }
 
   /** Reads everything, and tells the request's notices what was found. */

@@ -41,6 +41,11 @@ public interface ProgressDisplay extends AutoCloseable {
     return plain(out, targetTokens, System::nanoTime);
   }
 
+  /** Whether this process may print in colour. */
+  static boolean hasColours() {
+    return Terminal.isInteractive() && System.getenv("NO_COLOR") == null;
+  }
+
   /**
    * One line that is updated.
    *

@@ -1,0 +1,67 @@
+package org.estafette.actor.cli;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.algorithm.data.UnicodeText;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say how records become chats. */
+final class ChatOptions {
+  /** The template travels in the run's configuration. The longest known ones have 20 kB. */
+  private static final int MAX_TEMPLATE_BYTES = 1 << 16;
+
+  @Option(
+      names = "--fields",
+      paramLabel = "NAMES",
+      description = "The data's names for the fields of chats: prompt=question,completion=answer.")
+  @Nullable String fields;
+
+  @Option(
+      names = "--chat-template",
+      paramLabel = "FILE",
+      description = "A Jinja template for chats. Default: the model's own, or else a plain one.")
+  @Nullable Path template;
+
+  /** Read once, since the file may be a pipe. */
+  private @Nullable String templateText;
+
+  Map<String, String> settings() {
+    Map<String, String> settings = new LinkedHashMap<>();
+    if (fields != null) {
+      settings.put("data.fields", TrainingOptions.quoted(fields));
+    }
+    if (template != null) {
+      templateText = templateText == null ? read(template) : templateText;
+      settings.put("data.chat-template", TrainingOptions.quoted(templateText));
+    }
+    return settings;
+  }
+
+  private static String read(Path file) {
+    String option = "--chat-template " + file;
+    byte[] bytes;
+    try (var in = Files.newInputStream(file)) {
+      bytes = in.readNBytes(MAX_TEMPLATE_BYTES + 1);
+    } catch (IOException e) {
+      throw new ConfigException(option + " (expected a file that can be read)", e);
+    }
+    Charset charset = UnicodeText.encoding(bytes);
+    String text =
+        charset == null ? "" : new String(UnicodeText.utf8(bytes, charset), StandardCharsets.UTF_8);
+    boolean json = file.toString().endsWith(".json");
+    if (bytes.length > MAX_TEMPLATE_BYTES || !text.contains("messages") || json) {
+      throw new ConfigException(
+          option
+              + " (expected a Jinja template that writes `messages`, such as a model's"
+              + " chat_template.jinja: Unicode text of at most 64 KiB)");
+    }
+    return text;
+  }
+}
