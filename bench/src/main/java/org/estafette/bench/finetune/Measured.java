@@ -1,0 +1,57 @@
+package org.estafette.bench.finetune;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * What a whole command cost, from its start to its exit.
+ *
+ * @param seconds on the clock
+ * @param peakBytes the most resident memory of its processes together
+ */
+record Measured(double seconds, long peakBytes) {
+  private static final long POLL_MILLIS = 100;
+
+  /**
+   * Runs a command to its end.
+   *
+   * @param log receives its output
+   * @throws IOException if it fails
+   */
+  static Measured run(List<String> command, Path log) throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    long peak = 0;
+    try {
+      while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        Stream<ProcessHandle> all =
+            Stream.concat(Stream.of(process.toHandle()), process.descendants());
+        peak = Math.max(peak, all.mapToLong(Measured::peakOf).sum());
+      }
+    } finally {
+      process.destroy();
+    }
+    if (process.exitValue() != 0) {
+      throw new IOException(
+          String.join(" ", command) + " ended with status " + process.exitValue() + "; see " + log);
+    }
+    return new Measured((System.nanoTime() - start) / 1e9, peak);
+  }
+
+  /** The kernel's high-water mark, which misses no peak between two polls. */
+  private static long peakOf(ProcessHandle process) {
+    try {
+      return Files.readAllLines(Path.of("/proc", String.valueOf(process.pid()), "status")).stream()
+          .filter(line -> line.startsWith("VmHWM:"))
+          .mapToLong(line -> 1024 * Long.parseLong(line.replaceAll("\\D", "")))
+          .sum();
+    } catch (IOException ended) {
+      return 0;
+    }
+  }
+}

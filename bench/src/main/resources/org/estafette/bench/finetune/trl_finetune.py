@@ -1,0 +1,37 @@
+"""The peer of `dev/bench finetune`: one epoch of TRL's SFTTrainer with LoRA.
+
+Usage: trl_finetune.py MODEL TRAIN.jsonl OUT
+"""
+
+import json
+import sys
+from pathlib import Path
+
+import torch
+from datasets import Dataset
+from peft import LoraConfig
+from trl import SFTConfig, SFTTrainer
+
+
+def main(model: str, data: str, out: str) -> None:
+    lines = Path(data).read_text(encoding="utf-8").splitlines()
+    chats = [json.loads(line)["messages"] for line in lines]
+    # Stock templates don't mark the assistant's tokens, so TRL needs the answer apart.
+    records = [{"prompt": chat[:-1], "completion": chat[-1:]} for chat in chats]
+    # The fastest settings that we found on a CPU: small batches waste little on padding,
+    # and there is memory enough to keep the activations.
+    settings = SFTConfig(
+        output_dir=out, num_train_epochs=1, learning_rate=1e-3,
+        per_device_train_batch_size=2, gradient_accumulation_steps=4,
+        gradient_checkpointing=False, use_cpu=True, bf16=False,
+        model_init_kwargs={"dtype": torch.float32},
+        save_strategy="no", report_to="none", disable_tqdm=True)
+    adapters = LoraConfig(r=16, lora_alpha=32, target_modules="all-linear", task_type="CAUSAL_LM")
+    trainer = SFTTrainer(
+        model, args=settings, train_dataset=Dataset.from_list(records), peft_config=adapters)
+    trainer.train()
+    trainer.save_model(out)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
