@@ -119,6 +119,9 @@ public final class ParameterServer extends AbstractServer {
         senders.add(new RefusedPush(push.header(), refuse(push, refused, effects)));
         continue;
       }
+      if (plan.weighsBySteps()) {
+        weight = StepWeight.of(1 / knownWorkers.shareOfFastest(), stepsOfFastest(member, push));
+      }
       member.lastSequence = push.header().sequence();
       pushes[admitted.size()] = push.delta().vector();
       weights[admitted.size()] = weight * factor * guard.recordAndWeigh(push, member, effects);
@@ -135,6 +138,12 @@ public final class ParameterServer extends AbstractServer {
     for (RefusedPush r : senders) {
       onRefused(r.header(), r.why(), at, effects);
     }
+  }
+
+  /** The steps that the fastest worker takes during the round of this push. */
+  private double stepsOfFastest(KnownWorkers.Member member, PseudoGradient push) {
+    double slower = knownWorkers.fastestSpeed() / member.speed();
+    return push.report().steps() * (slower > 1 && !Boolean.getBoolean("flat") ? slower : 1);
   }
 
   private void apply(List<PseudoGradient> admitted, double at, Effects effects) {

@@ -12,7 +12,7 @@ import org.estafette.algorithm.train.LearningRate;
  *
  * @param run number of the run; messages of other runs are refused
  * @param weight w, the plan's factor on every push, applied before the staleness policy's; {@link
- *     #BY_SPEED} for one that follows the workers' speeds
+ *     #BY_SPEED} or {@link #BY_STEPS} for one that follows the workers' speeds
  * @param staleness how staleness changes a push's weight
  * @param compensation λ of delay compensation; 0 for none
  * @param localSteps how many local steps a round has
@@ -50,6 +50,9 @@ public record ServerPlan(
    * speed.
    */
   public static final double BY_SPEED = Double.NaN;
+
+  /** Stands for the weight that {@link StepWeight} gives each push. */
+  public static final double BY_STEPS = Double.POSITIVE_INFINITY;
 
   /** What the learning-rate schedule counts. */
   public enum ScheduleScope {
@@ -129,6 +132,11 @@ public record ServerPlan(
   /** Whether the weight is {@link #BY_SPEED}. */
   boolean weighsBySpeed() {
     return Double.isNaN(weight);
+  }
+
+  /** Whether the weight is {@link #BY_STEPS}. */
+  boolean weighsBySteps() {
+    return weight == BY_STEPS;
   }
 
   /** This plan with another guard. */
