@@ -425,11 +425,23 @@ public final class CpuDevice implements Device {
   @Override
   public void attention(
       DeviceVector out, DeviceVector kept, DeviceVector qkv, AttentionShape shape) {
-    long n = (long) shape.rows() * shape.width();
+    attention(out, kept, qkv, shape, 0, 0);
+  }
+
+  @Override
+  public void attention(
+      DeviceVector out,
+      DeviceVector kept,
+      DeviceVector qkv,
+      AttentionShape shape,
+      int row,
+      long keptAt) {
+    long width = shape.width();
+    long inputs = shape.inputWidth();
     attention.forward(
-        need("out", out, n),
-        need("kept", kept, CpuAttention.kept(shape)),
-        need("qkv", qkv, (long) shape.rows() * shape.inputWidth()),
+        need("out", out, row * width, shape.rows() * width),
+        need("kept", kept, keptAt, CpuAttention.kept(shape)),
+        need("qkv", qkv, row * inputs, shape.rows() * inputs),
         shape);
   }
 
@@ -442,12 +454,27 @@ public final class CpuDevice implements Device {
       DeviceVector qkv,
       DeviceVector scratch,
       AttentionShape shape) {
-    long n = (long) shape.rows() * shape.width();
+    attentionBackward(dQkv, dOut, out, kept, qkv, scratch, shape, 0, 0);
+  }
+
+  @Override
+  public void attentionBackward(
+      DeviceVector dQkv,
+      DeviceVector dOut,
+      DeviceVector out,
+      DeviceVector kept,
+      DeviceVector qkv,
+      DeviceVector scratch,
+      AttentionShape shape,
+      int row,
+      long keptAt) {
+    long width = shape.width();
+    long inputs = shape.inputWidth();
     attention.backward(
-        need("dQkv", dQkv, (long) shape.rows() * shape.inputWidth()),
-        need("dOut", dOut, n),
-        need("kept", kept, CpuAttention.kept(shape)),
-        need("qkv", qkv, (long) shape.rows() * shape.inputWidth()),
+        need("dQkv", dQkv, row * inputs, shape.rows() * inputs),
+        need("dOut", dOut, row * width, shape.rows() * width),
+        need("kept", kept, keptAt, CpuAttention.kept(shape)),
+        need("qkv", qkv, row * inputs, shape.rows() * inputs),
         need("scratch", scratch, CpuAttention.scratch(shape)),
         shape);
   }

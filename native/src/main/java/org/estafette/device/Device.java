@@ -302,6 +302,26 @@ public interface Device extends AutoCloseable {
   void attention(DeviceVector out, DeviceVector kept, DeviceVector qkv, AttentionShape shape);
 
   /**
+   * As {@link #attention}, for sequences that follow others in the same vectors.
+   *
+   * @param row the first row of {@code out} and {@code qkv} that belongs to them
+   * @param keptAt the first element of {@code kept} that does
+   */
+  default void attention(
+      DeviceVector out,
+      DeviceVector kept,
+      DeviceVector qkv,
+      AttentionShape shape,
+      int row,
+      long keptAt) {
+    attention(
+        out.from((long) row * shape.width()),
+        kept.from(keptAt),
+        qkv.from((long) row * shape.inputWidth()),
+        shape);
+  }
+
+  /**
    * Gradient of {@link #attention}.
    *
    * @param dQkv rows × {@link AttentionShape#inputWidth}, overwritten
@@ -315,6 +335,34 @@ public interface Device extends AutoCloseable {
       DeviceVector qkv,
       DeviceVector scratch,
       AttentionShape shape);
+
+  /**
+   * As {@link #attentionBackward}, for sequences that follow others in the same vectors.
+   *
+   * @param row the first row that belongs to them
+   * @param keptAt the first element of {@code kept} that does
+   */
+  default void attentionBackward(
+      DeviceVector dQkv,
+      DeviceVector dOut,
+      DeviceVector out,
+      DeviceVector kept,
+      DeviceVector qkv,
+      DeviceVector scratch,
+      AttentionShape shape,
+      int row,
+      long keptAt) {
+    long input = (long) row * shape.inputWidth();
+    long output = (long) row * shape.width();
+    attentionBackward(
+        dQkv.from(input),
+        dOut.from(output),
+        out.from(output),
+        kept.from(keptAt),
+        qkv.from(input),
+        scratch,
+        shape);
+  }
 
   /**
    * Softmax cross-entropy of each row of logits with its target class.

@@ -38,6 +38,11 @@ public record DeviceVector(long address, long length) {
     return new DeviceVector(address + Float.BYTES * offset, length);
   }
 
+  /** The elements from {@code offset} to the end. */
+  DeviceVector from(long offset) {
+    return slice(offset, length - offset);
+  }
+
   /**
    * The elements of a tensor of this vector's layout.
    *

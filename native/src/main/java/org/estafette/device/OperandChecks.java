@@ -14,6 +14,11 @@ public final class OperandChecks {
     return v.address();
   }
 
+  /** Checks that the vector has that many elements from an offset on, and returns their address. */
+  static long need(String name, DeviceVector v, long offset, long elements) {
+    return need(name, v, offset + elements) + Float.BYTES * offset;
+  }
+
   private static IllegalArgumentException tooShort(String name, DeviceVector v, long elements) {
     return new IllegalArgumentException(
         name + ": length=" + v.length() + " (expected >= " + elements + ")");

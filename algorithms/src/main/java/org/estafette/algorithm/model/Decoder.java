@@ -10,7 +10,8 @@ import org.estafette.memory.Layout;
  * The logic shared by all decoder-only transformers.
  *
  * <p>A batch is processed in passes of a few sequences each, so that a layer's activations stay in
- * the cache; gradients accumulate over the passes, in the batch's order.
+ * the cache; gradients accumulate over the passes, in the batch's order. A batch with marks
+ * is processed in {@linkplain Pack packs} of as many rows.
  *
  * @param <T> tensors of the parameters or of their gradients
  */
@@ -69,6 +70,11 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
   }
 
   @Override
+  public final boolean readsExamples() {
+    return true;
+  }
+
+  @Override
   public final int context() {
     return limits.length();
   }
@@ -81,7 +87,12 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
   @Override
   public final double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
     DecoderPasses<T> passes = workspace.get();
-    return lossAndGradient(check(batch), parameters, passes.gradient(gradient));
+    Batch.Tokens tokens = check(batch);
+    if (tokens.counted() == 0) {
+      device.fill(gradient, 0);
+      return 0;
+    }
+    return lossAndGradient(tokens, parameters, passes.gradient(gradient));
   }
 
   @Override
@@ -93,20 +104,26 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
   public final double lossAndProducts(
       Batch batch, DeviceVector parameters, FrozenProducts products) {
     DecoderPasses<T> passes = workspace.get();
-    return lossAndGradient(check(batch), parameters, passes.frozen(products));
+    Batch.Tokens tokens = check(batch);
+    return tokens.counted() == 0 ? 0 : lossAndGradient(tokens, parameters, passes.frozen(products));
   }
 
   private double lossAndGradient(Batch.Tokens tokens, DeviceVector parameters, T g) {
     DecoderPasses<T> passes = workspace.get();
     T p = passes.parameters(parameters);
-    float scale = 1f / tokens.tokens();
+    int counted = tokens.counted();
+    float scale = 1f / counted;
     double loss = 0;
-    for (int s = 0; s < tokens.size(); s += sequences) {
-      PassShape shape = shape(Math.min(sequences, tokens.size() - s), tokens.length());
-      loss += passes.lossAndGradient(tokens, s, p, g, shape, scale, s > 0);
+    if (counted < tokens.tokens()) {
+      loss = passes.lossAndGradientOfExamples(tokens, p, g, scale);
+    } else {
+      for (int s = 0; s < tokens.size(); s += sequences) {
+        PassShape shape = shape(Math.min(sequences, tokens.size() - s), tokens.length());
+        loss += passes.lossAndGradient(tokens, s, p, g, shape, scale, s > 0);
+      }
     }
     g.scatter(device);
-    return loss / tokens.tokens();
+    return loss / counted;
   }
 
   @Override
@@ -114,6 +131,10 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
     Batch.Tokens tokens = check(batch);
     DecoderPasses<T> passes = workspace.get();
     T p = passes.parameters(parameters);
+    int counted = tokens.counted();
+    if (counted < tokens.tokens()) {
+      return counted == 0 ? 0 : passes.lossOfExamples(tokens, p) / counted;
+    }
     double loss = 0;
     for (int s = 0; s < tokens.size(); s += sequences) {
       PassShape shape = shape(Math.min(sequences, tokens.size() - s), tokens.length());

@@ -20,14 +20,40 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
   /** Receives the unused bias and norm gradients of a frozen model. */
   private final DeviceVector discarded;
 
+  private final Pack pack;
+
   private @Nullable T parameters;
   private @Nullable T gradient;
 
-  protected DecoderPasses(Device device, Layout layout, int vocabulary, SliceAllocator allocator) {
+  /**
+   * The activations at both ends of a pass. R is the number of rows, C the width.
+   *
+   * @param inputs R ints
+   * @param targets R ints
+   * @param norm R×C: the input of the output layer
+   * @param dNorm R×C: its gradient
+   * @param spare R×C that are free between the forward and the backward pass
+   * @param outputRows the number of rows whose logits there is room for
+   */
+  public record Ends(
+      DeviceVector inputs,
+      DeviceVector targets,
+      DeviceVector norm,
+      DeviceVector dNorm,
+      DeviceVector spare,
+      int outputRows) {}
+
+  protected DecoderPasses(
+      Device device,
+      DecoderConfig config,
+      Layout layout,
+      PassShape largest,
+      SliceAllocator allocator) {
     this.device = device;
     this.layout = layout;
-    this.vocabulary = vocabulary;
+    this.vocabulary = config.vocabulary();
     this.discarded = allocator.next(TensorSlices.ofFrozen(layout));
+    this.pack = new Pack(device, config, largest, allocator);
   }
 
   /** Uploads constant data; called once, before any pass. */
@@ -86,6 +112,136 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
     }
     device.upload(tokens, from, count, to);
   }
+
+  /** {@link Device#attention} of a block, within each sequence or example. */
+  protected final void attention(
+      DeviceVector out, DeviceVector kept, DeviceVector qkv, PassShape shape, int layer) {
+    if (shape.pack == null) {
+      device.attention(out, kept, qkv, shape.block(layer));
+    } else {
+      shape.pack.attention(layer, out, kept, qkv);
+    }
+  }
+
+  /** Gradient of {@link #attention}; see {@link Device#attentionBackward}. */
+  protected final void attentionBackward(
+      DeviceVector dQkv,
+      DeviceVector dOut,
+      DeviceVector out,
+      DeviceVector kept,
+      DeviceVector qkv,
+      DeviceVector scratch,
+      PassShape shape,
+      int layer) {
+    if (shape.pack == null) {
+      device.attentionBackward(dQkv, dOut, out, kept, qkv, scratch, shape.block(layer));
+    } else {
+      shape.pack.attentionBackward(layer, dQkv, dOut, out, kept, qkv, scratch);
+    }
+  }
+
+  /**
+   * A table with a row for each position, arranged so that row r of the pass finds its own at r mod
+   * {@link PassShape#tokens}.
+   *
+   * @param room rows × width elements, used if positions restart with each example
+   */
+  protected final DeviceVector byPosition(
+      DeviceVector table, int width, DeviceVector room, PassShape shape) {
+    if (shape.pack == null) {
+      return table;
+    }
+    device.decoder().lookup(room, shape.pack.positions(), table, shape.rows(), width);
+    return room;
+  }
+
+  /** Sum of the losses of the counted targets in a batch with marks. */
+  final double lossOfExamples(Batch.Tokens tokens, T p) {
+    Ends ends = ends();
+    double loss = 0;
+    for (int at = pack.read(tokens, 0); pack.counted() > 0; at = pack.read(tokens, at)) {
+      forwardPack(p);
+      for (int first = 0; first < pack.counted(); first += ends.outputRows) {
+        loss += outputLoss(ends.spare, ends.targets, gatherChunk(first), p);
+      }
+    }
+    return loss;
+  }
+
+  /**
+   * As {@link #lossOfExamples}, with the gradient.
+   *
+   * @param scale factor applied to every token's gradient
+   */
+  final double lossAndGradientOfExamples(Batch.Tokens tokens, T p, T g, float scale) {
+    Ends ends = ends();
+    double loss = 0;
+    boolean add = false;
+    for (int at = pack.read(tokens, 0); pack.counted() > 0; at = pack.read(tokens, at)) {
+      forwardPack(p);
+      device.fill(ends.dNorm, 0);
+      for (int first = 0; first < pack.counted(); first += ends.outputRows) {
+        int rows = gatherChunk(first);
+        loss +=
+            outputBackward(
+                ends.spare, ends.targets, ends.spare, rows, p, g, scale, add || first > 0);
+        pack.scatter(ends.dNorm, ends.spare, rows);
+      }
+      backward(p, g, pack.shape(), add);
+      add = true;
+    }
+    return loss;
+  }
+
+  private void forwardPack(T p) {
+    upload(pack.inputs(), 0, pack.shape().rows(), ends().inputs);
+    forward(p, pack.shape(), null);
+  }
+
+  /** Gathers as many counted rows as there is room for logits, and returns their number. */
+  private int gatherChunk(int first) {
+    Ends ends = ends();
+    int rows = Math.min(ends.outputRows, pack.counted() - first);
+    upload(pack.targets(), first, rows, ends.targets);
+    pack.gather(ends.spare, ends.norm, first, rows);
+    return rows;
+  }
+
+  /** The same object in every call. */
+  protected abstract Ends ends();
+
+  /**
+   * From {@link Ends#inputs} to {@link Ends#norm}.
+   *
+   * @param cache of the tokens before; null if there are none
+   */
+  protected abstract void forward(T parameters, PassShape shape, @Nullable KeyValueCache cache);
+
+  /** Sum of the losses of at most {@link Ends#outputRows} rows of the output layer's input. */
+  protected abstract double outputLoss(
+      DeviceVector norm, DeviceVector targets, int rows, T parameters);
+
+  /**
+   * As {@link #outputLoss}, with the gradients of the output layer and of its input.
+   *
+   * @param dNorm overwritten; may be {@code norm}
+   */
+  protected abstract double outputBackward(
+      DeviceVector norm,
+      DeviceVector targets,
+      DeviceVector dNorm,
+      int rows,
+      T parameters,
+      T gradient,
+      float scale,
+      boolean add);
+
+  /**
+   * From {@link Ends#dNorm} to the embedding.
+   *
+   * @param add whether the matrices' gradients add to what earlier passes left
+   */
+  protected abstract void backward(T parameters, T gradient, PassShape shape, boolean add);
 
   /** Sum of the losses of sequences {@code first} …, as many as the shape has. */
   protected abstract double loss(Batch.Tokens tokens, int first, T parameters, PassShape shape);

@@ -11,6 +11,7 @@ final class GptPasses extends DecoderPasses<GptTensors> {
   private final GptConfig config;
   private final boolean recompute;
   private final GptActivations a;
+  private final Ends ends;
 
   GptPasses(
       Device device,
@@ -19,10 +20,11 @@ final class GptPasses extends DecoderPasses<GptTensors> {
       PassShape largest,
       boolean recompute,
       SliceAllocator allocator) {
-    super(device, layout, config.vocabulary(), allocator);
+    super(device, config, layout, largest, allocator);
     this.config = config;
     this.recompute = recompute;
     this.a = new GptActivations(device, config, largest.block(0), recompute, allocator);
+    this.ends = new Ends(a.inputs, a.targets, a.norm, a.branch, a.dResidual, largest.rows());
   }
 
   @Override
@@ -31,9 +33,14 @@ final class GptPasses extends DecoderPasses<GptTensors> {
   }
 
   @Override
+  protected Ends ends() {
+    return ends;
+  }
+
+  @Override
   public double loss(Batch.Tokens tokens, int first, GptTensors p, PassShape shape) {
     read(tokens, first, p, shape);
-    return device.crossEntropy(a.logits, a.targets, shape.rows(), config.vocabulary());
+    return outputLoss(a.norm, a.targets, shape.rows(), p);
   }
 
   @Override
@@ -46,10 +53,41 @@ final class GptPasses extends DecoderPasses<GptTensors> {
       float scale,
       boolean add) {
     read(tokens, first, p, shape);
-    double loss =
-        device.crossEntropyBackward(a.logits, a.targets, shape.rows(), config.vocabulary(), scale);
+    double loss = outputBackward(a.norm, a.targets, a.branch, shape.rows(), p, g, scale, add);
     backward(p, g, shape, add);
     return loss;
+  }
+
+  @Override
+  protected double outputLoss(DeviceVector norm, DeviceVector targets, int rows, GptTensors p) {
+    logits(norm, p, rows);
+    return device.crossEntropy(a.logits, targets, rows, config.vocabulary());
+  }
+
+  @Override
+  protected double outputBackward(
+      DeviceVector norm,
+      DeviceVector targets,
+      DeviceVector dNorm,
+      int rows,
+      GptTensors p,
+      GptTensors g,
+      float scale,
+      boolean add) {
+    int c = config.width();
+    int v = config.vocabulary();
+    logits(norm, p, rows);
+    double loss = device.crossEntropyBackward(a.logits, targets, rows, v, scale);
+    if (g.at.frozen() == null) {
+      device.multiply(true, false, v, c, rows, a.logits, norm, add, g.output);
+    }
+    device.multiply(false, false, rows, c, v, a.logits, p.output, false, dNorm);
+    return loss;
+  }
+
+  private void logits(DeviceVector norm, GptTensors p, int rows) {
+    device.multiply(
+        false, true, rows, config.vocabulary(), config.width(), norm, p.output, false, a.logits);
   }
 
   @Override
@@ -64,28 +102,25 @@ final class GptPasses extends DecoderPasses<GptTensors> {
     upload(tokens, from, count, a.inputs);
     forward(p, shape, cache);
     int width = config.width();
-    DeviceVector last = a.norm.slice((long) (count - 1) * width, width);
-    device.multiply(false, true, 1, config.vocabulary(), width, last, p.output, false, a.logits);
+    logits(a.norm.slice((long) (count - 1) * width, width), p, 1);
     device.download(a.logits, into, config.vocabulary());
   }
 
   private void read(Batch.Tokens tokens, int first, GptTensors p, PassShape shape) {
     int from = first * tokens.length();
-    int v = config.vocabulary();
     upload(tokens.inputs(), from, shape.rows(), a.inputs);
     upload(tokens.targets(), from, shape.rows(), a.targets);
     forward(p, shape, null);
-    device.multiply(
-        false, true, shape.rows(), v, config.width(), a.norm, p.output, false, a.logits);
   }
 
-  private void forward(GptTensors p, PassShape shape, @Nullable KeyValueCache cache) {
+  @Override
+  protected void forward(GptTensors p, PassShape shape, @Nullable KeyValueCache cache) {
     int r = shape.rows();
     int c = config.width();
     GptActivations.Block first = a.blocks[0];
     DeviceVector positions =
         cache == null || cache.tokens() == 0
-            ? p.positionTable
+            ? byPosition(p.positionTable, c, a.branch, shape)
             : p.positionTable.slice((long) cache.tokens() * c, c);
     device.embedding(first.in, a.inputs, p.tokenTable, positions, r, shape.tokens(), c);
     GptTensors.Block w = p.blocks[0];
@@ -105,7 +140,7 @@ final class GptPasses extends DecoderPasses<GptTensors> {
     device.multiply(false, false, r, 3 * c, c, x.norm1, w.attention, false, x.qkv);
     device.addBias(x.qkv, w.attentionBias, r, 3 * c);
     if (cache == null) {
-      device.attention(x.attended, x.kept, x.qkv, shape.block(l));
+      attention(x.attended, x.kept, x.qkv, shape, l);
     } else {
       cache.attend(l, x.attended, x.kept, x.qkv, shape.block(l));
     }
@@ -165,20 +200,10 @@ final class GptPasses extends DecoderPasses<GptTensors> {
     }
   }
 
-  /**
-   * Starts from the gradient of the logits, which has overwritten them.
-   *
-   * @param add whether the matrices' gradients add to what earlier passes left
-   */
-  private void backward(GptTensors p, GptTensors g, PassShape shape, boolean add) {
+  @Override
+  protected void backward(GptTensors p, GptTensors g, PassShape shape, boolean add) {
     int r = shape.rows();
     int c = config.width();
-    int v = config.vocabulary();
-    boolean frozen = g.at.frozen() != null;
-    if (!frozen) {
-      device.multiply(true, false, v, c, r, a.logits, a.norm, add, g.output);
-    }
-    device.multiply(false, false, r, c, v, a.logits, p.output, false, a.branch);
     device.layerNormBackward(
         a.dResidual,
         g.normGamma,
@@ -200,9 +225,20 @@ final class GptPasses extends DecoderPasses<GptTensors> {
       }
       blockBackward(w, g.blocks[l], x, shape, g.at.frozen(), add);
     }
-    if (!frozen) {
+    if (g.at.frozen() == null) {
+      embeddingBackward(g, shape);
+    }
+  }
+
+  private void embeddingBackward(GptTensors g, PassShape shape) {
+    int r = shape.rows();
+    int c = config.width();
+    if (shape.pack == null) {
       device.embeddingBackward(
           g.tokenTable, g.positionTable, a.inputs, a.dResidual, r, shape.tokens(), c);
+    } else {
+      device.decoder().lookupBackward(g.tokenTable, a.inputs, a.dResidual, r, c);
+      device.decoder().lookupBackward(g.positionTable, shape.pack.positions(), a.dResidual, r, c);
     }
   }
 
@@ -245,8 +281,7 @@ final class GptPasses extends DecoderPasses<GptTensors> {
     device.biasGradient(g.projectionBias, a.dResidual, r, c);
     matrixGradient(w.projectionMatrix, g.projection, x.attended, a.dResidual, r, frozen, add);
     device.multiply(false, true, r, c, c, a.dResidual, w.projection, false, a.branch);
-    device.attentionBackward(
-        a.dQkv, a.branch, x.attended, x.kept, x.qkv, a.scratch, shape.block(0));
+    attentionBackward(a.dQkv, a.branch, x.attended, x.kept, x.qkv, a.scratch, shape, 0);
     device.biasGradient(g.attentionBias, a.dQkv, r, 3 * c);
     matrixGradient(w.attentionMatrix, g.attention, x.norm1, a.dQkv, r, frozen, add);
     if (frozen != null && x == a.blocks[0]) {

@@ -68,6 +68,14 @@ public interface Model extends AutoCloseable {
     return false;
   }
 
+  /**
+   * The number of terms of which the batch's loss is the mean. A step or a validation of several
+   * batches weighs each by it.
+   */
+  default int terms(Batch batch) {
+    return batch.counted();
+  }
+
   /** Memory for its activations; by default the model allocates its own. */
   default ModelMemory memory() {
     return ModelMemory.ITS_OWN;

@@ -2,12 +2,21 @@ package org.estafette.algorithm.model;
 
 import java.util.Arrays;
 import org.estafette.device.AttentionShape;
+import org.jspecify.annotations.Nullable;
 
 /** The attention shape of each block for the sequences in one pass of a decoder. */
 public final class PassShape {
   private final AttentionShape[] blocks;
 
+  /** The examples that the rows consist of; null if they are whole sequences. */
+  final @Nullable Pack pack;
+
   PassShape(DecoderConfig config, int sequences, int tokens) {
+    this(config, sequences, tokens, null);
+  }
+
+  PassShape(DecoderConfig config, int sequences, int tokens, @Nullable Pack pack) {
+    this.pack = pack;
     this.blocks = new AttentionShape[config.layers()];
     Arrays.setAll(blocks, layer -> config.attentionShape(layer, sequences, tokens));
   }

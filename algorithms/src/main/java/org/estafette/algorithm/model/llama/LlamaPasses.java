@@ -20,6 +20,10 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
   private final boolean recompute;
   private final float epsilon;
   private final LlamaActivations a;
+  private final Ends ends;
+
+  /** The angles of each row of a pack. */
+  private final DeviceVector rowAngles;
 
   /** For copies of tensors that are not adjacent. */
   private final DeviceVector parameterCopies;
@@ -33,12 +37,14 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
       PassShape largest,
       boolean recompute,
       SliceAllocator allocator) {
-    super(device, layout, config.vocabulary(), allocator);
+    super(device, config, layout, largest, allocator);
     this.ops = device.decoder();
     this.config = config;
     this.recompute = recompute;
     this.epsilon = (float) config.epsilon();
     this.a = new LlamaActivations(device, config, largest, recompute, allocator);
+    this.ends = new Ends(a.inputs, a.targets, a.norm, a.branch, a.dResidual, a.outputRows);
+    this.rowAngles = allocator.next((long) largest.rows() * config.attention().headWidth());
     TensorSlices anywhere = new TensorSlices(layout, new DeviceVector(0, layout.length()), null);
     long copies = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, c));
     this.parameterCopies = allocator.next(copies);
@@ -60,14 +66,17 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
   }
 
   @Override
+  protected Ends ends() {
+    return ends;
+  }
+
+  @Override
   public double loss(Batch.Tokens tokens, int first, LlamaTensors p, PassShape shape) {
     read(tokens, first, p, shape);
-    int v = config.vocabulary();
     double loss = 0;
     for (int i = 0; i * a.outputRows < shape.rows(); i++) {
       int rows = Math.min(a.outputRows, shape.rows() - i * a.outputRows);
-      logits(a.outputs[i].norm(), p, rows);
-      loss += device.crossEntropy(a.logits, a.outputs[i].targets(), rows, v);
+      loss += outputLoss(a.outputs[i].norm(), a.outputs[i].targets(), rows, p);
     }
     return loss;
   }
@@ -82,20 +91,40 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
       float scale,
       boolean add) {
     read(tokens, first, p, shape);
-    int c = config.width();
-    int v = config.vocabulary();
     double loss = 0;
     for (int i = 0; i * a.outputRows < shape.rows(); i++) {
       int rows = Math.min(a.outputRows, shape.rows() - i * a.outputRows);
       LlamaActivations.Output o = a.outputs[i];
-      logits(o.norm(), p, rows);
-      loss += device.crossEntropyBackward(a.logits, o.targets(), rows, v, scale);
-      if (g.at.frozen() == null) {
-        device.multiply(true, false, v, c, rows, a.logits, o.norm(), add || i > 0, g.output);
-      }
-      device.multiply(false, false, rows, c, v, a.logits, p.output, false, o.dNorm());
+      loss += outputBackward(o.norm(), o.targets(), o.dNorm(), rows, p, g, scale, add || i > 0);
     }
     backward(p, g, shape, add);
+    return loss;
+  }
+
+  @Override
+  protected double outputLoss(DeviceVector norm, DeviceVector targets, int rows, LlamaTensors p) {
+    logits(norm, p, rows);
+    return device.crossEntropy(a.logits, targets, rows, config.vocabulary());
+  }
+
+  @Override
+  protected double outputBackward(
+      DeviceVector norm,
+      DeviceVector targets,
+      DeviceVector dNorm,
+      int rows,
+      LlamaTensors p,
+      LlamaTensors g,
+      float scale,
+      boolean add) {
+    int c = config.width();
+    int v = config.vocabulary();
+    logits(norm, p, rows);
+    double loss = device.crossEntropyBackward(a.logits, targets, rows, v, scale);
+    if (g.at.frozen() == null) {
+      device.multiply(true, false, v, c, rows, a.logits, norm, add, g.output);
+    }
+    device.multiply(false, false, rows, c, v, a.logits, p.output, false, dNorm);
     return loss;
   }
 
@@ -127,7 +156,8 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     forward(p, shape, null);
   }
 
-  private void forward(LlamaTensors p, PassShape shape, @Nullable KeyValueCache cache) {
+  @Override
+  protected void forward(LlamaTensors p, PassShape shape, @Nullable KeyValueCache cache) {
     int r = shape.rows();
     int c = config.width();
     LlamaActivations.Block first = a.blocks[0];
@@ -192,11 +222,13 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     }
     int before = cache == null ? 0 : cache.tokens();
     DeviceVector angles =
-        before == 0 ? a.angles : a.angles.slice((long) before * headWidth, headWidth);
+        before == 0
+            ? byPosition(a.angles, headWidth, rowAngles, shape)
+            : a.angles.slice((long) before * headWidth, headWidth);
     int rotated = attention.heads() + attention.keyHeads();
     ops.rotate(x.qkv, angles, r, shape.tokens(), inputs, rotated, headWidth, false);
     if (cache == null) {
-      device.attention(x.attended, x.kept, x.qkv, shape.block(l));
+      attention(x.attended, x.kept, x.qkv, shape, l);
     } else {
       cache.attend(l, x.attended, x.kept, x.qkv, shape.block(l));
     }
@@ -214,7 +246,8 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
   }
 
   /** Starts from the gradients before the output layer, which have overwritten the branch. */
-  private void backward(LlamaTensors p, LlamaTensors g, PassShape shape, boolean add) {
+  @Override
+  protected void backward(LlamaTensors p, LlamaTensors g, PassShape shape, boolean add) {
     int r = shape.rows();
     int c = config.width();
     ops.rmsNormBackward(a.dResidual, g.norm, a.branch, a.residual, a.normRstd, p.norm, r, c, false);
@@ -280,8 +313,7 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     biasGradient(g.outBias, a.dResidual, r, c);
     matrixGradient(w.outMatrix, g.out, x.attended, a.dResidual, r, frozen, add);
     device.multiply(false, false, r, attended, c, a.dResidual, w.out, false, a.dAttended);
-    device.attentionBackward(
-        a.dQkv, a.dAttended, x.attended, x.kept, x.qkv, a.scratch, shape.block(l));
+    attentionBackward(a.dQkv, a.dAttended, x.attended, x.kept, x.qkv, a.scratch, shape, l);
     headsBackward(w, g, x, shape);
     biasGradient(g.attentionBias, a.dQkv, r, inputs);
     matrixGradient(w.attentionMatrices, g.attention, x.norm1, a.dQkv, r, frozen, add);
@@ -300,7 +332,8 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     int inputs = attention.inputWidth();
     int headWidth = attention.headWidth();
     int rotated = attention.heads() + attention.keyHeads();
-    ops.rotate(a.dQkv, a.angles, r, shape.tokens(), inputs, rotated, headWidth, true);
+    DeviceVector angles = byPosition(a.angles, headWidth, rowAngles, shape);
+    ops.rotate(a.dQkv, angles, r, shape.tokens(), inputs, rotated, headWidth, true);
     if (w.queryNorm != null && g.queryNorm != null && w.keyNorm != null && g.keyNorm != null) {
       ops.headNormBackward(
           a.dQkv,

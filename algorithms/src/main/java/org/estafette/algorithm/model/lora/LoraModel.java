@@ -162,6 +162,11 @@ public final class LoraModel implements Model {
   }
 
   @Override
+  public boolean readsExamples() {
+    return base.readsExamples();
+  }
+
+  @Override
   public ModelMemory memory() {
     return workspace;
   }
