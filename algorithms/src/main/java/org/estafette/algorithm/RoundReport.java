@@ -4,12 +4,19 @@ package org.estafette.algorithm;
  * A worker's report on the round behind a push.
  *
  * @param steps local steps taken
- * @param tokens tokens seen
+ * @param tokens tokens seen, without padding
  * @param seconds time that the local steps took
  * @param meanLoss mean training loss over the steps, in nats
  * @param shard data shard
+ * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  */
-public record RoundReport(int steps, long tokens, double seconds, double meanLoss, int shard) {
+public record RoundReport(
+    int steps, long tokens, double seconds, double meanLoss, int shard, long counted) {
+  /** A round in which every token counts. */
+  public RoundReport(int steps, long tokens, double seconds, double meanLoss, int shard) {
+    this(steps, tokens, seconds, meanLoss, shard, tokens);
+  }
+
   /** Measured seconds per local step. */
   public double secondsPerStep() {
     return seconds / steps;

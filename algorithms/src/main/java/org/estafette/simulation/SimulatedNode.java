@@ -168,7 +168,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
   boolean continueFrom(SimulatedOverlap ended, TrainedRound result) {
     overlapped = null;
     TrainOrder next = ended.next;
-    if (next == null || !Double.isFinite(result.meanLoss())) {
+    if (next == null || result.diverged()) {
       return false;
     }
     begin(true, ended.round + 1, next, null, simulator.now);

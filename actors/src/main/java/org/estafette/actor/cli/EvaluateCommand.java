@@ -17,6 +17,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelFolder;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  estafette evaluate runs/run-20261120-190000 --batches 200",
       "  estafette evaluate models/SmolLM2-135M --data book.txt",
+      "  estafette evaluate models/SmolLM2-135M-Instruct --data chats.jsonl --json",
     })
 final class EvaluateCommand implements Callable<Integer> {
   /** Batches that suffice for an estimate; a run's validation data may take hours. */
@@ -56,7 +58,7 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description = "Data to use instead of the run's; a text is evaluated in full.")
+      description = "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
   @Nullable Path data;
 
   @Option(
@@ -116,19 +118,25 @@ final class EvaluateCommand implements Callable<Integer> {
           StateCheckpoints.average(checkpoint, parts.model()).orElse(null),
           checkpoint.path());
       if (gradients) {
-        if (parts.dataset() instanceof CountedValidation c && c.validationSamples() == 0) {
-          throw new ConfigException(
-              "--gradients with a text shorter than model.context (expected a full sequence)");
-        }
-        long used =
-            Math.min(limit(false), parts.dataset().validationBatches(config.model().stepBatch()));
-        GradientAdvice.print(
-            json ? System.err : System.out,
-            config,
-            parts.trainers().gradients(parameters, Math.max(2, used)));
+        GradientAdvice.print(json ? System.err : System.out, config, gradients(parts, parameters));
       }
     }
     return ExitStatus.OK.code();
+  }
+
+  private GradientReport gradients(TrainingParts parts, Float32Vector parameters) {
+    Dataset dataset = parts.dataset();
+    if (dataset instanceof CountedValidation c && c.validationSamples() == 0) {
+      throw new ConfigException(
+          "--gradients with a text shorter than model.context (expected a full sequence)");
+    }
+    int size = dataset.newBatch(parts.config().model().stepBatch()).size();
+    long used = Math.min(limit(false), dataset.validationBatches(size));
+    try {
+      return parts.trainers().gradients(parameters, Math.max(2, used));
+    } catch (IllegalArgumentException tooLittleData) {
+      throw new ConfigException("--gradients: " + tooLittleData.getMessage(), tooLittleData);
+    }
   }
 
   /** Evaluates what a user's script has trained like a model that comes from no run. */

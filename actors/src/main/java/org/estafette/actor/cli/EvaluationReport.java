@@ -18,6 +18,11 @@ record EvaluationReport(
     Path model, Measurement measured, double bytesPerToken, boolean limited, double ofAverage) {
   private static final double BIT = Math.log(2);
 
+  /** Whether the loss is a mean over tokens, and not over pairs of preferences. */
+  private boolean perToken() {
+    return measured.terms() == measured.counted();
+  }
+
   String toJson() {
     Score score = measured.score();
     StringBuilder json = new StringBuilder();
@@ -30,7 +35,7 @@ record EvaluationReport(
     if (score.classifies()) {
       json.append(String.format(Locale.ROOT, " \"validation_accuracy\": %.6f,", score.accuracy()));
     }
-    if (bytesPerToken > 0) {
+    if (bytesPerToken > 0 && perToken()) {
       json.append(
           String.format(
               Locale.ROOT,
@@ -40,6 +45,9 @@ record EvaluationReport(
     }
     if (!Double.isNaN(ofAverage)) {
       json.append(String.format(Locale.ROOT, " \"validation_loss_of_average\": %.6f,", ofAverage));
+    }
+    if (bytesPerToken > 0) {
+      json.append(" \"counted_tokens\": ").append(measured.counted()).append(',');
     }
     json.append(
         String.format(
@@ -56,7 +64,9 @@ record EvaluationReport(
     Score score = measured.score();
     double loss = score.loss();
     String text = String.format(Locale.ROOT, "validation loss %.4f nats", loss);
-    if (bytesPerToken > 0 && bytesPerToken != 1) {
+    if (!perToken()) {
+      text += String.format(Locale.ROOT, " in the mean of %,d pairs", measured.terms());
+    } else if (bytesPerToken > 0 && bytesPerToken != 1) {
       double perByte = loss / bytesPerToken;
       text +=
           String.format(
@@ -64,14 +74,22 @@ record EvaluationReport(
     } else {
       text += String.format(Locale.ROOT, " (%.4f bits)", loss / BIT);
     }
-    if (bytesPerToken > 0) {
+    if (bytesPerToken > 0 && perToken()) {
       text += String.format(Locale.ROOT, ", perplexity %.4g", Math.exp(loss));
     }
     if (score.classifies()) {
       text += ", " + NumberFormats.percent(score.accuracy()) + " correct";
     }
     String unit = bytesPerToken > 0 ? "tokens" : "samples";
-    text += String.format(Locale.ROOT, " over %,d %s, %s", measured.tokens(), unit, model);
+    text +=
+        measured.counted() < measured.tokens()
+            ? String.format(
+                Locale.ROOT,
+                " over %,d counted tokens of %,d, %s",
+                measured.counted(),
+                measured.tokens(),
+                model)
+            : String.format(Locale.ROOT, " over %,d %s, %s", measured.tokens(), unit, model);
     if (measured.tokens() < measured.available()) {
       text +=
           String.format(

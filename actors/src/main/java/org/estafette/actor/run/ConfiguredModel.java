@@ -17,6 +17,7 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.device.Device;
 import org.estafette.format.model.AdapterConfig;
@@ -67,6 +68,7 @@ public final class ConfiguredModel {
     }
     InitialModel.checkTokenizer(config);
     try (Model probe = createBase(device, recompute)) {
+      DeviceTrainer.checkExamples(probe, dataset);
       this.languageModel = probe instanceof LanguageModel;
       this.baseLayout = probe.layout();
       this.frozen =

@@ -79,7 +79,15 @@ public final class UpdateCodec {
             .putDouble(r.seconds())
             .putDouble(r.meanLoss())
             .putInt(r.shard());
-        encoding(b, push.delta());
+        boolean encoded = encoding(b, push.delta());
+        if (r.counted() != r.tokens()) {
+          // It follows the codec's fields, which an empty name marks as unused.
+          if (!encoded) {
+            text(b, "");
+            b.putInt(0).putLong(0);
+          }
+          b.putLong(r.counted());
+        }
       }
       case GlobalModel model -> {
         b.put(MODEL);
@@ -152,12 +160,7 @@ public final class UpdateCodec {
       byte kind = b.get();
       Header header = header(b);
       return switch (kind) {
-        case PUSH -> {
-          RoundReport report =
-              new RoundReport(b.getInt(), b.getLong(), b.getDouble(), b.getDouble(), b.getInt());
-          Encoding encoding = encoding(b);
-          yield new Read(new PseudoGradient(header, payload, report), encoding);
-        }
+        case PUSH -> push(b, header, payload);
         case MODEL -> {
           long answers = b.getLong();
           Outcome outcome = outcome(b);
@@ -182,6 +185,23 @@ public final class UpdateCodec {
     } catch (IllegalArgumentException e) {
       throw new UnreadableUpdateException("update head: " + e.getMessage());
     }
+  }
+
+  private static Read push(ByteBuffer b, Header header, Lease payload)
+      throws UnreadableUpdateException {
+    RoundReport r =
+        new RoundReport(b.getInt(), b.getLong(), b.getDouble(), b.getDouble(), b.getInt());
+    Encoding encoding = encoding(b);
+    if (b.remaining() >= 2 * Long.BYTES) {
+      long counted = b.getLong(b.position() + Long.BYTES); // After the codec's base.
+      if (counted < 0 || counted > r.tokens()) {
+        throw new UnreadableUpdateException(
+            "counted=" + counted + " (expected 0 … tokens=" + r.tokens() + ")");
+      }
+      r = new RoundReport(r.steps(), r.tokens(), r.seconds(), r.meanLoss(), r.shard(), counted);
+    }
+    boolean encoded = encoding != null && !encoding.codec().isEmpty();
+    return new Read(new PseudoGradient(header, payload, r), encoded ? encoding : null);
   }
 
   /** Writes nothing and returns false if the tensor is not encoded. */

@@ -91,6 +91,14 @@ final class UpdateCodecTest {
   }
 
   @Test
+  void aPushShouldSayHowManyOfItsTokensCounted() throws Exception {
+    Header header = new Header(7, PeerId.worker(3), 2, 11, 5, 42, 9);
+    Update push = new PseudoGradient(header, PAYLOAD, new RoundReport(2, 900, 1.25, 3.5, 1, 217));
+    assertThat(UpdateCodec.read(ByteBuffer.wrap(UpdateCodec.write(push)), PAYLOAD))
+        .isEqualTo(new UpdateCodec.Read(push, null));
+  }
+
+  @Test
   void shouldReadFromTheMiddleOfABuffer() throws Exception {
     Update update = kinds().findFirst().orElseThrow();
     byte[] head = UpdateCodec.write(update);

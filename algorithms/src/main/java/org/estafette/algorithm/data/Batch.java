@@ -13,6 +13,11 @@ public sealed interface Batch {
     return tokens();
   }
 
+  /** Its {@link #tokens} without those that are padding. */
+  default int unpadded() {
+    return tokens();
+  }
+
   /**
    * Sequences of tokens. A sequence is either one window of a text, in which every target counts,
    * or a pack of whole {@link Example examples}. In a pack, some targets are marks: {@link
@@ -50,6 +55,15 @@ public sealed interface Batch {
         counted += targets[i] >= 0 ? 1 : 0;
       }
       return counted;
+    }
+
+    @Override
+    public int unpadded() {
+      int unpadded = 0;
+      for (int i = 0; i < size * length; i++) {
+        unpadded += targets[i] != PADDING ? 1 : 0;
+      }
+      return unpadded;
     }
   }
 

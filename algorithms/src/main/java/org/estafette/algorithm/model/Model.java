@@ -73,7 +73,7 @@ public interface Model extends AutoCloseable {
    * batches weighs each by it.
    */
   default int terms(Batch batch) {
-    return batch.counted();
+    return readsExamples() ? batch.counted() : batch.tokens();
   }
 
   /** Memory for its activations; by default the model allocates its own. */

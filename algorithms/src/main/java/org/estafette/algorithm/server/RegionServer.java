@@ -116,22 +116,27 @@ public final class RegionServer implements ServerWorker {
   private static final class Progress {
     long steps;
     long tokens;
+    long counted;
     double loss;
     double lastLoss;
 
     void add(RoundReport report) {
       steps += report.steps();
       tokens += report.tokens();
-      loss += report.steps() * report.meanLoss();
-      lastLoss = report.meanLoss();
+      if (report.counted() > 0) {
+        counted += report.counted();
+        loss += report.counted() * report.meanLoss();
+        lastLoss = report.meanLoss();
+      }
     }
 
     /** Returns the progress as one round of at most the assigned steps, and resets it. */
     TrainedRound drain(int maxSteps) {
       TrainedRound all =
           new TrainedRound(
-              (int) Math.min(steps, maxSteps), tokens, loss / steps, lastLoss, Double.NaN);
+              (int) Math.min(steps, maxSteps), tokens, loss / counted, lastLoss, Double.NaN, Double.NaN, Double.NaN, counted == 0, counted);
       steps = 0;
+      counted = 0;
       tokens = 0;
       loss = 0;
       return all;

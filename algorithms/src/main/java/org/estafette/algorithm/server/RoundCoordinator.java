@@ -35,17 +35,17 @@ public final class RoundCoordinator extends AbstractServer {
   public enum Averaging {
     /** Equally, as in DiLoCo. */
     UNIFORM,
-    /** By tokens seen, as FedAvg weights by samples. */
+    /** By the tokens that counted, as FedAvg weights by samples. */
     TOKENS,
-    /** By tokens seen times the tokens of a step, as in Decoupled DiLoCo (arXiv 2604.21428). */
+    /** By those tokens times those of a step, as in Decoupled DiLoCo (arXiv 2604.21428). */
     QUALITY;
 
     /** A push's weight, relative to the others of its round. */
     public double weight(RoundReport report) {
       return switch (this) {
         case UNIFORM -> 1;
-        case TOKENS -> report.tokens();
-        case QUALITY -> (double) report.tokens() * report.tokens() / report.steps();
+        case TOKENS -> report.counted();
+        case QUALITY -> (double) report.counted() * report.counted() / report.steps();
       };
     }
   }

@@ -115,11 +115,12 @@ public record DeltaSgd(
       losses.gradient(losses.batch(), before, previousGradient);
       int batches = losses.batches();
       if (batches > 1) {
+        previousGradient.scale(losses.weight(losses.batch()));
         for (int b = 1; b < batches; b++) {
           losses.gradient(losses.batch() - b, before, batchGradient);
-          previousGradient.axpy(1, batchGradient);
+          previousGradient.axpy(losses.weight(losses.batch() - b), batchGradient);
         }
-        previousGradient.scale(1.0 / batches);
+        previousGradient.scale(1 / losses.divisor(losses.batch() - batches + 1, batches));
       }
       previousGradient.axpy(-1, gradient);
       before.axpy(-1, x);

@@ -75,6 +75,25 @@ final class DeviceLosses implements Losses {
     return model.lossAndGradient(batch, parameters, gradient);
   }
 
+  /** The batch that was evaluated last; that of the step if none was. */
+  Batch evaluated() {
+    if (filled == NONE) {
+      fill(current);
+    }
+    return batch;
+  }
+
+  /** A batch of the shard, valid until another is needed. */
+  Batch read(long number) {
+    fill(number);
+    return batch;
+  }
+
+  @Override
+  public double weight(long number) {
+    return model.readsExamples() ? (double) model.terms(read(number)) / batch.tokens() : 1;
+  }
+
   private void fill(long number) {
     if (filled != number) {
       data.fill(batch, shard, number);

@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.Device;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * moments are one contiguous vector each; together with the model's activations they form one
  * arena, allocated before the first step. Steps allocate nothing, and the same orders give the same
  * bits.
+ *
+ * <p>A step's loss is the mean over the {@linkplain Model#terms terms} of all its batches, however
+ * they are divided among them. A step without any is skipped.
  */
 public final class DeviceTrainer implements LocalTrainer {
   private final Device device;
@@ -89,6 +93,7 @@ public final class DeviceTrainer implements LocalTrainer {
     this.data = data;
     this.options = options;
     try {
+      checkExamples(model, data);
       this.batch = data.newBatch(batchSize);
       InnerOptimizer optimizer = options.optimizer();
       long workspace = optimizer.workspace(model.layout());
@@ -111,6 +116,21 @@ public final class DeviceTrainer implements LocalTrainer {
         options
             .optimizer()
             .on(device, model.layout(), parameters, gradient, moments, memory.work, losses);
+  }
+
+  /**
+   * Checks that a model can be trained on whole examples, if the data consists of them.
+   *
+   * @throws IllegalArgumentException if it cannot
+   */
+  public static void checkExamples(Model model, Dataset data) {
+    if (data instanceof ExampleDataset && !model.readsExamples()) {
+      throw new IllegalArgumentException(
+          "the data consists of examples, such as chats, and "
+              + model.getClass().getName()
+              + " can neither keep them apart nor leave tokens out of its loss (expected a model"
+              + " whose readsExamples() is true): use a built-in language model, or plain text");
+    }
   }
 
   @Override
@@ -155,6 +175,7 @@ public final class DeviceTrainer implements LocalTrainer {
     double sum = 0;
     double last = Double.NaN;
     long tokens = 0;
+    long counted = 0;
     int taken = 0;
     double rates = 0;
     double rate = Double.NaN;
@@ -164,29 +185,37 @@ public final class DeviceTrainer implements LocalTrainer {
     answered = exchanged != null;
     if (exchanged != null) {
       resetIfDiverged(exchanged.meanLoss());
-      return exchanged.withTokens((long) exchanged.steps() * batch.tokens());
+      return withTokens(exchanged);
     }
     if (order.stage() > 0) {
       startOverlap(); // The optimizer has replaced the stage's input with parameters.
     }
     step.beginRound();
     int since = 0;
+    long ofStep = 0;
     while (taken < order.steps() && !interrupted.getAsBoolean()) {
       losses.next(shardStep + taken);
-      last = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
-      sum += last;
-      tokens += batch.tokens();
+      double loss = step.estimates() ? step.lossAndGradient(optimizerStep + 1) : losses.gradient();
+      int terms = model.terms(losses.evaluated());
+      last = terms > 0 ? loss : last;
+      sum += weight(terms) * loss;
+      tokens += model.readsExamples() ? batch.unpadded() : batch.tokens();
+      counted += terms;
+      ofStep += terms;
       taken++;
       if (endsStep(order, taken)) {
-        takeMean(taken - since);
+        takeMean(taken - since, terms, ofStep);
         losses.merged(taken - since);
         since = taken;
         rate =
             options.learningRate().at(order.scheduleStep() + (taken - 1) * order.scheduleStride());
-        step(rate, taken == order.steps());
+        if (ofStep > 0) {
+          step(rate, taken == order.steps());
+        }
+        ofStep = 0;
         rates += rate;
       } else {
-        device.axpy(1, gradient, Objects.requireNonNull(memory.sum));
+        device.axpy((float) weight(terms), gradient, Objects.requireNonNull(memory.sum));
       }
     }
     if (since < taken) {
@@ -194,8 +223,30 @@ public final class DeviceTrainer implements LocalTrainer {
     }
     step.endRound();
     resetIfDiverged(sum);
+    boolean noLoss = taken > 0 && counted == 0;
     return new TrainedRound(
-        taken, tokens, taken == 0 ? Double.NaN : sum / taken, last, rates, rate, gradientNorm);
+        taken, tokens, sum / weight(counted), last, rates, rate, gradientNorm, noLoss, counted);
+  }
+
+  /** The weight of that many terms of the loss, where a batch in which all tokens count has 1. */
+  private double weight(long terms) {
+    return (double) terms / batch.tokens();
+  }
+
+  /** Adds the tokens of its batches to a round that the optimizer has taken on its own. */
+  private TrainedRound withTokens(TrainedRound round) {
+    if (!model.readsExamples()) {
+      long tokens = (long) round.steps() * batch.tokens();
+      return round.withTokens(tokens, tokens);
+    }
+    long tokens = 0;
+    long counted = 0;
+    for (int s = 0; s < round.steps(); s++) {
+      Batch read = losses.read(shardStep + s);
+      tokens += read.unpadded();
+      counted += model.terms(read);
+    }
+    return round.withTokens(tokens, counted);
   }
 
   /** Resets the moments after NaN or infinity, which would corrupt all later rounds. */
@@ -215,12 +266,20 @@ public final class DeviceTrainer implements LocalTrainer {
     return (long) batches * steps / order.steps() > (batches - 1L) * steps / order.steps();
   }
 
-  /** gradient ← the mean of those since the last step. */
-  private void takeMean(int batches) {
-    if (batches > 1) {
+  /**
+   * gradient ← the weighted mean of those since the last step.
+   *
+   * @param terms of the last batch
+   * @param all terms of all the batches
+   */
+  private void takeMean(int batches, int terms, long all) {
+    if (batches > 1 && all > 0) {
       DeviceVector others = Objects.requireNonNull(memory.sum);
+      if (terms != batch.tokens()) {
+        device.scale(gradient, (float) weight(terms));
+      }
       device.axpy(1, others, gradient);
-      device.scale(gradient, 1F / batches);
+      device.scale(gradient, 1 / (float) weight(all));
       device.fill(others, 0);
     }
   }

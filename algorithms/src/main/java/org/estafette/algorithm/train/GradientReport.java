@@ -1,5 +1,6 @@
 package org.estafette.algorithm.train;
 
+import java.util.Arrays;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.model.Model;
@@ -21,6 +22,7 @@ public record GradientReport(GradientNoise noise, double sharpness) {
    *
    * @param model used here only, and closed
    * @param batches at least 2
+   * @throws IllegalArgumentException if the data fills fewer
    */
   public static GradientReport measure(
       Device device, Model model, Dataset data, int batchSize, Float32Vector x, long batches) {
@@ -34,16 +36,35 @@ public record GradientReport(GradientNoise noise, double sharpness) {
       DeviceVector change = arena.all().slice(4 * n, n);
       device.upload(x, parameters);
       Batch batch = data.newBatch(batchSize);
-      double meanSquare = mean(device, model, data, batch, parameters, gradient, mean, batches);
+      double[] weights = weights(model, data, batch, batches);
+      long filled = Arrays.stream(weights).filter(weight -> weight > 0).count();
+      if (filled < 2) {
+        throw new IllegalArgumentException(
+            "the validation data fills "
+                + filled
+                + " batch (expected at least 2, to compare their gradients): use more data or a"
+                + " smaller model.batch");
+      }
+      double meanSquare = mean(device, model, data, batch, parameters, gradient, mean, weights);
       double square = device.squaredNorm(mean);
       double length = InnerOptimizers.DIFFERENCE * Math.sqrt(n / square);
       device.copy(parameters, shifted);
       device.axpy((float) length, mean, shifted);
-      mean(device, model, data, batch, shifted, gradient, change, batches);
+      mean(device, model, data, batch, shifted, gradient, change, weights);
       double sharpness = (device.dot(change, mean) - square) / (length * square);
       return new GradientReport(
-          GradientNoise.of(batchSize, meanSquare, (double) batchSize * batches, square), sharpness);
+          GradientNoise.of(batchSize, meanSquare, (double) batchSize * filled, square), sharpness);
     }
+  }
+
+  /** The weight of each batch: 1, unless only some of its targets count. */
+  private static double[] weights(Model model, Dataset data, Batch batch, long batches) {
+    double[] weights = new double[Math.toIntExact(batches)];
+    for (int b = 0; b < weights.length; b++) {
+      data.fillValidation(batch, b);
+      weights[b] = (double) model.terms(batch) / batch.tokens();
+    }
+    return weights;
   }
 
   /** Writes the mean gradient; returns the mean squared norm of the batch gradients. */
@@ -55,14 +76,15 @@ public record GradientReport(GradientNoise noise, double sharpness) {
       DeviceVector at,
       DeviceVector gradient,
       DeviceVector mean,
-      long batches) {
+      double[] weights) {
     device.fill(mean, 0);
+    double all = Arrays.stream(weights).sum();
     double squares = 0;
-    for (long b = 0; b < batches; b++) {
+    for (int b = 0; b < weights.length; b++) {
       data.fillValidation(batch, b);
       model.lossAndGradient(batch, at, gradient);
-      squares += device.squaredNorm(gradient) / batches;
-      device.axpy(1f / batches, gradient, mean);
+      squares += weights[b] * device.squaredNorm(gradient) / all;
+      device.axpy((float) weights[b] / (float) all, gradient, mean);
     }
     return squares;
   }

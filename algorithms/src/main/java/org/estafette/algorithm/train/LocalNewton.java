@@ -145,9 +145,11 @@ public record LocalNewton(
     private double meanGradient(long first, int batches) {
       residual.fill(0);
       double loss = 0;
+      double divisor = losses.divisor(first, batches);
       for (int b = 0; b < batches; b++) {
-        loss += losses.gradient(first + b, x, gradient) / batches;
-        residual.axpy(1.0 / batches, gradient);
+        double weight = losses.weight(first + b);
+        loss += weight * losses.gradient(first + b, x, gradient) / divisor;
+        residual.axpy(weight / divisor, gradient);
       }
       gradient.copyFrom(residual);
       return loss;

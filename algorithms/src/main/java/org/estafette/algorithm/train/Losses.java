@@ -17,6 +17,22 @@ public interface Losses {
     return 1;
   }
 
+  /**
+   * The weight of a batch's loss in a mean over several: 1, unless only some of its targets count.
+   */
+  default double weight(long batch) {
+    return 1;
+  }
+
+  /** What a weighted sum over consecutive batches is divided by to give their mean; never 0. */
+  default double divisor(long first, int count) {
+    double sum = 0;
+    for (int b = 0; b < count; b++) {
+      sum += weight(first + b);
+    }
+    return sum == 0 ? 1 : sum;
+  }
+
   /** The shard that batches are taken from, to tell workers' random numbers apart. */
   default int shard() {
     return 0;

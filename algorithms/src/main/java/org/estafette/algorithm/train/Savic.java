@@ -163,12 +163,14 @@ public record Savic(
     private double statistic(long first, int count, FlatVector h) {
       h.fill(0);
       double loss = 0;
+      double divisor = losses.divisor(first, count);
       for (int b = 0; b < count; b++) {
-        loss += losses.gradient(first + b, x, gradient) / count;
+        double weight = losses.weight(first + b);
+        loss += weight * losses.gradient(first + b, x, gradient) / divisor;
         if (family == Family.OASIS) {
           curvature(first + b);
         }
-        h.axpy(1.0 / count, gradient);
+        h.axpy(weight / divisor, gradient);
       }
       return loss;
     }

@@ -4,14 +4,16 @@ package org.estafette.algorithm.train;
  * What a trainer did in one round.
  *
  * @param steps local steps taken
- * @param tokens tokens seen
- * @param meanLoss mean of the steps' training losses, in nats; NaN if no step was taken
+ * @param tokens tokens seen, without padding
+ * @param meanLoss mean training loss over all that counted, in nats; NaN if nothing did
  * @param lastLoss training loss of the last step
  * @param rate sum of the steps' learning rates
  * @param learningRate of the last step; NaN if only the user's process knows it
  * @param gradientNorm L2 norm of the last step's gradient before clipping; NaN if it was not
  *     measured
- * @param lossUnknown whether the loss is NaN only because the user's process reported none
+ * @param lossUnknown whether the loss is NaN only because the user's process reported none, or
+ *     because no target counted
+ * @param counted terms of the loss: the tokens that count in it, or pairs of preferences
  */
 public record TrainedRound(
     int steps,
@@ -21,7 +23,21 @@ public record TrainedRound(
     double rate,
     double learningRate,
     double gradientNorm,
-    boolean lossUnknown) {
+    boolean lossUnknown,
+    long counted) {
+  /** A round in which every token counts. */
+  public TrainedRound(
+      int steps,
+      long tokens,
+      double meanLoss,
+      double lastLoss,
+      double rate,
+      double learningRate,
+      double gradientNorm,
+      boolean lossUnknown) {
+    this(steps, tokens, meanLoss, lastLoss, rate, learningRate, gradientNorm, lossUnknown, tokens);
+  }
+
   /** With a known loss. */
   public TrainedRound(
       int steps,
@@ -44,9 +60,9 @@ public record TrainedRound(
     return !lossUnknown && !Double.isFinite(meanLoss);
   }
 
-  /** This result with another token count. */
-  TrainedRound withTokens(long other) {
+  /** This result with other numbers of tokens. */
+  TrainedRound withTokens(long seen, long terms) {
     return new TrainedRound(
-        steps, other, meanLoss, lastLoss, rate, learningRate, gradientNorm, lossUnknown);
+        steps, seen, meanLoss, lastLoss, rate, learningRate, gradientNorm, lossUnknown, terms);
   }
 }

@@ -4,6 +4,8 @@ import java.util.Arrays;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceVector;
@@ -18,12 +20,15 @@ final class ValidationPass {
   private final Batch batch;
   private final DeviceVector parameters;
 
-  /** Sums of the scores, in which a full batch has the weight 1. */
+  /** Sums of the scores, in which a full batch of tokens that all count has the weight 1. */
   private double loss;
 
   private double accuracy;
   private long batches;
   private long tokens;
+  private long padding;
+  private long counted;
+  private long terms;
 
   /**
    * @param batch of the size that the model was made for; overwritten
@@ -41,21 +46,26 @@ final class ValidationPass {
    * @throws IllegalArgumentException if the model cannot read any of the data
    */
   Measurement measure(long limit) {
-    if (!(data instanceof CountedValidation counted)) {
+    if (data instanceof ExampleDataset packed) {
+      addFull(Math.min(limit, data.validationBatches(batch.size())));
+      return result(packed.examples().validation().stream().mapToLong(Example::length).sum());
+    }
+    if (!(data instanceof CountedValidation known)) {
       long all = data.validationBatches(batch.size());
       addFull(Math.min(limit, all));
-      return result(Math.min(all, Long.MAX_VALUE / batch.tokens()) * batch.tokens());
+      return result(Math.min(all, Long.MAX_VALUE / batch.tokens()) * batch.tokens() - padding);
     }
-    long samples = counted.validationSamples();
+    long samples = known.validationSamples();
     addFull(Math.min(limit, samples / batch.size()));
     int left = (int) (samples % batch.size());
     if (left > 0 && batches < limit) {
       data.fillValidation(batch, batches);
-      add(scoreFirst(left), left * tokensPerSample());
+      Batch first = first(left);
+      add(model.acceptsSmallerBatches() ? model.score(first, parameters) : scoreFirst(left), first);
     }
-    Batch.Tokens tail = counted.validationTail().orElse(null);
+    Batch.Tokens tail = known.validationTail().orElse(null);
     if (tail != null && batches < limit && model.acceptsSmallerBatches()) {
-      add(model.score(tail, parameters), tail.tokens());
+      add(model.score(tail, parameters), tail);
     } else if (tail != null && samples == 0 && !model.acceptsSmallerBatches()) {
       throw new IllegalArgumentException(
           "validation text="
@@ -66,7 +76,7 @@ final class ValidationPass {
               + model.getClass().getName()
               + " reads only full sequences): use more text or a shorter model.context");
     }
-    return result(samples * tokensPerSample() + (tail == null ? 0 : tail.tokens()));
+    return result(samples * tokensPerSample() + (tail == null ? 0 : tail.tokens()) - padding);
   }
 
   private int tokensPerSample() {
@@ -76,28 +86,36 @@ final class ValidationPass {
   private void addFull(long count) {
     while (batches < count) {
       data.fillValidation(batch, batches);
-      add(model.score(batch, parameters), batch.tokens());
+      add(model.score(batch, parameters), batch);
     }
   }
 
-  private void add(Score score, int count) {
+  private void add(Score score, Batch of) {
+    int count = model.terms(of);
     double weight = (double) count / batch.tokens();
     loss += weight * score.loss();
     accuracy += weight * score.accuracy();
-    tokens += count;
+    int read = model.readsExamples() ? of.unpadded() : of.tokens();
+    tokens += read;
+    padding += of.tokens() - read;
+    counted += model.readsExamples() ? of.counted() : read;
+    terms += count;
     batches++;
   }
 
   private Measurement result(long available) {
-    double weight = (double) tokens / batch.tokens();
-    return new Measurement(new Score(loss / weight, accuracy / weight), batches, tokens, available);
+    if (terms == 0 && batches > 0) {
+      throw new IllegalArgumentException(
+          "no token of the validation data counts in the loss (expected at least one example with"
+              + " an answer)");
+    }
+    double weight = (double) terms / batch.tokens();
+    Score score = new Score(loss / weight, accuracy / weight);
+    return new Measurement(score, batches, tokens, available, counted, terms);
   }
 
-  /** The score of the first samples of the batch. */
+  /** The score of the first samples of the batch, for a model that takes only full batches. */
   private Score scoreFirst(int count) {
-    if (model.acceptsSmallerBatches()) {
-      return model.score(first(count), parameters);
-    }
     // Fill the batch with copies of its first sample, and subtract what the copies contribute.
     repeatFirst(count);
     Score padded = model.score(batch, parameters);

@@ -80,7 +80,7 @@ final class ModelCases {
       tokens.inputs()[i] = numbers.next(config.vocabulary());
       tokens.targets()[i] = numbers.next(config.vocabulary());
     }
-    add("gpt " + config, (d, b) -> new Gpt(d, config, b), tokens, 0);
+    addDecoder("gpt " + config, (d, b) -> new Gpt(d, config, b), tokens);
   }
 
   private void llama(
@@ -101,11 +101,27 @@ final class ModelCases {
       tokens.inputs()[i] = numbers.next(vocabulary);
       tokens.targets()[i] = numbers.next(vocabulary);
     }
-    add(
+    addDecoder(
         "llama " + config + " " + attention,
         (d, b) -> new Llama(d, config, TextLimits.of(b, 41)),
-        tokens,
-        0);
+        tokens);
+  }
+
+  /** Adds a case with the tokens as a text, and one with them as packed examples. */
+  private void addDecoder(String name, BiFunction<Device, Integer, Model> make, Batch.Tokens text) {
+    add(name, make, text, 0);
+    int[] targets = text.targets().clone();
+    for (int i = 0; i < targets.length; i++) {
+      if (i % text.length() >= text.length() - 2) {
+        targets[i] = Batch.Tokens.PADDING;
+      } else if (i % 23 == 6) {
+        targets[i] = Batch.Tokens.END;
+      } else if (i % 7 < 3) {
+        targets[i] = Batch.Tokens.IGNORED;
+      }
+    }
+    Batch packed = new Batch.Tokens(text.size(), text.length(), text.inputs(), targets);
+    add(name + ", packed", make, packed, 0);
   }
 
   /** The logits after a prefill, and after two more tokens decoded with the cache. */

@@ -8,8 +8,8 @@ import java.util.Arrays;
  * elements if necessary, and reports the format that it wrote, which invalidates the other one.
  * This makes mixed precision transparent to models, and no element is converted twice.
  *
- * <p>The arena is split into ranges at the boundaries of the operands. Models always use the same
- * slices, so after the first step there are no new ranges and no allocations.
+ * <p>The arena is split into ranges at the boundaries of the operands. A write joins the ranges that
+ * it covers, so they stay few even if the operands' lengths change with every step.
  */
 final class ArenaFormats {
   static final int FLOAT32 = 1;
@@ -38,7 +38,17 @@ final class ArenaFormats {
     }
     int first = split(from);
     int end = split(to);
-    Arrays.fill(valid, first, end, (byte) formats);
+    valid[first] = (byte) formats;
+    if (end > first + 1) {
+      System.arraycopy(starts, end, starts, first + 1, count - end);
+      System.arraycopy(valid, end, valid, first + 1, count - end);
+      count -= end - first - 1;
+    }
+  }
+
+  /** The number of ranges. */
+  int ranges() {
+    return count;
   }
 
   /** Ensures that the elements {@code from} … {@code to − 1} are valid in a format. */

@@ -50,6 +50,14 @@ class ArenaFormatsTest {
     assertThat(converted).containsExactly("0…100", "0…50");
   }
 
+  @Test
+  void operandsOfChangingLengthsShouldLeaveFewRanges() {
+    for (int end = 1; end < 90; end++) {
+      formats.wrote(0, end, ArenaFormats.BFLOAT16);
+    }
+    assertThat(formats.ranges()).isEqualTo(2);
+  }
+
   /** Compares with a model that stores the valid formats per element. */
   @Test
   void randomRangesShouldMatchTheModel() {
