@@ -51,6 +51,11 @@ final class TrainingOptions {
       description = "Model to fine-tune: a Hugging Face model or adapter, or a checkpoint.")
   @Nullable Path model;
 
+  @Option(
+      names = "--lora",
+      description = "Train adapters of rank 16 on all matrices of --model, not its own weights.")
+  boolean lora;
+
   @Mixin BaseOption base = new BaseOption();
 
   @Option(

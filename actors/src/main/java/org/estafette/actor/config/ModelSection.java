@@ -70,6 +70,12 @@ public record ModelSection(
                   + " if they would not fit.")
           .or("auto");
 
+  static final Option<Boolean> FINE_TUNING =
+      Option.flag(
+          "model.fine-tuning",
+          false,
+          "Have tuning choose for a short run from a trained model (docs/tuning.md). --lora sets"
+              + " it, and so does --model with chats.");
   private static final Option<Integer> LORA_RANK =
       Option.integer("model.lora.rank", 0, Range.atLeast(0), "0 trains the model itself.");
   private static final Option<Double> LORA_ALPHA =
@@ -90,12 +96,13 @@ public record ModelSection(
       new Keys()
           .section("model", "What is trained.")
           .method(MethodKind.MODEL, "gpt", "")
-          .add(BATCH, ACCUMULATE, CONTEXT, INIT, ADAPTER, DIGEST, RECOMPUTE)
+          .add(BATCH, ACCUMULATE, CONTEXT, INIT, ADAPTER, DIGEST, RECOMPUTE, FINE_TUNING)
           .section(
               "model.lora", "Train, exchange and save only low-rank adapters on top of model.init.")
           .add(LORA_RANK, LORA_ALPHA, LORA_TARGETS, LORA_CONFIG);
 
   static ModelSection read(SectionReader v, StrategyKind strategy) {
+    v.get(FINE_TUNING); // Checked also without tuning, which alone reads it.
     return new ModelSection(
         MethodKind.MODEL.choose(v, strategy),
         v.get(BATCH),

@@ -166,12 +166,50 @@ final class TuningRules {
           new TuningRule(
               "exchange.step-ahead", TuningRules::hasServer, TuningRules::stepAhead, ""));
 
+  /** A fine-tune has few steps, so each of them must count, whichever worker takes it. */
+  private static final List<TuningRule> FINE_TUNING =
+      List.of(
+          choose(COUNT, 1, TuningRules::isFineTuning, ""),
+          choose(
+              "outer.weight",
+              "by-steps",
+              TuningRules::addsSteps,
+              "the workers' steps are added up, so that two need half the time"),
+          // A worker's momentum spans its own last steps, during which the others moved as well.
+          choose("inner.beta1", 0.6, run -> isFineTuning(run) && usesAdamW(run), ""),
+          choose(
+              "schedule.floor",
+              0,
+              run -> isFineTuning(run) && run.is("schedule.kind", "cosine"),
+              ""));
+
   static final List<TuningRule> ALL =
-      Stream.of(OTHER_ROUNDS, SHORT_ROUNDS, OPTIMIZER, MERGING, EXCHANGE)
+      Stream.of(OTHER_ROUNDS, FINE_TUNING, SHORT_ROUNDS, OPTIMIZER, MERGING, EXCHANGE)
           .flatMap(List::stream)
           .toList();
 
   private TuningRules() {}
+
+  private static boolean isFineTuning(TuningDraft run) {
+    return run.values().get(ModelSection.FINE_TUNING);
+  }
+
+  private static boolean usesAdamW(TuningDraft run) {
+    return !run.isOpen("inner.optimizer") && run.is("inner.optimizer", "adamw");
+  }
+
+  /** Not if the user has a say in the outer step, or if it must be a mean. */
+  private static boolean addsSteps(TuningDraft run) {
+    return isFineTuning(run)
+        && (isAsync(run) || strategy(run, "sync"))
+        && !isPrivate(run)
+        && !run.values().get(PrivacySection.MASKED)
+        && !mayExchangeInStages(run)
+        && !run.is(SCHEDULE, "global-batch")
+        && Stream.of(
+                "rule", "rate", "momentum", "period", "spread", "averaging", "aggregation.rule")
+            .allMatch(key -> run.isOpen("outer." + key));
+  }
 
   private static boolean hasServer(TuningDraft run) {
     return !strategy(run, "relay") && !strategy(run, "gossip");

@@ -28,6 +28,7 @@ import org.estafette.algorithm.pace.ShardChoice;
 import org.estafette.algorithm.robust.Aggregation;
 import org.estafette.algorithm.robust.RobustBuffer;
 import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.algorithm.server.StepWeight;
 import org.estafette.algorithm.train.EstimatedGradients;
 import org.estafette.algorithm.train.InnerOptimizer;
 import org.estafette.algorithm.train.LearningRate;
@@ -377,7 +378,7 @@ final class ConfiguredMethods {
    */
   static double gain(RunConfig config, OuterOptimizer outer) {
     int workers = config.workers().count();
-    return config.synchronous()
+    return config.synchronous() && config.outer().weight() != ServerPlan.BY_STEPS
         ? outer.displacement(1)
         : workers * outer.displacement(weight(config));
   }
@@ -385,6 +386,10 @@ final class ConfiguredMethods {
   /** The weight of a push if all workers are equally fast. */
   private static double weight(RunConfig config) {
     double weight = config.outer().weight();
-    return Double.isNaN(weight) ? 1.0 / config.workers().count() : weight;
+    int workers = config.workers().count();
+    if (weight == ServerPlan.BY_STEPS) {
+      return StepWeight.of((double) workers * localSteps(config).fastest(), 1.0 / workers);
+    }
+    return Double.isNaN(weight) ? 1.0 / workers : weight;
   }
 }

@@ -41,7 +41,15 @@ final class UnusedKeys {
           new Rule("staleness.", "a server", c -> !c.withoutServer()),
           new Rule("grace.", "strategy = async", c -> c.strategyKind() == StrategyKind.ASYNC),
           new Rule("staleness.", "strategy = async", c -> !c.synchronous()),
-          new Rule("outer.weight", "strategy = async", c -> !c.synchronous()),
+          new Rule(
+              "outer.weight",
+              "strategy = async",
+              c -> !c.synchronous() || is(c, "outer.weight", "by-steps")),
+          new Rule(
+              "outer.averaging",
+              "another outer.weight than by-steps",
+              c -> !is(c, "outer.weight", "by-steps")),
+          new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",
               "strategy = sync",

@@ -120,7 +120,8 @@ public final class ParameterServer extends AbstractServer {
         continue;
       }
       if (plan.weighsBySteps()) {
-        weight = StepWeight.of(1 / knownWorkers.shareOfFastest(), stepsOfFastest(member, push));
+        double steps = push.report().steps() * knownWorkers.stepsPerStepOf(member);
+        weight = StepWeight.of(steps, knownWorkers.shareOfFastest());
       }
       member.lastSequence = push.header().sequence();
       pushes[admitted.size()] = push.delta().vector();
@@ -138,12 +139,6 @@ public final class ParameterServer extends AbstractServer {
     for (RefusedPush r : senders) {
       onRefused(r.header(), r.why(), at, effects);
     }
-  }
-
-  /** The steps that the fastest worker takes during the round of this push. */
-  private double stepsOfFastest(KnownWorkers.Member member, PseudoGradient push) {
-    double slower = knownWorkers.fastestSpeed() / member.speed();
-    return push.report().steps() * (slower > 1 && !Boolean.getBoolean("flat") ? slower : 1);
   }
 
   private void apply(List<PseudoGradient> admitted, double at, Effects effects) {

@@ -372,6 +372,14 @@ public final class RoundCoordinator extends AbstractServer {
 
   /** Sets the weights of the pushes that have arrived. */
   private void weigh(double[] weights) {
+    if (plan.weighsBySteps()) {
+      int steps = 0;
+      for (PseudoGradient push : arrived.values()) {
+        steps += push.report().steps();
+      }
+      Arrays.fill(weights, StepWeight.of(steps, 1.0 / weights.length));
+      return;
+    }
     int j = 0;
     double total = 0;
     double maxSteps = 0;

@@ -1,0 +1,82 @@
+package org.estafette.actor.cli;
+
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
+
+/** The defaults that {@code --lora} and chats add to those of {@code --model}. */
+final class FineTuneDefaults {
+  /**
+   * The adapters' learning rate times the model's width. That is 1e-3 for a width of 576, where it
+   * was measured, and about the customary 2e-4 for the widths of models with billions of weights.
+   */
+  private static final double RATE = 0.6;
+
+  private static final double MAX_RATE = 0.005;
+
+  /** Tokens of a step in a run of about {@link #SHORT_RUN} tokens or fewer. */
+  private static final int SMALLEST_STEP = 256;
+
+  private static final int SHORT_RUN = 128_000;
+  private static final int LARGEST_STEP = 4096;
+
+  private FineTuneDefaults() {}
+
+  /** The defaults of {@code --lora} for a model of that width. */
+  static Map<String, String> lora(int width) {
+    return Map.of(
+        "model.fine-tuning", "true",
+        "model.lora.rank", "16",
+        "model.lora.alpha", "32",
+        "model.lora.targets", "all",
+        "inner.rate", twoDigits(Math.min(MAX_RATE, RATE / width)));
+  }
+
+  /**
+   * The defaults once the data is known; none for plain text without {@code --lora}.
+   *
+   * @param run the configuration without them
+   */
+  static Map<String, String> of(RunConfig run, Dataset data) {
+    boolean examples = data instanceof ExampleDataset;
+    if (!examples && !run.source().getBoolean("estafette.model.fine-tuning")) {
+      return Map.of();
+    }
+    Map<String, String> defaults = new LinkedHashMap<>();
+    defaults.put("model.fine-tuning", "true");
+    int step = tokensPerStep(run.tokens());
+    int context = run.model().context();
+    // Whoever sets the batch means sequences that fill the context.
+    if (!run.typed("model.batch")) {
+      defaults.put("model.batch", String.valueOf(Math.max(1, step / context)));
+      if (examples && step < context) {
+        defaults.put("data.pack-tokens", String.valueOf(step));
+      }
+    }
+    if (run.withoutServer() && run.workers().count() > 1) {
+      // Neighbours average their steps, where a server would add them up.
+      double gain = Math.min(2, Math.sqrt(run.workers().count()));
+      defaults.put("inner.rate", twoDigits(gain * run.inner().rate()));
+    }
+    return defaults;
+  }
+
+  /**
+   * A short run learns most from many small steps. A longer one can afford larger steps, which are
+   * less noisy and need fewer exchanges: four times the tokens double both their size and number.
+   */
+  private static int tokensPerStep(long tokens) {
+    int step = SMALLEST_STEP;
+    for (long run = 4L * SHORT_RUN; run <= tokens && step < LARGEST_STEP; run *= 4) {
+      step *= 2;
+    }
+    return step;
+  }
+
+  private static String twoDigits(double number) {
+    return String.format(Locale.ROOT, "%.2g", number);
+  }
+}
