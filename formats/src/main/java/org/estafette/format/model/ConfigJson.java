@@ -3,11 +3,13 @@ package org.estafette.format.model;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The values of a {@code config.json}. A value that is null counts as missing, as in Python's
@@ -32,6 +34,27 @@ final class ConfigJson {
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("it is not valid JSON: " + e.getOriginalMessage(), e);
     }
+  }
+
+  /**
+   * The same with these values where keys are missing or null.
+   *
+   * @param nullable keys whose null has a meaning, and stays
+   */
+  ConfigJson withDefaults(Map<String, ?> defaults, Set<String> nullable) {
+    ObjectNode all = new ObjectMapper().valueToTree(defaults);
+    root.propertyStream()
+        .filter(e -> has(e.getKey()) || nullable.contains(e.getKey()) || !all.has(e.getKey()))
+        .forEach(e -> all.set(e.getKey(), e.getValue()));
+    return new ConfigJson(all);
+  }
+
+  /** The same with the values of another in place of its own. */
+  ConfigJson with(ConfigJson other) {
+    ObjectNode all = JsonNodeFactory.instance.objectNode();
+    root.properties().forEach(entry -> all.set(entry.getKey(), entry.getValue()));
+    other.root.properties().forEach(entry -> all.set(entry.getKey(), entry.getValue()));
+    return new ConfigJson(all);
   }
 
   /** The keys, in the file's order. */
@@ -101,6 +124,29 @@ final class ConfigJson {
       throw unsupported(key, "a number");
     }
     return number(key, 0);
+  }
+
+  /** A number above 0. */
+  double positive(String key, double defaultValue) {
+    double value = number(key, defaultValue);
+    if (!(value > 0 && Double.isFinite(value))) {
+      throw unsupported(key, "a number > 0");
+    }
+    return value;
+  }
+
+  /** A required number above 0. */
+  double positive(String key) {
+    return positive(key, 0);
+  }
+
+  /** A required list of that many numbers above 0. */
+  List<Double> positives(String key, int count) {
+    List<Double> values = root.path(key).valueStream().map(JsonNode::doubleValue).toList();
+    if (values.size() != count || values.stream().anyMatch(value -> value <= 0)) {
+      throw unsupported(key, "a list of " + count + " numbers > 0");
+    }
+    return values;
   }
 
   boolean flag(String key, boolean defaultValue) {

@@ -11,6 +11,7 @@ import org.estafette.algorithm.model.DecoderConfig;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.device.Device;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.memory.Layout;
@@ -93,7 +94,9 @@ public final class ModelArchitecture {
 
   /** Whether the token table is also the output matrix. */
   boolean isTied() {
-    return new ConfigJson(json).flag("tie_word_embeddings", isTransposed());
+    return config instanceof LlamaConfig llama
+        ? llama.tied()
+        : new ConfigJson(json).flag("tie_word_embeddings", true);
   }
 
   /** The same with an output matrix of its own. */

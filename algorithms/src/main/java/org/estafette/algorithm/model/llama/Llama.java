@@ -9,7 +9,8 @@ import org.estafette.memory.TensorSpec;
 
 /**
  * A decoder of the Llama family (Touvron et al., 2023): blocks of causal attention with rotary
- * positions and a SwiGLU network, each preceded by an RMS norm; softmax over the vocabulary.
+ * positions and a SwiGLU network, each preceded by an RMS norm; softmax over the vocabulary. {@link
+ * LlamaVariant} says what other families change.
  */
 public final class Llama extends Decoder<LlamaTensors> {
   private static final double DEVIATION = 0.02;
@@ -29,7 +30,7 @@ public final class Llama extends Decoder<LlamaTensors> {
 
   /**
    * Matrices are normal with standard deviation 0.02, those into the residual stream 0.02/√(2L);
-   * norms are 1, biases 0.
+   * norms multiply by 1, biases are 0.
    */
   @Override
   public void initialize(Float32Vector parameters, long seed) {
@@ -41,7 +42,7 @@ public final class Llama extends Decoder<LlamaTensors> {
         boolean intoResidual = name.endsWith("o_proj.weight") || name.endsWith("down_proj.weight");
         InitialValues.normal(parameters, layout(), name, intoResidual ? residual : DEVIATION, seed);
       } else if (name.endsWith(".weight")) {
-        InitialValues.constant(parameters, layout(), name, 1);
+        InitialValues.constant(parameters, layout(), name, config.variant().zeroCentered() ? 0 : 1);
       }
     }
   }

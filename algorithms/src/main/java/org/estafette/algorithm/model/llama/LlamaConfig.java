@@ -1,27 +1,31 @@
 package org.estafette.algorithm.model.llama;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.estafette.algorithm.model.DecoderConfig;
+import org.estafette.algorithm.model.FrozenProducts.Matrices;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a model of the Llama family.
+ * The configuration of a model like Llama.
  *
  * @param vocabulary vocabulary size
  * @param width embedding width, C
  * @param inner hidden width of a block's feed-forward network
  * @param attention of all blocks
  * @param windows for each block the number of latest tokens that a token sees; {@link #ALL} for all
- * @param rotary the rotary position embedding
+ * @param rotations for each block its rotary position embedding
  * @param epsilon of the RMS norms
  * @param innerBias whether the network's matrices have biases
  * @param tied whether the output uses the token table instead of a matrix of its own
+ * @param variant what else differs from Llama
  */
 public record LlamaConfig(
     int vocabulary,
@@ -29,10 +33,11 @@ public record LlamaConfig(
     int inner,
     Attention attention,
     List<Integer> windows,
-    Rotary rotary,
+    List<Rotation> rotations,
     double epsilon,
     boolean innerBias,
-    boolean tied)
+    boolean tied,
+    LlamaVariant variant)
     implements DecoderConfig {
   /** The window of a block with full attention. */
   public static final int ALL = Integer.MAX_VALUE;
@@ -84,7 +89,7 @@ public record LlamaConfig(
   }
 
   /**
-   * @throws IllegalArgumentException if a size is below 1
+   * @throws IllegalArgumentException if a size is below 1, or the rotations do not fit
    */
   public LlamaConfig {
     if (vocabulary < 1 || width < 1 || inner < 1 || windows.isEmpty()) {
@@ -98,6 +103,75 @@ public record LlamaConfig(
               windows.size()));
     }
     windows = List.copyOf(windows);
+    rotations = List.copyOf(rotations);
+    int rotated = variant.rotatedWidth(attention.headWidth);
+    if (rotations.size() != windows.size()
+        || rotated < 2
+        || rotated > attention.headWidth
+        || rotated % 2 != 0) {
+      throw new IllegalArgumentException(
+          String.format(
+              Locale.ROOT,
+              "%d rotations of %d elements (expected %d, of an even number up to %d)",
+              rotations.size(),
+              rotated,
+              windows.size(),
+              attention.headWidth));
+    }
+    if (variant.scales().scores() != 1
+        && (rotated < attention.headWidth || rotations.contains(Rotation.NONE))) {
+      throw new IllegalArgumentException(
+          "scores="
+              + variant.scales().scores()
+              + " (expected 1 unless all blocks rotate whole heads, which applies this factor)");
+    }
+  }
+
+  /** Llama's own blocks, all with the same rotation. */
+  public LlamaConfig(
+      int vocabulary,
+      int width,
+      int inner,
+      Attention attention,
+      List<Integer> windows,
+      Rotary rotary,
+      double epsilon,
+      boolean innerBias,
+      boolean tied) {
+    this(
+        vocabulary,
+        width,
+        inner,
+        attention,
+        windows,
+        Collections.nCopies(windows.size(), rotary),
+        epsilon,
+        innerBias,
+        tied,
+        LlamaVariant.PLAIN);
+  }
+
+  /**
+   * The rotation of all blocks.
+   *
+   * @throws IllegalStateException if they differ or it is of another kind; see {@link #rotations}
+   */
+  public Rotary rotary() {
+    if (rotations.getFirst() instanceof Rotary first
+        && rotations.stream().allMatch(first::equals)) {
+      return first;
+    }
+    throw new IllegalStateException("rotations=" + rotations + " (expected one Rotary for all)");
+  }
+
+  /** Elements that one norm of queries spans. */
+  int queryNormWidth() {
+    return variant.acrossHeads() ? attention.width() : attention.headWidth;
+  }
+
+  /** Elements that one norm of keys spans. */
+  int keyNormWidth() {
+    return variant.acrossHeads() ? attention.keyWidth() : attention.headWidth;
   }
 
   @Override
@@ -125,45 +199,42 @@ public record LlamaConfig(
   @Override
   public Layout layout() {
     Layout.Builder b = Layout.builder();
-    int queries = attention.width();
-    int keys = attention.keyWidth();
     b.add(LlamaNames.TABLE, vocabulary, width);
     for (int l = 0; l < layers(); l++) {
-      LlamaNames names = new LlamaNames(l);
-      b.add(names.weight("self_attn.q_proj"), queries, width).hidden();
-      b.add(names.weight("self_attn.k_proj"), keys, width).hidden();
-      b.add(names.weight("self_attn.v_proj"), keys, width).hidden();
-      if (attention.bias) {
-        b.add(names.bias("self_attn.q_proj"), queries);
-        b.add(names.bias("self_attn.k_proj"), keys);
-        b.add(names.bias("self_attn.v_proj"), keys);
-      }
-      if (attention.normed) {
-        b.add(names.weight("self_attn.q_norm"), attention.headWidth);
-        b.add(names.weight("self_attn.k_norm"), attention.headWidth);
-      }
-      b.add(names.weight("self_attn.o_proj"), width, queries).hidden();
-      if (attention.outBias) {
-        b.add(names.bias("self_attn.o_proj"), width);
-      }
-      b.add(names.weight("mlp.gate_proj"), inner, width).hidden();
-      b.add(names.weight("mlp.up_proj"), inner, width).hidden();
-      if (innerBias) {
-        b.add(names.bias("mlp.gate_proj"), inner);
-        b.add(names.bias("mlp.up_proj"), inner);
-      }
-      b.add(names.weight("mlp.down_proj"), width, inner).hidden();
-      if (innerBias) {
-        b.add(names.bias("mlp.down_proj"), width);
-      }
-      b.add(names.weight("input_layernorm"), width);
-      b.add(names.weight("post_attention_layernorm"), width);
+      LlamaNames names = new LlamaNames(this, l);
+      addMatrices(b, names.attention(), attention.bias);
+      addNorm(b, names.queryNorm(), queryNormWidth());
+      addNorm(b, names.keyNorm(), keyNormWidth());
+      addMatrices(b, names.out(), attention.outBias);
+      addMatrices(b, names.gates(), innerBias);
+      addMatrices(b, names.down(), innerBias);
+      addNorm(b, names.beforeAttention(), width);
+      addNorm(b, names.afterAttention(), width);
+      addNorm(b, names.beforeNetwork(), width);
+      addNorm(b, names.afterNetwork(), width);
     }
     b.add(LlamaNames.NORM, width);
     if (!tied) {
       b.add(LlamaNames.HEAD, vocabulary, width);
     }
     return b.build();
+  }
+
+  /** Matrices that share their input lie side by side, and so do their biases. */
+  private static void addMatrices(Layout.Builder b, Matrices matrices, boolean biases) {
+    List<String> names = matrices.names();
+    for (int i = 0; i < names.size(); i++) {
+      b.add(names.get(i), matrices.outputs().get(i), matrices.inputs()).hidden();
+    }
+    for (int i = 0; biases && i < names.size(); i++) {
+      b.add(LlamaNames.bias(names.get(i)), matrices.outputs().get(i));
+    }
+  }
+
+  private static void addNorm(Layout.Builder b, @Nullable String name, int width) {
+    if (name != null) {
+      b.add(name, width);
+    }
   }
 
   /**
@@ -187,7 +258,7 @@ public record LlamaConfig(
     config.put("head_dim", attention.headWidth);
     config.put("hidden_act", "silu");
     config.put("rms_norm_eps", epsilon);
-    config.put("rope_theta", rotary.base());
+    config.put("rope_theta", rotary().base());
     config.put("attention_bias", attention.bias);
     config.put("mlp_bias", innerBias);
     config.put("tie_word_embeddings", tied);

@@ -40,7 +40,7 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     this.epsilon = (float) config.epsilon();
     this.a = new LlamaActivations(device, config, largest, recompute, allocator);
     TensorSlices anywhere = new TensorSlices(layout, new DeviceVector(0, layout.length()), null);
-    long copies = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, c));
+    long copies = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, false, c));
     this.parameterCopies = allocator.next(copies);
     this.gradientCopies = allocator.next(copies);
   }
@@ -49,14 +49,14 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
   public void prepare() {
     int headWidth = config.attention().headWidth();
     int positions = (int) (a.angles.length() / headWidth);
-    float[] angles = config.rotary().angles(positions, headWidth);
+    float[] angles = RotationTables.angles(config.rotary(), positions, headWidth, 1);
     device.upload(angles, 0, angles.length, a.angles);
   }
 
   @Override
   protected LlamaTensors tensors(TensorSlices at, boolean isGradient) {
     return new LlamaTensors(
-        config, at, new SliceAllocator(isGradient ? gradientCopies : parameterCopies));
+        config, at, isGradient, new SliceAllocator(isGradient ? gradientCopies : parameterCopies));
   }
 
   @Override

@@ -22,18 +22,37 @@ final class LlamaTensors extends DecoderTensors {
 
   private final List<JoinedTensors> joined = new ArrayList<>();
 
+  /** The zero-centered weights of norms; empty for gradients, which the offset does not change. */
+  private final List<Centered> centered = new ArrayList<>();
+
+  private final boolean addsOne;
+
+  /** A norm's stored weights, and the factors 1 + weight that it multiplies by. */
+  private record Centered(DeviceVector weights, DeviceVector factors) {}
+
   /**
-   * @param allocator for copies of tensors that are not adjacent
+   * @param allocator for copies of tensors that are not adjacent, and for the factors of norms
    */
-  LlamaTensors(LlamaConfig config, TensorSlices at, SliceAllocator allocator) {
+  LlamaTensors(LlamaConfig config, TensorSlices at, boolean isGradient, SliceAllocator allocator) {
     super(at, t -> isAccumulated(t, config));
+    addsOne = config.variant().zeroCentered() && !isGradient;
     table = at.of(LlamaNames.TABLE);
     blocks = new Block[config.layers()];
     for (int l = 0; l < blocks.length; l++) {
-      blocks[l] = new Block(config, new LlamaNames(l), allocator);
+      blocks[l] = new Block(config, new LlamaNames(config, l), allocator);
     }
-    norm = at.of(LlamaNames.NORM);
+    norm = factors(LlamaNames.NORM, allocator);
     output = config.tied() ? table : at.of(LlamaNames.HEAD);
+  }
+
+  private DeviceVector factors(String norm, SliceAllocator allocator) {
+    DeviceVector weights = at.of(norm);
+    if (!addsOne) {
+      return weights;
+    }
+    DeviceVector factors = allocator.next(weights.length());
+    centered.add(new Centered(weights, factors));
+    return factors;
   }
 
   /** A token table that is also the output matrix is written by the batch's first pass. */
@@ -46,6 +65,11 @@ final class LlamaTensors extends DecoderTensors {
     for (int i = 0; i < joined.size(); i++) {
       joined.get(i).gather(device);
     }
+    for (int i = 0; i < centered.size(); i++) {
+      Centered each = centered.get(i);
+      device.fill(each.factors, 1);
+      device.axpy(1, each.weights, each.factors);
+    }
   }
 
   @Override
@@ -57,7 +81,15 @@ final class LlamaTensors extends DecoderTensors {
 
   /** One transformer block. Biases and norms that the model does not have are null. */
   final class Block {
-    final DeviceVector norm1;
+    /** The norms before attention and before the network. */
+    final @Nullable DeviceVector norm1;
+
+    final @Nullable DeviceVector norm2;
+
+    /** The norms after them. */
+    final @Nullable DeviceVector postNorm1;
+
+    final @Nullable DeviceVector postNorm2;
 
     /** [inputWidth, width]: queries, keys, values. */
     final DeviceVector attention;
@@ -70,7 +102,6 @@ final class LlamaTensors extends DecoderTensors {
     final DeviceVector out;
 
     final @Nullable DeviceVector outBias;
-    final DeviceVector norm2;
 
     /** [2·inner, width]: the gate projection, then the up projection. */
     final DeviceVector gates;
@@ -88,46 +119,41 @@ final class LlamaTensors extends DecoderTensors {
 
     private Block(LlamaConfig config, LlamaNames n, SliceAllocator allocator) {
       LlamaConfig.Attention a = config.attention();
-      String q = "self_attn.q_proj";
-      String k = "self_attn.k_proj";
-      String v = "self_attn.v_proj";
-      String o = "self_attn.o_proj";
-      String gate = "mlp.gate_proj";
-      String up = "mlp.up_proj";
-      norm1 = at.of(n.weight("input_layernorm"));
-      attention = join(allocator, n.weight(q), n.weight(k), n.weight(v));
-      attentionBias = a.bias() ? join(allocator, n.bias(q), n.bias(k), n.bias(v)) : null;
-      queryNorm = slice(a.normed(), n.weight("self_attn.q_norm"));
-      keyNorm = slice(a.normed(), n.weight("self_attn.k_norm"));
-      out = at.of(n.weight(o));
-      outBias = slice(a.outBias(), n.bias(o));
-      norm2 = at.of(n.weight("post_attention_layernorm"));
-      gates = join(allocator, n.weight(gate), n.weight(up));
-      gatesBias = config.innerBias() ? join(allocator, n.bias(gate), n.bias(up)) : null;
-      down = at.of(n.weight("mlp.down_proj"));
-      downBias = slice(config.innerBias(), n.bias("mlp.down_proj"));
-      int width = config.width();
-      int inner = config.inner();
-      attentionMatrices =
-          new FrozenProducts.Matrices(
-              List.of(n.weight(q), n.weight(k), n.weight(v)),
-              List.of(a.width(), a.keyWidth(), a.keyWidth()),
-              width);
-      outMatrix = FrozenProducts.Matrices.of(n.weight(o), width, a.width());
-      gatesMatrices =
-          new FrozenProducts.Matrices(
-              List.of(n.weight(gate), n.weight(up)), List.of(inner, inner), width);
-      downMatrix = FrozenProducts.Matrices.of(n.weight("mlp.down_proj"), width, inner);
+      attentionMatrices = n.attention();
+      outMatrix = n.out();
+      gatesMatrices = n.gates();
+      downMatrix = n.down();
+      attention = join(attentionMatrices.names(), allocator);
+      attentionBias = biases(a.bias(), attentionMatrices, allocator);
+      out = join(outMatrix.names(), allocator);
+      outBias = biases(a.outBias(), outMatrix, allocator);
+      gates = join(gatesMatrices.names(), allocator);
+      gatesBias = biases(config.innerBias(), gatesMatrices, allocator);
+      down = join(downMatrix.names(), allocator);
+      downBias = biases(config.innerBias(), downMatrix, allocator);
+      queryNorm = norm(n.queryNorm(), allocator);
+      keyNorm = norm(n.keyNorm(), allocator);
+      norm1 = norm(n.beforeAttention(), allocator);
+      postNorm1 = norm(n.afterAttention(), allocator);
+      norm2 = norm(n.beforeNetwork(), allocator);
+      postNorm2 = norm(n.afterNetwork(), allocator);
     }
 
-    private DeviceVector join(SliceAllocator allocator, String... names) {
-      JoinedTensors tensors = JoinedTensors.of(at, allocator, names);
+    private DeviceVector join(List<String> names, SliceAllocator allocator) {
+      JoinedTensors tensors = JoinedTensors.of(at, allocator, names.toArray(String[]::new));
       joined.add(tensors);
       return tensors.all;
     }
 
-    private @Nullable DeviceVector slice(boolean present, String name) {
-      return present ? at.of(name) : null;
+    private @Nullable DeviceVector biases(
+        boolean present, FrozenProducts.Matrices matrices, SliceAllocator allocator) {
+      return present
+          ? join(matrices.names().stream().map(LlamaNames::bias).toList(), allocator)
+          : null;
+    }
+
+    private @Nullable DeviceVector norm(@Nullable String name, SliceAllocator allocator) {
+      return name == null ? null : factors(name, allocator);
     }
   }
 }

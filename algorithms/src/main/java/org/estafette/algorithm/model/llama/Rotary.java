@@ -7,7 +7,7 @@ package org.estafette.algorithm.model.llama;
  * @param base the slowest rotation takes about 2π·base tokens
  * @param stretch the RoPE scaling that extends the model's original context
  */
-public record Rotary(double base, Stretch stretch) {
+public record Rotary(double base, Stretch stretch) implements Rotation {
   /** A RoPE scaling rule. */
   public sealed interface Stretch {
     /** The frequency that replaces {@code frequency}. */
@@ -58,23 +58,13 @@ public record Rotary(double base, Stretch stretch) {
     return new Rotary(10_000, new None());
   }
 
-  /**
-   * For each position the cosines of a head's first half, then the sines. Frequencies and angles
-   * are rounded to float32 as by Python's transformers, because pretrained models were trained with
-   * these values.
-   */
-  float[] angles(int positions, int headWidth) {
-    int half = headWidth / 2;
-    float[] angles = new float[Math.multiplyExact(positions, headWidth)];
-    for (int i = 0; i < half; i++) {
-      double usual = (float) (1 / Math.pow(base, 2.0 * i / headWidth));
-      float frequency = (float) stretch.of(usual);
-      for (int p = 0; p < positions; p++) {
-        float angle = p * frequency;
-        angles[p * headWidth + i] = (float) Math.cos(angle);
-        angles[p * headWidth + half + i] = (float) Math.sin(angle);
-      }
-    }
-    return angles;
+  @Override
+  public double frequency(int pair, int width) {
+    return stretch.of(usual(base, pair, width));
+  }
+
+  /** A frequency before any scaling, rounded to float32 as by Python's transformers. */
+  static double usual(double base, int pair, int width) {
+    return (float) (1 / Math.pow(base, 2.0 * pair / width));
   }
 }
