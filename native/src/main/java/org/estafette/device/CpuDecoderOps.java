@@ -193,6 +193,12 @@ final class CpuDecoderOps implements DecoderOps {
   }
 
   @Override
+  public void geGlu(DeviceVector out, DeviceVector x, int rows, int width) {
+    long n = (long) rows * width;
+    kernels.geGlu(need("out", out, n), need("x", x, 2 * n), rows, width);
+  }
+
+  @Override
   public void swiGluBackward(DeviceVector x, DeviceVector dOut, int rows, int width) {
     long n = (long) rows * width;
     kernels.swiGluBackward(need("x", x, 2 * n), need("dOut", dOut, n), rows, width);

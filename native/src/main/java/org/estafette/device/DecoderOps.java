@@ -110,7 +110,16 @@ public interface DecoderOps {
    */
   void swiGlu(DeviceVector out, DeviceVector x, int rows, int width);
 
-  /** Gradient of {@link #swiGlu}: the derivatives in x become the gradient of the original x. */
+  /** GeGLU: as {@link #swiGlu}, with the tanh approximation of GELU in place of silu. */
+  default void geGlu(DeviceVector out, DeviceVector x, int rows, int width) {
+    throw new UnsupportedOperationException(
+        getClass().getName() + " has no geGlu, which this model needs; use another device");
+  }
+
+  /**
+   * Gradient of {@link #swiGlu} or {@link #geGlu}: the derivatives in x become the gradient of the
+   * original x.
+   */
   void swiGluBackward(DeviceVector x, DeviceVector dOut, int rows, int width);
 
   /**

@@ -73,8 +73,12 @@ public interface DecoderKernels {
    */
   void swiGlu(long out, long x, int rows, int width);
 
+  /** GeGLU: as {@link #swiGlu}, with the GELU of {@link RowKernels#biasGelu} in place of silu. */
+  void geGlu(long out, long x, int rows, int width);
+
   /**
-   * Gradient of {@link #swiGlu}: turns the derivatives in x into the gradient of the original x.
+   * Gradient of {@link #swiGlu} or {@link #geGlu}: turns the derivatives in x into the gradient of
+   * the original x.
    */
   void swiGluBackward(long x, long dOut, int rows, int width);
 }

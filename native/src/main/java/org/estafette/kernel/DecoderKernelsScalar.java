@@ -106,6 +106,24 @@ final class DecoderKernelsScalar implements DecoderKernels {
   }
 
   @Override
+  public void geGlu(long out, long x, int rows, int width) {
+    double root = RowKernelsScalar.GELU_ROOT;
+    double cube = RowKernelsScalar.GELU_CUBE;
+    for (int r = 0; r < rows; r++) {
+      long gates = 2L * r * width;
+      for (int i = 0; i < width; i++) {
+        double g = get(x, gates + i);
+        double up = get(x, gates + width + i);
+        double s = 1 / (1 + Math.exp(-2 * root * (g + cube * g * g * g)));
+        double gelu = g * s;
+        set(out, (long) r * width + i, gelu * up);
+        set(x, gates + i, up * (s + gelu * (1 - s) * 2 * root * (1 + 3 * cube * g * g)));
+        set(x, gates + width + i, gelu);
+      }
+    }
+  }
+
+  @Override
   public void swiGluBackward(long x, long dOut, int rows, int width) {
     for (int r = 0; r < rows; r++) {
       long gates = 2L * r * width;

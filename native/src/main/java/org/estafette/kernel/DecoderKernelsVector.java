@@ -238,6 +238,59 @@ final class DecoderKernelsVector implements DecoderKernels {
   }
 
   @Override
+  public void geGlu(long out, long x, int rows, int width) {
+    int bound = Lanes.bound(width);
+    long rest = 4L * bound;
+    for (int r = 0; r < rows; r++) {
+      long row = out + 4L * r * width;
+      long gate = x + 8L * r * width;
+      long up = gate + 4L * width;
+      geluGates(row, gate, bound);
+      geGluFromGates(row, gate, up, bound);
+      if (bound < width) {
+        geluGatesTail(row + rest, gate + rest, width - bound);
+        geGluTail(row + rest, gate + rest, up + rest, width - bound);
+      }
+    }
+  }
+
+  private static void geluGates(long out, long gate, int bound) {
+    for (int i = 0; i < bound; i += Lanes.L) {
+      Lanes.store(Lanes.geluGate(Lanes.load(gate + 4L * i)), out + 4L * i);
+    }
+  }
+
+  private static void geluGatesTail(long out, long gate, int count) {
+    VectorMask<Float> tail = Lanes.first(count);
+    Lanes.store(Lanes.geluGate(Lanes.load(gate, tail)), out, tail);
+  }
+
+  /** As {@link #swiGluFromSigmoids}, where out contains {@link Lanes#geluGate} of the gates. */
+  private static void geGluFromGates(long out, long gate, long up, int bound) {
+    for (int i = 0; i < bound; i += Lanes.L) {
+      long at = 4L * i;
+      FloatVector s = Lanes.load(out + at);
+      FloatVector g = Lanes.load(gate + at);
+      FloatVector u = Lanes.load(up + at);
+      FloatVector gelu = g.mul(s);
+      Lanes.store(gelu.mul(u), out + at);
+      Lanes.store(Lanes.geluSlope(g, s).mul(u), gate + at);
+      Lanes.store(gelu, up + at);
+    }
+  }
+
+  private static void geGluTail(long out, long gate, long up, int count) {
+    VectorMask<Float> tail = Lanes.first(count);
+    FloatVector s = Lanes.load(out, tail);
+    FloatVector g = Lanes.load(gate, tail);
+    FloatVector u = Lanes.load(up, tail);
+    FloatVector gelu = g.mul(s);
+    Lanes.store(gelu.mul(u), out, tail);
+    Lanes.store(Lanes.geluSlope(g, s).mul(u), gate, tail);
+    Lanes.store(gelu, up, tail);
+  }
+
+  @Override
   public void swiGluBackward(long x, long dOut, int rows, int width) {
     for (int r = 0; r < rows; r++) {
       multiply(x + 8L * r * width, dOut + 4L * r * width, width);

@@ -3,8 +3,8 @@ package org.estafette.kernel;
 /** {@link RowKernels} as scalar loops, with sums and functions in float64. */
 final class RowKernelsScalar implements RowKernels {
   static final double EPSILON = 1e-5;
-  private static final double GELU_ROOT = Math.sqrt(2 / Math.PI);
-  private static final double GELU_CUBE = 0.044715;
+  static final double GELU_ROOT = Math.sqrt(2 / Math.PI);
+  static final double GELU_CUBE = 0.044715;
 
   private static float get(long base, long index) {
     return RawMemory.get(base + 4 * index);

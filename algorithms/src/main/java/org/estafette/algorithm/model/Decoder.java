@@ -10,8 +10,8 @@ import org.estafette.memory.Layout;
  * The logic shared by all decoder-only transformers.
  *
  * <p>A batch is processed in passes of a few sequences each, so that a layer's activations stay in
- * the cache; gradients accumulate over the passes, in the batch's order. A batch with marks
- * is processed in {@linkplain Pack packs} of as many rows.
+ * the cache; gradients accumulate over the passes, in the batch's order. A batch with marks is
+ * processed in {@linkplain Pack packs} of as many rows.
  *
  * @param <T> tensors of the parameters or of their gradients
  */
@@ -163,7 +163,8 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
 
   @Override
   public final KeyValueCache newCache() {
-    return new KeyValueCache(device, config.attentionShape(0, 1, limits.length()), config.layers());
+    return new KeyValueCache(
+        device, config.attentionShape(0, 1, limits.length()), config.layers(), config.shortTexts());
   }
 
   @Override

@@ -15,6 +15,14 @@ public interface DecoderConfig {
   /** Transformer blocks, L. */
   int layers();
 
+  /**
+   * A text of more tokens than this has other position embeddings than a shorter one, from its
+   * first token on. In a table of them, the rows of long texts follow those of short ones.
+   */
+  default int shortTexts() {
+    return Integer.MAX_VALUE;
+  }
+
   /** The tensors. */
   Layout layout();
 

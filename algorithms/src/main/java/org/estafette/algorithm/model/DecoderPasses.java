@@ -16,6 +16,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
   protected final Device device;
   private final Layout layout;
   private final int vocabulary;
+  private final int shortTexts;
 
   /** Receives the unused bias and norm gradients of a frozen model. */
   private final DeviceVector discarded;
@@ -52,6 +53,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
     this.device = device;
     this.layout = layout;
     this.vocabulary = config.vocabulary();
+    this.shortTexts = config.shortTexts();
     this.discarded = allocator.next(TensorSlices.ofFrozen(layout));
     this.pack = new Pack(device, config, largest, allocator);
   }
@@ -149,7 +151,9 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
   protected final DeviceVector byPosition(
       DeviceVector table, int width, DeviceVector room, PassShape shape) {
     if (shape.pack == null) {
-      return table;
+      return shape.tokens() > shortTexts
+          ? table.slice((long) shortTexts * width, (long) shape.tokens() * width)
+          : table;
     }
     device.decoder().lookup(room, shape.pack.positions(), table, shape.rows(), width);
     return room;

@@ -68,12 +68,12 @@ public final class Generator {
   /** Computes the logits after the first {@code end} tokens. */
   private void read(int[] text, int end, KeyValueCache cache) {
     int context = model.context();
-    if (cache.tokens() > 0 && cache.tokens() < context) {
+    if (cache.tokens() > 0 && cache.tokens() < context && !cache.isOutgrown()) {
       model.logits(text, end - 1, 1, parameters, cache, logits);
       return;
     }
     // Longer contexts drop about an eighth at a time.
-    int dropped = cache.tokens() == 0 ? 0 : Math.max(1, (context - SHORT) / 8) - 1;
+    int dropped = cache.tokens() < context ? 0 : Math.max(1, (context - SHORT) / 8) - 1;
     int seen = Math.min(end, context - dropped);
     cache.clear();
     model.logits(text, end - seen, seen, parameters, cache, logits);

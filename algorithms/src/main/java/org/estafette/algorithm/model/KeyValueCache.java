@@ -13,6 +13,7 @@ import org.estafette.device.DeviceVector;
 public final class KeyValueCache implements AutoCloseable {
   private final Device device;
   private final int capacity;
+  private final int shortTexts;
   private final DeviceArena arena;
   private final DeviceVector[] keys;
   private final DeviceVector[] values;
@@ -26,6 +27,14 @@ public final class KeyValueCache implements AutoCloseable {
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory
    */
   public KeyValueCache(Device device, AttentionShape shape, int layers) {
+    this(device, shape, layers, Integer.MAX_VALUE);
+  }
+
+  /**
+   * @param shortTexts see {@link DecoderConfig#shortTexts}
+   */
+  KeyValueCache(Device device, AttentionShape shape, int layers, int shortTexts) {
+    this.shortTexts = shortTexts;
     this.device = device;
     this.capacity = shape.tokens();
     // Each piece begins at a cache line.
@@ -48,6 +57,11 @@ public final class KeyValueCache implements AutoCloseable {
     return tokens;
   }
 
+  /** Whether one more token would change the keys of all others, so that they must be read anew. */
+  public boolean isOutgrown() {
+    return tokens == shortTexts;
+  }
+
   /** Empties the cache. */
   public void clear() {
     tokens = 0;
@@ -55,7 +69,7 @@ public final class KeyValueCache implements AutoCloseable {
 
   /** Checks that {@code count} tokens can follow. */
   public void checkRoom(int count) {
-    if (count < 1 || count > capacity - tokens || (count > 1 && tokens > 0)) {
+    if (count < 1 || count > capacity - tokens || (count > 1 && tokens > 0) || isOutgrown()) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,
@@ -65,7 +79,7 @@ public final class KeyValueCache implements AutoCloseable {
               capacity,
               tokens == 0
                   ? "1 … " + capacity
-                  : tokens == capacity ? "clear() first" : "1, or clear() first"));
+                  : tokens == capacity || isOutgrown() ? "clear() first" : "1, or clear() first"));
     }
   }
 

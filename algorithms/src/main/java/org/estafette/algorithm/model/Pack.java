@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Pack {
   private final Device device;
   private final DecoderConfig config;
+  private final int shortTexts;
 
   /** For each row its token, and its position in its example. */
   private final int[] inputs;
@@ -42,6 +43,7 @@ final class Pack {
     int capacity = largest.rows();
     this.device = device;
     this.config = config;
+    this.shortTexts = config.shortTexts();
     this.inputs = new int[capacity];
     this.positions = new int[capacity];
     this.lengths = new int[capacity];
@@ -73,7 +75,8 @@ final class Pack {
         break;
       }
       if (needed > start) {
-        add(batch, start, needed);
+        int tokens = end - start - (batch.targets()[end - 1] == Batch.Tokens.PADDING ? 1 : 0);
+        add(batch, start, needed, tokens > shortTexts ? shortTexts : 0);
       }
       start = end;
     }
@@ -98,10 +101,10 @@ final class Pack {
     return end;
   }
 
-  private void add(Batch.Tokens batch, int from, int to) {
+  private void add(Batch.Tokens batch, int from, int to, int firstPosition) {
     for (int i = from; i < to; i++, rows++) {
       inputs[rows] = batch.inputs()[i];
-      positions[rows] = i - from;
+      positions[rows] = firstPosition + i - from;
       if (batch.targets()[i] >= 0) {
         countedRows[counted] = rows;
         targets[counted++] = batch.targets()[i];
@@ -129,7 +132,7 @@ final class Pack {
     return inputs;
   }
 
-  /** The position of each row in its example, as ints. */
+  /** The position of each row in its example, as ints; see {@link DecoderConfig#shortTexts}. */
   DeviceVector positions() {
     return positionsOnDevice;
   }

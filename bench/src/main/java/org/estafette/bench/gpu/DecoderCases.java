@@ -38,7 +38,8 @@ final class DecoderCases {
           {2, 131, 4, 32, 2, 40},
           {1, 200, 2, 64, 1, 65},
           {1, 150, 3, 96, 3, 1},
-          {1, 97, 2, 128, 1, 64}
+          {1, 97, 2, 128, 1, 64},
+          {1, 21, 2, 256, 1, 8}
         }) {
       AttentionShape shape = new AttentionShape(s[0], s[1], s[2], s[3], s[4], s[5]);
       c.cases.add(OpCases.attention(c.numbers, shape));
@@ -111,6 +112,15 @@ final class DecoderCases {
           s.device.decoder().swiGlu(out, x, r, c);
           s.result(out);
           s.device.decoder().swiGluBackward(x, s.of(d), r, c);
+          s.result(x);
+        });
+    add(
+        "GeGLU " + r + "x" + c,
+        s -> {
+          DeviceVector x = s.of(a);
+          DeviceVector out = s.empty((long) r * c);
+          s.device.decoder().geGlu(out, x, r, c);
+          s.result(out);
           s.result(x);
         });
   }

@@ -21,7 +21,14 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.llama.Llama;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.LlamaConfig.Attention;
+import org.estafette.algorithm.model.llama.LlamaVariant;
+import org.estafette.algorithm.model.llama.LlamaVariant.Gate;
+import org.estafette.algorithm.model.llama.LlamaVariant.Norms;
+import org.estafette.algorithm.model.llama.LlamaVariant.Scales;
+import org.estafette.algorithm.model.llama.LongRope;
 import org.estafette.algorithm.model.llama.Rotary;
+import org.estafette.algorithm.model.llama.Rotation;
+import org.estafette.algorithm.model.llama.Yarn;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
@@ -63,6 +70,18 @@ final class ModelCases {
     // Grouped queries; and biases, normed heads, windows and non-contiguous tensors.
     c.llama(64, 64, 96, new Attention(2, 1, 32, false, false, false), LlamaConfig.ALL, 2);
     c.llama(13, 10, 14, new Attention(4, 2, 6, true, true, true), 5, 5);
+    // Between them these have all that other families change.
+    Rotation yarn = new Yarn(100, 4, 16, 2, 0.5, true, 1.1);
+    Scales scales = new Scales(3, 0.7, 0.5, 0.25);
+    c.variant(
+        new LlamaVariant(Norms.BOTH, true, false, Gate.GELU, false, 1, scales),
+        yarn,
+        Rotary.standard());
+    Rotation longRope = new LongRope(100, List.of(1.0, 1.5), List.of(2.0, 5.0), 8, 1.2);
+    c.variant(
+        new LlamaVariant(Norms.AFTER, false, true, Gate.SILU, true, 0.5, Scales.NONE),
+        longRope,
+        Rotation.NONE);
     return c.cases;
   }
 
@@ -96,16 +115,26 @@ final class ModelCases {
             1e-5,
             attention.bias(),
             !attention.bias());
+    llama("llama " + config + " " + attention, config, batch);
+  }
+
+  private void variant(LlamaVariant variant, Rotation... rotations) {
+    Attention attention = new Attention(2, 1, 8, false, false, true);
+    List<Integer> windows = List.of(5, LlamaConfig.ALL);
+    llama(
+        "llama " + variant,
+        new LlamaConfig(
+            13, 12, 20, attention, windows, List.of(rotations), 1e-5, false, true, variant),
+        1);
+  }
+
+  private void llama(String name, LlamaConfig config, int batch) {
     Batch.Tokens tokens = Batch.Tokens.of(batch, 41);
     for (int i = 0; i < tokens.inputs().length; i++) {
-      tokens.inputs()[i] = numbers.next(vocabulary);
-      tokens.targets()[i] = numbers.next(vocabulary);
+      tokens.inputs()[i] = numbers.next(config.vocabulary());
+      tokens.targets()[i] = numbers.next(config.vocabulary());
     }
-    add(
-        "llama " + config + " " + attention,
-        (d, b) -> new Llama(d, config, TextLimits.of(b, 41)),
-        tokens,
-        0);
+    add(name, (d, b) -> new Llama(d, config, TextLimits.of(b, 41)), tokens, 0);
   }
 
   /** The logits after a prefill, and after two more tokens decoded with the cache. */

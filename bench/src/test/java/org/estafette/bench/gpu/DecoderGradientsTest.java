@@ -61,7 +61,8 @@ class DecoderGradientsTest {
         int r = size[0];
         int c = size[1];
         check("RMS norm", device, r * c, norm(r, c), r * c, r * c, c);
-        check("SwiGLU", device, r * c, gates(r, c), 2 * r * c);
+        check("SwiGLU", device, r * c, gates(r, c, false), 2 * r * c);
+        check("GeGLU", device, r * c, gates(r, c, true), 2 * r * c);
       }
       check("lookup", device, 7 * 6, lookup(new int[] {1, 4, 1, 0, 3, 1, 1}, 6), 5 * 6);
       check("heads", device, 5 * 3 * 10, heads(5, 2, 10, 1), 5 * 3 * 10, 10);
@@ -90,10 +91,14 @@ class DecoderGradientsTest {
     };
   }
 
-  private static Operation gates(int rows, int width) {
+  private static Operation gates(int rows, int width, boolean gelu) {
     return (side, in, d) -> {
       DeviceVector out = side.empty((long) rows * width);
-      side.device.decoder().swiGlu(out, in[0], rows, width);
+      if (gelu) {
+        side.device.decoder().geGlu(out, in[0], rows, width);
+      } else {
+        side.device.decoder().swiGlu(out, in[0], rows, width);
+      }
       side.device.decoder().swiGluBackward(in[0], d, rows, width);
       return List.of(out, in[0]);
     };

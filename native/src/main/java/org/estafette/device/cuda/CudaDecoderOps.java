@@ -275,17 +275,20 @@ final class CudaDecoderOps implements DecoderOps {
 
   @Override
   public void swiGlu(DeviceVector out, DeviceVector x, int rows, int width) {
+    gated(kernel("swi_glu"), out, x, rows, width);
+  }
+
+  @Override
+  public void geGlu(DeviceVector out, DeviceVector x, int rows, int width) {
+    gated(kernel("ge_glu"), out, x, rows, width);
+  }
+
+  private void gated(String kernel, DeviceVector out, DeviceVector x, int rows, int width) {
     long n = (long) rows * width;
     long p = gpu.input(mixed, "x", x, 2 * n);
     long to = gpu.output(mixed, "out", out, n);
     boolean wide = width % 4 == 0 && GpuContext.wide(aligned(p), aligned(to));
-    gpu.threadStream()
-        .with(to)
-        .and(p)
-        .and(n)
-        .and(width)
-        .and(wide)
-        .runOver(kernel("swi_glu"), n, wide);
+    gpu.threadStream().with(to).and(p).and(n).and(width).and(wide).runOver(kernel, n, wide);
     gpu.wrote(mixed, out, n);
     gpu.wrote(mixed, x, 2 * n);
   }

@@ -1,5 +1,5 @@
-// Decoders of the Llama family: token lookup, RMS norm, rotary positions, SwiGLU, and the attention
-// of a single token.
+// Decoders of the Llama family: token lookup, RMS norm, rotary positions, gated units, and the
+// attention of a single token.
 #include "common.cuh"
 
 KERNEL void lookup(float* out, const int* tokens, const float* table, u64 n, int width, int wide) {
@@ -241,6 +241,36 @@ KERNEL void swi_glu_f(float* out, float* x, u64 n, int width, int wide) {
 }
 KERNEL void swi_glu_b(bf16* out, bf16* x, u64 n, int width, int wide) {
   swiGlu(out, x, n, width, wide);
+}
+
+// As swiGlu, with GELU(g) = g * sigmoid(z), where z = 2 * sqrt(2 / pi) * (g + 0.044715 g^3).
+template <class T>
+DEVICE void geGlu(T* out, T* x, u64 n, int width, int wide) {
+  overRows(n, (u32)width, wide, [&](auto count, u64 i, u32 c) {
+    constexpr int N = decltype(count)::n;
+    T* gates = x + 2 * i - c;
+    Pack<N> g = load<N>(gates), u = load<N>(gates + width), y;
+#pragma unroll
+    for (int j = 0; j < N; j++) {
+      float v = g.v[j], square = v * v;
+      float z = 1.5957691216f * v * (1 + 0.044715f * square);
+      float slope = 1.5957691216f * (1 + 3 * 0.044715f * square);
+      float sigmoid = 1 / (1 + expf(-z)), gelu = v * sigmoid;
+      y.v[j] = gelu * u.v[j];
+      g.v[j] = u.v[j] * (sigmoid + gelu * (1 - sigmoid) * slope);
+      u.v[j] = gelu;
+    }
+    store<N>(out + i, y);
+    store<N>(gates, g);
+    store<N>(gates + width, u);
+  });
+}
+
+KERNEL void ge_glu_f(float* out, float* x, u64 n, int width, int wide) {
+  geGlu(out, x, n, width, wide);
+}
+KERNEL void ge_glu_b(bf16* out, bf16* x, u64 n, int width, int wide) {
+  geGlu(out, x, n, width, wide);
 }
 
 template <class T>

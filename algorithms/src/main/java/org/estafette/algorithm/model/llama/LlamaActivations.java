@@ -22,8 +22,7 @@ final class LlamaActivations {
   /** R ints. */
   final DeviceVector targets;
 
-  /** For each position the cosines and sines of a head's rotation. */
-  final DeviceVector angles;
+  final RotationTables angles;
 
   final Block[] blocks;
 
@@ -49,6 +48,9 @@ final class LlamaActivations {
 
   /** R×C: gradient of the residual stream. */
   final DeviceVector dResidual;
+
+  /** R×C: gradient of a branch before the norm after it, if there is one. */
+  final DeviceVector dBranch;
 
   /** R × width of all heads. */
   final DeviceVector dAttended;
@@ -81,7 +83,7 @@ final class LlamaActivations {
     AttentionShape shape = largest.block(0);
     inputs = allocator.next(rows);
     targets = allocator.next(rows);
-    angles = allocator.next((long) largest.tokens() * attention.headWidth());
+    angles = new RotationTables(config, largest.tokens(), allocator);
     blocks = new Block[config.layers()];
     DeviceVector firstIn = allocator.next(width);
     SliceAllocator shared = allocator.duplicate();
@@ -106,18 +108,28 @@ final class LlamaActivations {
           new Output(norm.slice(at, size), targets.slice(from, count), branch.slice(at, size));
     }
     dResidual = allocator.next(width);
+    dBranch = allocator.next(config.variant().norms().after() ? width : 0);
     dAttended = allocator.next((long) rows * attention.width());
     dQkv = allocator.next((long) rows * attention.inputWidth());
     dHidden = allocator.next((long) rows * config.inner());
     scratch = allocator.next(device.attentionScratch(shape));
   }
 
+  /**
+   * What the norm after a branch keeps for its gradient; empty if there is no such norm.
+   *
+   * @param in R×C
+   */
+  record PostNorm(DeviceVector in, DeviceVector rstd) {}
+
   /** What one transformer block keeps for its gradient. */
   static final class Block {
     /** R×C: the input of the block. */
     final DeviceVector in;
 
+    /** R×C: the input of attention, which is {@link #in} if there is no norm before it. */
     final DeviceVector norm1;
+
     final DeviceVector rstd1;
 
     /** R × queries, keys and values. */
@@ -134,17 +146,22 @@ final class LlamaActivations {
     /** R × width of all heads. */
     final DeviceVector attended;
 
-    /** R×C: the input of the second norm. */
+    /** R×C: the residual stream after attention. */
     final DeviceVector middle;
 
+    /** R×C: the input of the network, which is {@link #middle} if there is no norm before it. */
     final DeviceVector norm2;
+
     final DeviceVector rstd2;
 
-    /** R×2I: the input of the SwiGLU, later overwritten by its derivatives. */
+    /** R×2I: the input of the gated unit, later overwritten by its derivatives. */
     final DeviceVector gates;
 
-    /** R×I: the output of the SwiGLU. */
+    /** R×I: the output of the gated unit. */
     final DeviceVector hidden;
+
+    final PostNorm post1;
+    final PostNorm post2;
 
     private Block(
         SliceAllocator allocator, LlamaConfig config, int rows, long kept, DeviceVector in) {
@@ -152,7 +169,9 @@ final class LlamaActivations {
       this.in = in;
       LlamaConfig.Attention a = config.attention();
       long normed = a.normed() ? rows : 0;
-      norm1 = allocator.next(width);
+      boolean before = config.variant().norms().before();
+      long after = config.variant().norms().after() ? rows : 0;
+      norm1 = before ? allocator.next(width) : in;
       rstd1 = allocator.next(rows);
       qkv = allocator.next((long) rows * a.inputWidth());
       queries = allocator.next(normed * a.width());
@@ -162,10 +181,12 @@ final class LlamaActivations {
       this.kept = allocator.next(kept);
       attended = allocator.next((long) rows * a.width());
       middle = allocator.next(width);
-      norm2 = allocator.next(width);
+      norm2 = before ? allocator.next(width) : middle;
       rstd2 = allocator.next(rows);
       gates = allocator.next(2L * rows * config.inner());
       hidden = allocator.next((long) rows * config.inner());
+      post1 = new PostNorm(allocator.next(after * config.width()), allocator.next(after));
+      post2 = new PostNorm(allocator.next(after * config.width()), allocator.next(after));
     }
   }
 }

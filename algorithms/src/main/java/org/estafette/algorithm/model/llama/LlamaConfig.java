@@ -118,6 +118,12 @@ public record LlamaConfig(
               windows.size(),
               attention.headWidth));
     }
+    List<Integer> switches =
+        rotations.stream().map(Rotation::shortTexts).filter(n -> n != ALL).distinct().toList();
+    if (switches.size() > 1) {
+      throw new IllegalArgumentException(
+          "rotations that change after " + switches + " tokens (expected the same for all blocks)");
+    }
     if (variant.scales().scores() != 1
         && (rotated < attention.headWidth || rotations.contains(Rotation.NONE))) {
       throw new IllegalArgumentException(
@@ -177,6 +183,11 @@ public record LlamaConfig(
   @Override
   public int layers() {
     return windows.size();
+  }
+
+  @Override
+  public int shortTexts() {
+    return rotations.stream().mapToInt(Rotation::shortTexts).min().orElseThrow();
   }
 
   @Override
