@@ -57,6 +57,8 @@ final class ToyMethodsTest {
     "outer.share=0.25, outer.rule=damped",
     "outer.aggregation.rule=first, strategy=sync",
     "inner.optimizer=sign, strategy=async",
+    "loss.kind=squared-weights, strategy=async",
+    "loss.penalty=0.01, loss.kind=squared-weights",
     "schedule.kind=step, strategy=async",
     "local-steps.schedule=growing, strategy=async",
     "gossip.method=toy, strategy=gossip",
@@ -88,6 +90,9 @@ final class ToyMethodsTest {
         + " strategy=gossip topology.kind=chain",
     "data.partition=org.estafette.toy.Stripes data.partition-options.stripe=7,"
         + " data.partition=stripes data.stripe=7",
+    "loss.kind=org.estafette.toy.SquaredWeights loss.options.penalty=0.01,"
+        + " loss.kind=squared-weights loss.penalty=0.01",
+    "loss.kind=cross-entropy, loss.kind=auto",
     "shards.choice=org.estafette.toy.AnyShard, shards.choice=any",
     // Classes without a provider.
     "data.partition=org.estafette.algorithm.data.Partition$BySource, data.partition=by-source",
@@ -127,6 +132,7 @@ final class ToyMethodsTest {
       delimiter = '|',
       value = {
         "outer.rule=dampd | did you mean damped?",
+        "loss.kind=squared-weight | did you mean squared-weights?",
         "outer.rule=damped outer.share=2 | 0 < share < 1",
         "mailbox=lifo mailboxes.lifo.oldest-first=maybe | expected true or false",
         "strategy=gossip mailbox=lifo | one that works with strategy = gossip: fifo, gossip, relay",

@@ -54,6 +54,12 @@ final class TrainingOptions {
       description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
+  @Option(
+      names = "--loss",
+      paramLabel = "NAME",
+      description = "cross-entropy, dpo or a class. Default: dpo if the data is preferences.")
+  @Nullable String loss;
+
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
   @Nullable Integer workers;
 
@@ -126,6 +132,7 @@ final class TrainingOptions {
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
+    put(settings, "loss.kind", loss == null ? null : quoted(loss));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
     put(settings, "seed", seed);

@@ -13,6 +13,8 @@ import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.PartitionProvider;
 import org.estafette.algorithm.graph.GraphProvider;
+import org.estafette.algorithm.loss.Loss;
+import org.estafette.algorithm.loss.LossProvider;
 import org.estafette.algorithm.mailbox.MailboxProvider;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.MethodProvider;
@@ -70,6 +72,11 @@ public final class MethodKind<P extends MethodProvider> {
   /** Where the gradients of an inner optimizer come from. */
   public static final MethodKind<GradientSource> GRADIENT =
       new MethodKind<>("inner.gradient.source", GradientSource.class);
+
+  /** Losses: what training minimises. */
+  public static final MethodKind<LossProvider> LOSS =
+      new MethodKind<>(
+          "loss.kind", LossProvider.class, new Alternative<>(Loss.class, loss -> request -> loss));
 
   /** Local-step schedules: the number of local steps per round. */
   public static final MethodKind<LocalStepsProvider> LOCAL_STEPS =
@@ -136,6 +143,7 @@ public final class MethodKind<P extends MethodProvider> {
           AGGREGATION,
           INNER,
           GRADIENT,
+          LOSS,
           LOCAL_STEPS,
           LEARNING_RATE,
           MODEL,

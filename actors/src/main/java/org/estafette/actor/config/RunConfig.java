@@ -32,6 +32,7 @@ public record RunConfig(
     GraceSection grace,
     ShardsSection shards,
     InnerSection inner,
+    LossSection loss,
     ScheduleSection schedule,
     ModelSection model,
     DataSection data,
@@ -92,6 +93,7 @@ public record RunConfig(
           .include(GraceSection.KEYS)
           .include(ShardsSection.KEYS)
           .include(InnerSection.KEYS)
+          .include(LossSection.KEYS)
           .include(ScheduleSection.KEYS)
           .include(ModelSection.KEYS)
           .include(DataSection.KEYS)
@@ -143,6 +145,7 @@ public record RunConfig(
         GraceSection.read(v, workers.count(), exchange.overlap()),
         ShardsSection.read(v, strategy, workers.count()),
         InnerSection.read(v, strategy),
+        LossSection.read(v, strategy),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
         DataSection.read(v, strategy),

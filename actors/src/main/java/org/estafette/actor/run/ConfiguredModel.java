@@ -44,6 +44,7 @@ public final class ConfiguredModel {
 
   private final boolean languageModel;
   private final @Nullable FrozenModel frozen;
+  private final ConfiguredLoss loss;
   private final Consumer<String> notices;
   private volatile boolean recompute;
 
@@ -78,6 +79,8 @@ public final class ConfiguredModel {
               .orElse(null);
       this.layout = frozen == null ? probe.layout() : frozen.layout().adapters();
     }
+    this.loss = new ConfiguredLoss(config, dataset, this::initialParameters, notices);
+    create(device).close(); // A loss that does not suit the model says so before the run starts.
   }
 
   private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
@@ -92,9 +95,13 @@ public final class ConfiguredModel {
         new TextLimits(m.stepBatch(), m.batch(), m.context(), recomputing));
   }
 
-  /** A new model for one trainer. */
+  /** A new model for one trainer, with the run's loss. */
   Model create(Device on) {
-    return create(on, recompute);
+    return loss.applyTo(create(on, recompute), on);
+  }
+
+  ConfiguredLoss loss() {
+    return loss;
   }
 
   private Model create(Device on, boolean recomputing) {
@@ -135,7 +142,7 @@ public final class ConfiguredModel {
   }
 
   private long activations(boolean recomputing) {
-    try (Model probe = create(device, recomputing)) {
+    try (Model probe = loss.applyTo(create(device, recomputing), device)) {
       return probe.memory().elements();
     }
   }
@@ -215,7 +222,7 @@ public final class ConfiguredModel {
       return InitialModel.readAdapter(m, baseLayout, layout);
     }
     Float32Vector parameters = Float32Vector.allocate(layout.length());
-    try (Model model = create(device)) {
+    try (Model model = create(device, recompute)) {
       model.initialize(parameters, config.seed());
     }
     return parameters;

@@ -44,6 +44,7 @@ public final class TrainingOverview {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("data", dataset.toString());
     facts.put("model", model.describe());
+    model.loss().describe().ifPresent(loss -> facts.put("loss", loss));
     if (processes == null) {
       facts.put("device", devices.describe());
     } else {

@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.Device;
@@ -128,9 +129,9 @@ public final class DeviceTrainer implements LocalTrainer {
     return parameters;
   }
 
-  /** The model, for sampling between rounds. */
+  /** The model without the loss that wraps it, for sampling between rounds. */
   public Model model() {
-    return model;
+    return model instanceof LossModel wrapped ? wrapped.model() : model;
   }
 
   @Override

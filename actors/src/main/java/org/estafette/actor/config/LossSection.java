@@ -1,0 +1,47 @@
+package org.estafette.actor.config;
+
+import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.method.StrategyKind;
+import org.estafette.algorithm.model.ProcessModel;
+
+/**
+ * {@code estafette.loss}. What "auto" means is known only once the data is open.
+ *
+ * @param forPreferences the loss if the data is preferences
+ * @param otherwise the loss for any other data; the same unless the kind is "auto"
+ */
+public record LossSection(MethodChoice forPreferences, MethodChoice otherwise) {
+  /** The kind that follows the data. */
+  public static final String AUTO = "auto";
+
+  static final Keys KEYS =
+      new Keys()
+          .section("loss", "What training minimises, explained in docs/losses.md.")
+          .method(MethodKind.LOSS, AUTO, "\"auto\": dpo for preferences, otherwise cross-entropy.");
+
+  static LossSection read(SectionReader v, StrategyKind strategy) {
+    String name = v.text(MethodKind.LOSS.key());
+    if (name.equals(AUTO)) {
+      return new LossSection(
+          MethodKind.LOSS.choose(v, strategy, Dpo.NAME),
+          MethodKind.LOSS.choose(v, strategy, CrossEntropy.NAME));
+    }
+    MethodChoice named = MethodKind.LOSS.choose(v, strategy);
+    if (!named.name().equals(CrossEntropy.NAME)
+        && v.text(MethodKind.MODEL.key()).equals(ProcessModel.KIND)) {
+      throw v.invalid(MethodKind.LOSS.key(), "auto, because a training script computes its own loss");
+    }
+    return new LossSection(named, named);
+  }
+
+  /** The loss for data that is preferences, or is not. */
+  public MethodChoice kind(boolean preferences) {
+    return preferences ? forPreferences : otherwise;
+  }
+
+  /** Whether the data decides. */
+  public boolean automatic() {
+    return !forPreferences.name().equals(otherwise.name());
+  }
+}

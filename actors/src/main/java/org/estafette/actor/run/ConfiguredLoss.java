@@ -1,0 +1,133 @@
+package org.estafette.actor.run;
+
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.MethodChoice;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.config.UserClasses;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.loss.Loss;
+import org.estafette.algorithm.loss.LossProvider;
+import org.estafette.algorithm.method.OptionValues;
+import org.estafette.algorithm.model.Model;
+import org.estafette.device.Device;
+import org.estafette.memory.Float32Vector;
+
+/** The loss of a run: chosen by the configuration or by the data, and checked against both. */
+public final class ConfiguredLoss {
+  private static final String KEY = "estafette." + MethodKind.LOSS.key();
+
+  private final MethodChoice choice;
+  private final boolean preferences;
+  private final boolean automatic;
+  private final LossProvider provider;
+  private final OptionValues options;
+  private final Loss loss;
+
+  /**
+   * @param initial reads the parameters that the run began with
+   * @throws ConfigException if the loss does not suit the data or the workers
+   */
+  ConfiguredLoss(
+      RunConfig config,
+      Dataset dataset,
+      Supplier<Float32Vector> initial,
+      Consumer<String> notices) {
+    this.preferences = isPreferences(dataset);
+    this.automatic = config.loss().automatic();
+    this.choice = config.loss().kind(preferences);
+    this.provider = MethodKind.LOSS.provider(choice);
+    this.options = MethodKind.LOSS.values(choice, provider);
+    checkData(config);
+    if (automatic && !preferences && !ConfigReader.isDefault(config, "loss.beta")) {
+      notices.accept("caution   no effect in this run: loss.beta (needs preferences as data)");
+    }
+    LossProvider.Request request =
+        new LossProvider.Request(dataset, config.seed(), () -> read(initial), options);
+    this.loss =
+        UserClasses.call(MethodKind.LOSS.key(), choice.name(), () -> provider.create(request));
+  }
+
+  /** Whether the data is pairs of a chosen and a rejected answer. */
+  public static boolean isPreferences(Dataset dataset) {
+    return dataset instanceof ExampleDataset examples && examples.examples().paired();
+  }
+
+  private void checkData(RunConfig config) {
+    if (preferences && config.model().external()) {
+      throw new ConfigException(
+          "preferences as data for a training script (expected the script to read them itself,"
+              + " because it computes its own loss); or train with --model instead of a script");
+    }
+    if (preferences != provider.comparesPairs()) {
+      throw new ConfigException(
+          String.format(
+              Locale.ROOT,
+              preferences
+                  ? "%s = %s with preferences as data (expected dpo, or another loss that compares"
+                      + " answers: this one would learn the rejected answers too); leave out --loss"
+                  : "%s = %s with data that is not preferences (expected records with the fields"
+                      + " chosen and rejected); give such data, or leave out --loss",
+              KEY,
+              choice.name()));
+    }
+  }
+
+  /** Without this loss, a node or a resumed run may never have needed these files. */
+  private Float32Vector read(Supplier<Float32Vector> initial) {
+    try {
+      return initial.get();
+    } catch (UncheckedIOException e) {
+      throw new ConfigException(
+          "the loss "
+              + choice.name()
+              + " needs the model that the run began with, on every node: "
+              + e.getCause().getMessage(),
+          e);
+    }
+  }
+
+  /** The model with this loss. Closes the model if that fails. */
+  Model applyTo(Model model, Device device) {
+    try {
+      Model result =
+          UserClasses.call(MethodKind.LOSS.key(), choice.name(), () -> loss.applyTo(model, device));
+      if (!result.layout().equals(model.layout())) {
+        throw new ConfigException(
+            String.format(
+                Locale.ROOT,
+                "%s = %s made a model with %s (expected %s)",
+                KEY,
+                choice.name(),
+                result.layout(),
+                model.layout()));
+      }
+      return result;
+    } catch (RuntimeException e) {
+      model.close();
+      throw e;
+    }
+  }
+
+  /** The loss for the first lines of a run; empty for the usual one. */
+  Optional<String> describe() {
+    if (choice.name().equals(CrossEntropy.NAME)) {
+      return Optional.empty();
+    }
+    String values =
+        provider.methodInfo().options().stream()
+            .map(option -> ", " + option.name() + " = " + options.get(option))
+            .collect(Collectors.joining());
+    return Optional.of(
+        choice.name() + values + (automatic ? ", because the data is preferences" : ""));
+  }
+}

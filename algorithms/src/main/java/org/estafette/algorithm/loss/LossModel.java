@@ -1,0 +1,69 @@
+package org.estafette.algorithm.loss;
+
+import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Model;
+import org.estafette.algorithm.model.ModelMemory;
+import org.estafette.algorithm.model.Score;
+import org.estafette.device.DeviceVector;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Layout;
+
+/**
+ * A model with another loss. Subclasses compute that loss and its gradient. Validation and all else
+ * stay the model's own unless they override it.
+ */
+public abstract class LossModel implements Model {
+  private final Model model;
+
+  /**
+   * @param model closed with this one
+   */
+  protected LossModel(Model model) {
+    this.model = model;
+  }
+
+  /** The model with its own loss, which also generates text. */
+  public final Model model() {
+    return model;
+  }
+
+  @Override
+  public Layout layout() {
+    return model.layout();
+  }
+
+  @Override
+  public void initialize(Float32Vector parameters, long seed) {
+    model.initialize(parameters, seed);
+  }
+
+  @Override
+  public Score score(Batch batch, DeviceVector parameters) {
+    return model.score(batch, parameters);
+  }
+
+  @Override
+  public boolean acceptsSmallerBatches() {
+    return model.acceptsSmallerBatches();
+  }
+
+  @Override
+  public boolean readsExamples() {
+    return model.readsExamples();
+  }
+
+  @Override
+  public int terms(Batch batch) {
+    return model.terms(batch);
+  }
+
+  @Override
+  public ModelMemory memory() {
+    return model.memory();
+  }
+
+  @Override
+  public void close() {
+    model.close();
+  }
+}
