@@ -251,7 +251,15 @@ final class TrainingOptions {
       derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
     }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
+    if (recorded == null) {
+      derived.putAll(LossSettings.of(read(null), pretrained != null && !userSets("inner.rate")));
+    }
     return read(recorded);
+  }
+
+  private boolean userSets(String key) {
+    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
+        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** The file at that path, or the bundled plan with that name. */

@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Dpo;
+import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.ProcessModel;
 
@@ -10,29 +11,38 @@ import org.estafette.algorithm.model.ProcessModel;
  *
  * @param forPreferences the loss if the data is preferences
  * @param otherwise the loss for any other data; the same unless the kind is "auto"
+ * @param adapterDigest of the files of {@code model.adapter}; empty if none was recorded
  */
-public record LossSection(MethodChoice forPreferences, MethodChoice otherwise) {
+public record LossSection(MethodChoice forPreferences, MethodChoice otherwise, String adapterDigest) {
   /** The kind that follows the data. */
   public static final String AUTO = "auto";
+
+  private static final Option<String> ADAPTER_DIGEST =
+      Option.text(
+          "loss.adapter-digest",
+          "",
+          "SHA-256 of the files of model.adapter, which is part of dpo's reference; a run records it, and refuses other files.");
 
   static final Keys KEYS =
       new Keys()
           .section("loss", "What training minimises, explained in docs/losses.md.")
-          .method(MethodKind.LOSS, AUTO, "\"auto\": dpo for preferences, otherwise cross-entropy.");
+          .method(MethodKind.LOSS, AUTO, "\"auto\": dpo for preferences, otherwise cross-entropy.")
+          .add(ADAPTER_DIGEST);
 
   static LossSection read(SectionReader v, StrategyKind strategy) {
     String name = v.text(MethodKind.LOSS.key());
     if (name.equals(AUTO)) {
       return new LossSection(
           MethodKind.LOSS.choose(v, strategy, Dpo.NAME),
-          MethodKind.LOSS.choose(v, strategy, CrossEntropy.NAME));
+          MethodKind.LOSS.choose(v, strategy, CrossEntropy.NAME),
+          v.get(ADAPTER_DIGEST));
     }
     MethodChoice named = MethodKind.LOSS.choose(v, strategy);
     if (!named.name().equals(CrossEntropy.NAME)
         && v.text(MethodKind.MODEL.key()).equals(ProcessModel.KIND)) {
       throw v.invalid(MethodKind.LOSS.key(), "auto, because a training script computes its own loss");
     }
-    return new LossSection(named, named);
+    return new LossSection(named, named, v.get(ADAPTER_DIGEST));
   }
 
   /** The loss for data that is preferences, or is not. */

@@ -1,7 +1,10 @@
 package org.estafette.actor.run;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -20,6 +23,9 @@ import org.estafette.algorithm.loss.LossProvider;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 
 /** The loss of a run: chosen by the configuration or by the data, and checked against both. */
@@ -52,7 +58,7 @@ public final class ConfiguredLoss {
       notices.accept("caution   no effect in this run: loss.beta (needs preferences as data)");
     }
     LossProvider.Request request =
-        new LossProvider.Request(dataset, config.seed(), () -> read(initial), options);
+        new LossProvider.Request(dataset, config.seed(), () -> read(config, initial), options);
     this.loss =
         UserClasses.call(MethodKind.LOSS.key(), choice.name(), () -> provider.create(request));
   }
@@ -82,18 +88,38 @@ public final class ConfiguredLoss {
     }
   }
 
-  /** Without this loss, a node or a resumed run may never have needed these files. */
-  private Float32Vector read(Supplier<Float32Vector> initial) {
+  /** With another loss, a node or a resumed run may not need these files, so say why it does. */
+  private Float32Vector read(RunConfig config, Supplier<Float32Vector> initial) {
     try {
+      checkAdapter(Path.of(config.model().adapter()), config.loss().adapterDigest());
       return initial.get();
+    } catch (IOException e) {
+      throw withoutReference(e);
     } catch (UncheckedIOException e) {
-      throw new ConfigException(
-          "the loss "
-              + choice.name()
-              + " needs the model that the run began with, on every node: "
-              + e.getCause().getMessage(),
-          e);
+      throw withoutReference(Objects.requireNonNull(e.getCause()));
     }
+  }
+
+  private static void checkAdapter(Path adapter, String digest) throws IOException {
+    if (digest.isEmpty()) {
+      return;
+    }
+    boolean exists = ModelFolder.hasAdapters(adapter);
+    if (!exists || !FileDigests.ofModel(adapter).equals(FileDigests.parse(digest))) {
+      throw new ModelFileException(
+          String.format(
+              Locale.ROOT,
+              "%s has %s adapter (expected the files of loss.adapter-digest); say where they are with"
+                  + " --set model.adapter=DIR",
+              adapter,
+              exists ? "another" : "no"));
+    }
+  }
+
+  private ConfigException withoutReference(IOException cause) {
+    return new ConfigException(
+        "the loss " + choice.name() + " needs the model that the run began with: " + cause.getMessage(),
+        cause);
   }
 
   /** The model with this loss. Closes the model if that fails. */

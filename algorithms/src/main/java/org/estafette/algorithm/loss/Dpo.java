@@ -1,7 +1,6 @@
 package org.estafette.algorithm.loss;
 
 import com.google.auto.service.AutoService;
-import java.util.OptionalDouble;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
@@ -206,10 +205,10 @@ public final class Dpo extends LossModel {
       return true;
     }
 
-    /** TRL's default, and what its manual advises for adapters. */
+    /** The ratio of TRL's defaults, 1e-6 and 2e-5. */
     @Override
-    public OptionalDouble fineTuningRate(boolean adapters) {
-      return OptionalDouble.of(adapters ? 1e-5 : 1e-6);
+    public double shareOfRate() {
+      return 0.05;
     }
 
     @Override

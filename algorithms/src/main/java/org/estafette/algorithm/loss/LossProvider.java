@@ -1,6 +1,5 @@
 package org.estafette.algorithm.loss;
 
-import java.util.OptionalDouble;
 import java.util.function.Supplier;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.method.MethodProvider;
@@ -38,12 +37,8 @@ public interface LossProvider extends MethodProvider {
     return false;
   }
 
-  /**
-   * AdamW's learning rate for fine-tuning with this loss; empty if that of cross-entropy suits it.
-   *
-   * @param adapters whether adapters are trained, and not all weights
-   */
-  default OptionalDouble fineTuningRate(boolean adapters) {
-    return OptionalDouble.empty();
+  /** The default learning rate for fine-tuning, as a share of that for cross-entropy. */
+  default double shareOfRate() {
+    return 1;
   }
 }
