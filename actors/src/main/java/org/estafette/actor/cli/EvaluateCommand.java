@@ -9,14 +9,19 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.LossSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredLoss;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelFolder;
@@ -41,6 +46,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  estafette evaluate runs/run-20261120-190000 --batches 200",
       "  estafette evaluate models/SmolLM2-135M --data book.txt",
+      "  estafette evaluate models/SmolLM2-135M-Instruct --data chats.jsonl --json",
     })
 final class EvaluateCommand implements Callable<Integer> {
   /** Batches that suffice for an estimate; a run's validation data may take hours. */
@@ -56,7 +62,7 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description = "Data to use instead of the run's; a text is evaluated in full.")
+      description = "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
   @Nullable Path data;
 
   @Option(
@@ -98,7 +104,7 @@ final class EvaluateCommand implements Callable<Integer> {
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
     }
     RunConfig config =
-        ConfigReader.recorded(conf, settings(base.settings(ConfigReader.recorded(conf, Map.of()))));
+        ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf, Map.of())));
     if (config.model().external()) {
       return evaluateScriptsModel(checkpoint.path());
     }
@@ -116,19 +122,25 @@ final class EvaluateCommand implements Callable<Integer> {
           StateCheckpoints.average(checkpoint, parts.model()).orElse(null),
           checkpoint.path());
       if (gradients) {
-        if (parts.dataset() instanceof CountedValidation c && c.validationSamples() == 0) {
-          throw new ConfigException(
-              "--gradients with a text shorter than model.context (expected a full sequence)");
-        }
-        long used =
-            Math.min(limit(false), parts.dataset().validationBatches(config.model().stepBatch()));
-        GradientAdvice.print(
-            json ? System.err : System.out,
-            config,
-            parts.trainers().gradients(parameters, Math.max(2, used)));
+        GradientAdvice.print(json ? System.err : System.out, config, gradients(parts, parameters));
       }
     }
     return ExitStatus.OK.code();
+  }
+
+  private GradientReport gradients(TrainingParts parts, Float32Vector parameters) {
+    Dataset dataset = parts.dataset();
+    if (dataset instanceof CountedValidation c && c.validationSamples() == 0) {
+      throw new ConfigException(
+          "--gradients with a text shorter than model.context (expected a full sequence)");
+    }
+    int size = dataset.newBatch(parts.config().model().stepBatch()).size();
+    long used = Math.min(limit(false), dataset.validationBatches(size));
+    try {
+      return parts.trainers().gradients(parameters, Math.max(2, used));
+    } catch (IllegalArgumentException tooLittleData) {
+      throw new ConfigException("--gradients: " + tooLittleData.getMessage(), tooLittleData);
+    }
   }
 
   /** Evaluates what a user's script has trained like a model that comes from no run. */
@@ -170,6 +182,13 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig config = ConfigReader.read(null, settings(settings));
     model.checkTokenizer(config);
     try (TrainingParts parts = open(config, true)) {
+      if (ConfiguredLoss.isPreferences(parts.dataset())) {
+        throw new ConfigException(
+            "evaluate "
+                + path
+                + " on preferences, whose loss compares a model with the one that its training began"
+                + " with (expected a run's folder or one of its checkpoints, or other data)");
+      }
       measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
     }
     return ExitStatus.OK.code();
@@ -177,6 +196,15 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private long limit(boolean allByDefault) {
     return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
+  }
+
+  private Map<String, String> settingsOfRun(RunConfig run) {
+    Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
+    String loss = run.loss().otherwise().name();
+    if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {
+      defaults.put("loss.kind", LossSection.AUTO); // The run's --loss was meant for its own data.
+    }
+    return settings(defaults);
   }
 
   private Map<String, String> settings(Map<String, String> defaults) {
