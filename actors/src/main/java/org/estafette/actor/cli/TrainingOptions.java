@@ -64,6 +64,12 @@ final class TrainingOptions {
       description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
+  @Option(
+      names = "--loss",
+      paramLabel = "NAME",
+      description = "cross-entropy, dpo or a class. Default: dpo if the data is preferences.")
+  @Nullable String loss;
+
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
   @Nullable Integer workers;
 
@@ -144,6 +150,7 @@ final class TrainingOptions {
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
     put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
+    put(settings, "loss.kind", loss == null ? null : quoted(loss));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
     put(settings, "epochs", epochs);
@@ -282,7 +289,15 @@ final class TrainingOptions {
       derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
     }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
+    if (recorded == null) {
+      derived.putAll(LossSettings.of(read(null), pretrained != null && !userSets("inner.rate")));
+    }
     return read(recorded);
+  }
+
+  private boolean userSets(String key) {
+    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
+        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** The file at that path, or the bundled plan with that name. */

@@ -54,6 +54,7 @@ public final class TrainingOverview {
       facts.put("length", length(size));
     }
     facts.put("model", model.describe());
+    model.loss().describe().ifPresent(loss -> facts.put("loss", loss));
     if (processes == null) {
       facts.put("device", devices.describe());
     } else {

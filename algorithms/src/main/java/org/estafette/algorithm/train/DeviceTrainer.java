@@ -10,6 +10,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
@@ -163,9 +164,9 @@ public final class DeviceTrainer implements LocalTrainer {
     return parameters;
   }
 
-  /** The model, for sampling between rounds. */
+  /** The model without the loss that wraps it, for sampling between rounds. */
   public Model model() {
-    return model;
+    return model instanceof LossModel wrapped ? wrapped.model() : model;
   }
 
   @Override
