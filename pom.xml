@@ -454,6 +454,8 @@
             <runOrder>alphabetical</runOrder>
             <environmentVariables>
               <ESTAFETTE_OPTS>${test.children}</ESTAFETTE_OPTS>
+              <!-- A missing folder a/b is also a name on the Hub, which no test may reach. -->
+              <HF_HUB_OFFLINE>1</HF_HUB_OFFLINE>
             </environmentVariables>
             <systemPropertyVariables>
               <estafette.root>${estafette.root}</estafette.root>

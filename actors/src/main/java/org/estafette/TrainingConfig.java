@@ -113,17 +113,19 @@ public final class TrainingConfig {
 
   OpenedRun open() throws IOException {
     if (resumed == null) {
-      Map<String, String> all = withBase(ConfigReader.read(file, settings));
+      Map<String, String> all = withBase(ConfigReader.read(file, settings), settings);
       return OpenedRun.fresh(ConfigReader.read(file, all), folder);
     }
     RunFolder existing = RunFolder.open(resumed);
-    Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), settings));
+    Map<String, String> kept = new LinkedHashMap<>(settings);
+    kept.putAll(BaseSettings.keptCommits(existing.config(), ConfigReader.recorded(existing.config(), settings)));
+    Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), kept), kept);
     return OpenedRun.resumed(existing, ConfigReader.recorded(existing.config(), all));
   }
 
   /** The settings, with those that tie the run to the model it starts from. */
-  private Map<String, String> withBase(RunConfig config) throws IOException {
-    Map<String, String> all = new LinkedHashMap<>(settings);
+  private Map<String, String> withBase(RunConfig config, Map<String, String> given) throws IOException {
+    Map<String, String> all = new LinkedHashMap<>(given);
     all.putAll(BaseSettings.recorded(config, resumes()));
     return all;
   }

@@ -1,11 +1,13 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.format.hub.HubName;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -15,15 +17,15 @@ final class BaseOption {
   @Option(
       names = "--base",
       paramLabel = "DIR",
-      description = "Where the base model of an adapter or a run is now.")
+      description = "Where the base model of an adapter or a run is now: a folder or org/name.")
   @Nullable Path folder;
 
   /** The settings that lead a run to this folder; none if the option is not given. */
-  Map<String, String> settings(RunConfig config) {
+  Map<String, String> settings(RunConfig config) throws IOException {
     String init = config.model().init();
     if (folder == null) {
       // Otherwise only the tokenizer would be reported as missing.
-      if (BaseSettings.tokenizer(config).equals(init) && !Files.exists(Path.of(init))) {
+      if (BaseSettings.tokenizer(config).equals(init) && !Files.exists(Path.of(init)) && HubName.of(Path.of(init)) == null) {
         throw new ConfigException(
             init
                 + " does not exist (expected the run's base model); say where it is now with --base"
@@ -36,10 +38,10 @@ final class BaseOption {
           "--base for a run that starts from no model (expected an adapter as --model, or a run"
               + " that began with --model)");
     }
-    if (!ModelFolder.is(folder)) {
+    if (HubName.of(folder) == null && !ModelFolder.is(folder)) {
       throw new ConfigException(
           "--base " + folder + " (expected a model's folder, with config.json)");
     }
-    return BaseSettings.moved(config, folder);
+    return BaseSettings.moved(config, StoredModel.pinned(BaseSettings.asBegun(config, folder)));
   }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.BaseSettings;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyInspection;
 import org.estafette.channel.ShmCheck;
@@ -22,6 +23,10 @@ import org.estafette.device.DeviceProvider;
 import org.estafette.device.Devices;
 import org.estafette.format.data.CorpusReader;
 import org.estafette.format.data.UnreadableDataException;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.hub.Snapshot;
+import org.estafette.format.model.HubModel;
+import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProvider;
 import org.estafette.kernel.GemmProviders;
@@ -98,6 +103,9 @@ final class DoctorCommand implements Callable<Integer> {
     gemmProviders();
     gpu();
     data();
+    hub("model", config.model().init(), HubModel::inspect);
+    hub("adapter", config.model().adapter(), HubModel::inspect);
+    hub("tokenizer", BaseSettings.tokenizer(config), HubTokenizer::fetch);
     files();
     if (join != null) {
       JoinDiagnostics.diagnose(join, host, conf, settings, this::report);
@@ -260,6 +268,21 @@ final class DoctorCommand implements Callable<Integer> {
       report(true, "JDK sources", CorpusReader.jdkSources().toString());
     } catch (UnreadableDataException e) {
       print("note", "JDK sources", e.getMessage());
+    }
+  }
+
+  private interface HubLookup {
+    Snapshot find(HubName name) throws IOException;
+  }
+
+  private void hub(String what, String location, HubLookup lookup) {
+    HubName name = HubName.of(Path.of(location));
+    try {
+      if (name != null) {
+        report(true, what, lookup.find(name).name().toString());
+      }
+    } catch (IOException e) {
+      report(false, what, String.valueOf(e.getMessage()));
     }
   }
 

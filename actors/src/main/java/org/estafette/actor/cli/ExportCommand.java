@@ -35,7 +35,7 @@ final class ExportCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "MODEL",
-      description = "A checkpoint, a run folder for its newest, or a model's folder.")
+      description = "A checkpoint, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Parameters(index = "1", paramLabel = "DIR", description = "The new folder.")

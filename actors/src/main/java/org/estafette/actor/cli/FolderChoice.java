@@ -17,7 +17,6 @@ final class FolderChoice {
    * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
    */
   static OpenedRun open(TrainingOptions options) throws IOException {
-    options.openModel();
     if (!options.resume) {
       if (options.out != null && !isNewOrEmpty(options.out)) {
         throw new ConfigException(
@@ -25,6 +24,7 @@ final class FolderChoice {
                 + options.out
                 + " (expected a new or an empty folder; to continue the run in it, add --resume)");
       }
+      options.openModel();
       return OpenedRun.fresh(options.readWithBase(null), options.out);
     }
     Path path = options.out != null ? options.out : newest(Path.of(options.read(null).runFolder()));
@@ -34,6 +34,7 @@ final class FolderChoice {
     } catch (IOException e) {
       throw new ConfigException("--resume: " + e.getMessage());
     }
+    options.openModel(folder.config());
     return OpenedRun.resumed(folder, options.readWithBase(folder.config()));
   }
 

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  estafette generate runs/run-20261120-190000 --prompt \"public class \"",
       "  estafette generate runs/run-20261120-190000 --tokens 500 --temperature 0.5",
-      "  estafette generate models/SmolLM2-135M-Instruct --chat",
+      "  estafette generate HuggingFaceTB/SmolLM2-135M-Instruct --chat",
     })
 final class GenerateCommand implements Callable<Integer> {
   /** The default prompt of a byte-level model. */
@@ -48,7 +48,7 @@ final class GenerateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint, a run folder for its newest, or a model's folder.")
+      description = "A checkpoint, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.ServiceLoader;
 import org.estafette.actor.config.WholeNumber;
 import org.estafette.actor.session.SoftwareVersions;
+import org.estafette.format.hub.Hub;
 import org.estafette.kernel.VectorModule;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -63,6 +64,7 @@ public final class Main {
   public static void main(String[] args) {
     OutOfMemoryExit.install();
     VectorModule.load();
+    Hub.allowProxyPassword();
     int status = execute(args);
     System.out.flush();
     System.err.flush();

@@ -99,7 +99,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--base",
       paramLabel = "DIR",
       description =
-          "Folder of the run's --model on this machine, if it differs from the coordinator's.")
+          "Folder of the run's --model on this machine, if it differs from the coordinator's; or org/name.")
   @Nullable Path base;
 
   @Option(
@@ -160,7 +160,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       overrides.put("data.validation", TrainingOptions.absolute(validation));
     }
     if (base != null) {
-      overrides.put("model.init", TrainingOptions.absolute(base));
+      overrides.put("model.init", TrainingOptions.nameOrPath(StoredModel.pinned(base)));
     }
     if (device != null) {
       overrides.put("device", TrainingOptions.quoted(device));

@@ -43,18 +43,18 @@ record PretrainedSettings(
   static PretrainedSettings of(Path path, @Nullable Path base) throws IOException {
     ModelFolder folder = StoredModel.open(path, base);
     ModelArchitecture form = folder.form();
-    String location = TrainingOptions.absolute(folder.path());
+    String location = TrainingOptions.quoted(folder.location());
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("model.kind", PretrainedProvider.KIND);
     settings.put("model.pretrained.config", TrainingOptions.quoted(form.text()));
     StoredAdapter adapter = folder.adapters();
     settings.put(
-        "model.init", adapter == null ? location : TrainingOptions.absolute(adapter.base().path()));
+        "model.init", adapter == null ? location : TrainingOptions.quoted(adapter.base().location()));
     settings.put("model.adapter", adapter == null ? NONE : location);
     // The configuration may be a copy of that of another model's run.
     settings.put("model.digest", NONE);
     settings.put("model.lora.config", NONE);
-    settings.put("data.tokenizer", TrainingOptions.absolute(tokenizer(folder)));
+    settings.put("data.tokenizer", TrainingOptions.quoted(tokenizer(folder)));
     Map<String, String> defaults = new LinkedHashMap<>();
     defaults.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
     defaults.put("compute.precision", "auto");
@@ -66,14 +66,14 @@ record PretrainedSettings(
   }
 
   /** An adapter's copy of its base's tokenizer is not used, so that nodes need only the base. */
-  private static Path tokenizer(ModelFolder folder) throws IOException {
+  private static String tokenizer(ModelFolder folder) throws IOException {
     StoredAdapter adapter = folder.adapters();
     Path own = folder.tokenizerFolder();
     if (adapter == null) {
-      return own;
+      return folder.location();
     }
     Path original = adapter.base().tokenizerFolder();
-    return own.equals(original) || !isSameTokenizer(own, original) ? own : original;
+    return own.equals(original) || !isSameTokenizer(own, original) ? folder.tokenizerLocation() : adapter.base().tokenizerLocation();
   }
 
   /** Compares the files as a checkpoint would save them, without the settings for sampling. */

@@ -5,6 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.jspecify.annotations.Nullable;
 
@@ -13,18 +15,19 @@ final class StoredModel {
   private StoredModel() {}
 
   /**
-   * The model's folder: a Hugging Face folder, a checkpoint, or a run's newest one. Checkpoints are
-   * verified.
+   * The model's folder: a Hugging Face folder, a checkpoint, a run's newest one, or the cached
+   * files of a name on the Hub. Checkpoints are verified.
    *
    * @param base the value of {@code --base}; null if it is not given
    */
   static ModelFolder open(Path path, @Nullable Path base) throws IOException {
     Path found = isExternal(path) ? path : CheckpointLocator.open(path).path();
-    if (!ModelFolder.is(found)) {
+    HubName name = HubName.of(found);
+    if (name == null && !ModelFolder.is(found)) {
       throw new CheckpointException(
           found + " does not contain a language model (expected a config.json that describes one)");
     }
-    if (base != null && !ModelFolder.hasAdapters(found)) {
+    if (base != null && !isAdapter(found, name)) {
       throw new ConfigException(
           "--base with " + found + ", which is a whole model (expected an adapter)");
     }
@@ -36,8 +39,19 @@ final class StoredModel {
     return folder;
   }
 
-  /** Whether a path is a model's folder that no run has written. */
+  private static boolean isAdapter(Path path, @Nullable HubName name) throws IOException {
+    return ModelFolder.hasAdapters(name == null ? path : HubModel.inspect(name).folder());
+  }
+
+  /** A name on the Hub with its commit, whose model is fetched; any other path as it is. */
+  static Path pinned(Path path) throws IOException {
+    HubName name = HubName.of(path);
+    return name == null ? path : Path.of(HubModel.fetch(name).name().toString());
+  }
+
+  /** Whether a path is a name on the Hub, or a model's folder that no run has written. */
   static boolean isExternal(Path path) {
-    return ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json"));
+    return HubName.of(path) != null
+ || (ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json")));
   }
 }

@@ -127,7 +127,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       set.add("cluster.survivors=oldest");
     }
     if (init != null) {
-      set.add("model.init=" + TrainingOptions.absolute(init));
+      set.add("model.init=" + TrainingOptions.nameOrPath(init));
     }
     options.set = set;
     if (program.given()) {

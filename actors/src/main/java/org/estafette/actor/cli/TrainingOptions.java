@@ -12,6 +12,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.format.hub.HubName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,8 +43,8 @@ final class TrainingOptions {
 
   @Option(
       names = "--model",
-      paramLabel = "DIR",
-      description = "Model to fine-tune: a Hugging Face model or adapter, or a checkpoint.")
+      paramLabel = "MODEL",
+      description = "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model or adapter, or a checkpoint.")
   @Nullable Path model;
 
   @Mixin BaseOption base = new BaseOption();
@@ -51,7 +52,7 @@ final class TrainingOptions {
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
+      description = "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
@@ -120,12 +121,22 @@ final class TrainingOptions {
     }
   }
 
+  /** As {@link #openModel()}, for a resumed run: names keep the commits that it began with. */
+  void openModel(Path recorded) throws IOException {
+    if (model != null) {
+      RunConfig begun = ConfigReader.recorded(recorded, Map.of());
+      model = BaseSettings.asBegun(begun, model);
+      base.folder = base.folder == null ? null : BaseSettings.asBegun(begun, base.folder);
+    }
+    openModel();
+  }
+
   Map<String, String> settings() {
     Map<String, String> settings =
         new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
-    put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
+    put(settings, "data.tokenizer", tokenizer == null ? null : nameOrPath(tokenizer));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
     put(settings, "seed", seed);
@@ -179,6 +190,11 @@ final class TrainingOptions {
     return quoted(path.toAbsolutePath().normalize());
   }
 
+  /** A name on the Hub as it is, anything else as an absolute path; quoted. */
+  static String nameOrPath(Path given) {
+    return HubName.of(given) == null ? absolute(given) : quoted(given);
+  }
+
   /** A number as it is, anything else as an absolute path. */
   private static String shareOrPath(String given) {
     boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
@@ -223,13 +239,19 @@ final class TrainingOptions {
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */
   RunConfig readWithBase(@Nullable Path recorded) throws IOException {
     RunConfig config = read(recorded);
+    if (recorded != null) {
+      derived.putAll(BaseSettings.keptCommits(recorded, config));
+      config = read(recorded);
+    }
     if (pretrained == null) {
       derived.putAll(base.settings(config));
     } else if (recorded == null) {
       pretrained.checkTokenizer(config);
     }
     if (config.model().init().isEmpty()) {
-      return config;
+      Map<String, String> commit = BaseSettings.recorded(config, recorded != null);
+      derived.putAll(commit); // That of the tokenizer, if it is given by name.
+      return commit.isEmpty() ? config : read(recorded);
     }
     if (recorded != null && (conf != null || model != null)) {
       Map<String, String> kept =

@@ -49,12 +49,12 @@ public record ModelSection(
       Option.text(
           "model.init",
           "",
-          "Initial parameters: a safetensors file or a model folder. Empty: random.");
+          "Initial parameters: a safetensors file, a model folder or org/name[@revision]. Empty: random.");
   private static final Option<String> ADAPTER =
       Option.text(
           "model.adapter",
           "",
-          "Folder of a PEFT adapter for model.init: trained on if lora.rank is set, else merged"
+          "Folder or name of a PEFT adapter for model.init: trained on if lora.rank is set, else merged"
               + " first.");
   private static final Option<String> DIGEST =
       Option.text(

@@ -4,13 +4,21 @@ import com.typesafe.config.ConfigUtil;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.hub.Snapshot;
 import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.StoredAdapter;
+import org.estafette.format.tokenizer.HubTokenizer;
 
 /**
  * The settings that tie a run to the model it starts from. Being part of the configuration, they
@@ -24,9 +32,12 @@ public final class BaseSettings {
   private static final String ARCHITECTURE = "model.pretrained.config";
   private static final String TOKENIZER = "data.tokenizer";
 
+  /** The keys whose values may be names on the Hub. */
+  private static final List<String> NAMED = List.of(INIT, ADAPTER, TOKENIZER);
+
   private BaseSettings() {}
 
-  /** The path of the run's tokenizer; empty if it has none. */
+  /** The path or name of the run's tokenizer; empty if it has none. */
   public static String tokenizer(RunConfig config) {
     return value(config, TOKENIZER);
   }
@@ -41,24 +52,84 @@ public final class BaseSettings {
   }
 
   /**
-   * What to record for a run that starts from a stored model: its digests, and the configuration of
-   * an adapter that is trained on.
+   * What to record for a run that starts from a stored model: the commit of each name on the Hub,
+   * the digests, and the configuration of an adapter that is trained on.
    *
    * @param resumed whether the run has begun; if so, what it trains stays as it is
    */
   public static Map<String, String> recorded(RunConfig config, boolean resumed) throws IOException {
+    Map<String, String> settings = commits(config, resumed);
+    RunConfig pinned = settings.isEmpty() ? config : ConfigReader.with(config, settings);
+    settings.putAll(ofFiles(pinned, resumed));
+    return settings;
+  }
+
+  /** Replaces branches and tags by their commits, which mean the same files on every machine. */
+  private static Map<String, String> commits(RunConfig config, boolean resumed) throws IOException {
+    Map<String, String> settings = new LinkedHashMap<>();
+    Map<HubName, HubName> found = new HashMap<>();
+    for (String key : needsModel(config.model(), resumed) ? NAMED : List.of(TOKENIZER)) {
+      HubName name = HubName.of(Path.of(value(config, key)));
+      if (name != null && !name.isPinned()) {
+        if (!found.containsKey(name)) {
+          Snapshot files = key.equals(TOKENIZER) ? HubTokenizer.fetch(name) : HubModel.fetch(name);
+          found.put(name, files.name());
+        }
+        put(settings, key, Objects.requireNonNull(found.get(name)));
+      }
+    }
+    return settings;
+  }
+
+  /** A resumed run without adapters has all weights in its checkpoint. */
+  private static boolean needsModel(ModelSection m, boolean resumed) {
+    return !resumed || m.lora().isPresent();
+  }
+
+  /**
+   * The commits that a resumed run keeps, where its options or its file give the same names again
+   * without a revision.
+   *
+   * @param recorded the run's config.conf
+   */
+  public static Map<String, String> keptCommits(Path recorded, RunConfig now) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    for (String key : NAMED) {
+      Path given = Path.of(value(now, key));
+      HubName name = HubName.of(given);
+      if (name != null && name.isLatest()) {
+        put(settings, key, asBegun(ConfigReader.recorded(recorded, Map.of()), given));
+      }
+    }
+    return settings;
+  }
+
+  /** A name without a revision, at the commit that a run has recorded for it; else the path. */
+  public static Path asBegun(RunConfig recorded, Path location) {
+    HubName name = HubName.of(location);
+    if (name != null && name.isLatest()) {
+      for (String key : NAMED) {
+        HubName begun = HubName.of(Path.of(value(recorded, key)));
+        if (begun != null && begun.repository().equals(name.repository())) {
+          return Path.of(begun.toString());
+        }
+      }
+    }
+    return location;
+  }
+
+  private static Map<String, String> ofFiles(RunConfig config, boolean resumed) throws IOException {
     ModelSection m = config.model();
     Map<String, String> settings = new LinkedHashMap<>();
     Path init = Path.of(m.init());
-    // A resumed run without adapters has all weights in its checkpoint.
     if (m.init().isEmpty()
         || m.external()
-        || !Files.exists(init)
-        || (resumed && m.lora().isEmpty())) {
+        || !needsModel(m, resumed)
+        || !Files.exists(HubModel.folder(init))) {
       return settings;
     }
     StoredAdapter adapter = null;
-    if (initIsTheAdapter(m)) {
+    if (initIsTheAdapter(m, HubModel.folder(init))) {
       adapter = ModelFolder.open(init).adapters();
       put(settings, ADAPTER, init);
       put(settings, TOKENIZER, tokenizer(config)); // It must not move to the base with model.init.
@@ -66,7 +137,8 @@ public final class BaseSettings {
       adapter = ModelFolder.open(Path.of(m.adapter()), init).adapters();
     }
     if (adapter != null) {
-      init = adapter.base().path();
+      ModelFolder base = adapter.base();
+      init = base.name() == null ? base.path() : Path.of(base.location());
       put(settings, INIT, init);
       if (m.lora().isPresent() && !resumed) {
         adapter.checkTrainable();
@@ -74,12 +146,14 @@ public final class BaseSettings {
       }
     }
     if (m.digest().isEmpty()) {
-      if (Files.isDirectory(init)) {
-        ModelFolder.open(init); // Says what is wrong with a folder that holds no model.
+      Path files = HubModel.folder(init);
+      if (Files.isDirectory(files)) {
+        ModelFolder.open(files); // Says what is wrong with a folder that holds no model.
       }
-      FileDigests digests = FileDigests.ofModel(init);
+      FileDigests digests = FileDigests.ofModel(files);
       if (!tokenizer(config).isEmpty()) {
-        digests = digests.and(FileDigests.ofTokenizer(Path.of(tokenizer(config))));
+        Path tokenizer = HubTokenizer.folder(Path.of(tokenizer(config)));
+        digests = digests.and(FileDigests.ofTokenizer(tokenizer));
       }
       put(settings, DIGEST, digests.text());
     }
@@ -87,9 +161,9 @@ public final class BaseSettings {
   }
 
   /** Whether {@code model.init} names the run's adapter, not the model below it. */
-  private static boolean initIsTheAdapter(ModelSection m) {
+  private static boolean initIsTheAdapter(ModelSection m, Path folder) {
     return (m.adapter().isEmpty() || m.adapter().equals(m.init()))
-        && ModelFolder.hasAdapters(Path.of(m.init()));
+        && ModelFolder.hasAdapters(folder);
   }
 
   /**
@@ -118,9 +192,9 @@ public final class BaseSettings {
   public static Map<String, String> moved(RunConfig config, Path base) {
     ModelSection m = config.model();
     Map<String, String> settings = new LinkedHashMap<>();
-    Path folder = base.toAbsolutePath().normalize();
+    Path folder = HubName.of(base) == null ? base.toAbsolutePath().normalize() : base;
     put(settings, INIT, folder);
-    if (initIsTheAdapter(m)) {
+    if (initIsTheAdapter(m, Path.of(m.init()))) {
       put(settings, ADAPTER, m.init());
       put(settings, TOKENIZER, tokenizer(config));
     } else if (!m.init().isEmpty() && tokenizer(config).equals(m.init())) {

@@ -104,7 +104,7 @@ record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weigh
   Map<String, byte[]> files(ModelSection m) {
     // A run of release 1e0611e0 may have put a second adapter on top of the given one.
     boolean stacked = !m.adapter().isEmpty() && m.loraConfig().isEmpty();
-    byte[] config = adapter.content(Path.of(stacked ? m.adapter() : m.init()).toAbsolutePath());
+    byte[] config = adapter.content(Path.of(stacked ? m.adapter() : m.init()));
     return stacked || m.digest().isEmpty()
         ? Map.of(AdapterConfig.NAME, config)
         : Map.of(

@@ -20,11 +20,13 @@ import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.StoredTensor;
+import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 
@@ -85,8 +87,8 @@ public final class InitialModel {
    */
   static Float32Vector read(
       ModelSection m, Layout layout, UnaryOperator<String> names, Set<String> replaced) {
-    Path init = Path.of(m.init());
     try {
+      Path init = HubModel.folder(Path.of(m.init()));
       if (!Files.exists(init)) {
         throw new NoSuchFileException(
             init.toString(),
@@ -135,7 +137,7 @@ public final class InitialModel {
   }
 
   private static ModelFolder adapter(ModelSection m) throws IOException {
-    if (!ModelFolder.hasAdapters(Path.of(m.adapter()))) {
+    if (!ModelFolder.hasAdapters(HubModel.folder(Path.of(m.adapter())))) {
       throw new CheckpointException(
           "model.adapter=" + m.adapter() + " (expected a folder with " + AdapterConfig.NAME + ")");
     }
@@ -166,7 +168,7 @@ public final class InitialModel {
   static void checkTokenizer(RunConfig config) {
     try {
       FileDigests.parse(config.model().digest())
-          .checkTokenizer(Path.of(BaseSettings.tokenizer(config)));
+          .checkTokenizer(HubTokenizer.folder(Path.of(BaseSettings.tokenizer(config))));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -11,9 +11,11 @@ import java.util.function.UnaryOperator;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.format.hub.HubName;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
 /** {@code adapter_config.json} of Python's peft: which parts of a model are adapted, and how. */
 public final class AdapterConfig {
@@ -25,6 +27,7 @@ public final class AdapterConfig {
 
   static final String BASE = "base_model_name_or_path";
 
+  private static final String REVISION = "revision";
   private static final String TARGETS = "target_modules";
 
   /** Keys that narrow the targets. */
@@ -35,6 +38,7 @@ public final class AdapterConfig {
   private static final Set<String> READ =
       Set.of(
           BASE,
+          REVISION,
           TARGETS,
           "peft_type",
           "task_type",
@@ -56,7 +60,6 @@ public final class AdapterConfig {
       Set.of(
           "auto_mapping",
           "peft_version",
-          "revision",
           "inference_mode",
           "runtime_config",
           "lora_dropout",
@@ -205,12 +208,27 @@ public final class AdapterConfig {
     return json.deepCopy().without(BASE).toString();
   }
 
-  /** The file's content, for a base model in that folder. */
+  /**
+   * The base model's name on the Hub, with the revision; null if it is not given by name.
+   *
+   * @throws IllegalArgumentException if the revision is malformed
+   */
+  @Nullable HubName baseOnHub() {
+    HubName name = HubName.of(Path.of(c.string(BASE, "")));
+    String revision = c.string(REVISION, "");
+    return name == null || revision.isEmpty() ? name : name.at(revision);
+  }
+
+  /** The file's content, for a base model in that folder, or with that name on the Hub. */
   public byte[] content(Path base) {
-    return json.deepCopy()
-        .put(BASE, base.toString())
-        .toPrettyString()
-        .getBytes(StandardCharsets.UTF_8);
+    HubName name = HubName.of(base);
+    ObjectNode named = json.deepCopy();
+    if (name == null) {
+      named.put(BASE, base.toAbsolutePath().toString());
+    } else {
+      named.put(BASE, name.repository()).put(REVISION, name.revision());
+    }
+    return named.toPrettyString().getBytes(StandardCharsets.UTF_8);
   }
 
   /** Maps the names of adapters to those in files, given how the model's own are mapped. */

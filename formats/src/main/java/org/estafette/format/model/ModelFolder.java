@@ -15,6 +15,8 @@ import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.GitLfs;
 import org.estafette.format.ModelFileException;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.hub.Snapshot;
 import org.estafette.format.safetensors.WeightFiles;
 import org.estafette.format.tokenizer.TokenizerFolder;
 import org.estafette.memory.Float32Vector;
@@ -30,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  * @param path the folder
  * @param form the architecture, from config.json and the tensors that are there
  * @param adapters null if the folder has a full model
+ * @param name the name and commit by which it was fetched; null if it was given as a folder
  */
-public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAdapter adapters) {
+public record ModelFolder(
+    Path path, ModelArchitecture form, @Nullable StoredAdapter adapters, @Nullable HubName name) {
   static final String CONFIG = "config.json";
 
   /** A tokenizer has one of these, and the first one that is there is read. */
@@ -41,6 +45,11 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
   /** Constants that older releases of transformers saved, and that no release reads. */
   private static final Pattern BUFFER =
       Pattern.compile(".*\\.(rotary_emb\\.inv_freq|attn\\.(masked_)?bias)");
+
+  /** A model that was given as a folder. */
+  public ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAdapter adapters) {
+    this(path, form, adapters, null);
+  }
 
   /** Whether a path is such a folder. */
   public static boolean is(Path path) {
@@ -58,13 +67,18 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
   }
 
   /**
-   * Reads a folder's architecture and the names of its tensors.
+   * Reads a folder's architecture and the names of its tensors. Either path may spell a name on
+   * the Hub instead, whose files are then fetched.
    *
    * @param base where an adapter's base model is now; null if it has not moved
    * @throws ModelFileException if it has no model, or an unsupported one, or if the base model is
    *     not the one that was adapted; the message names the key, tensor or file
    */
   public static ModelFolder open(Path path, @Nullable Path base) throws IOException {
+    HubName name = HubName.of(path);
+    if (name != null) {
+      return open(HubModel.fetch(name), base);
+    }
     if (!is(path)) {
       throw new ModelFileException(
           path
@@ -82,6 +96,11 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
     } catch (IllegalArgumentException e) {
       throw new ModelFileException(config + ": " + e.getMessage(), e);
     }
+  }
+
+  private static ModelFolder open(Snapshot snapshot, @Nullable Path base) throws IOException {
+    ModelFolder folder = open(snapshot.folder(), base);
+    return new ModelFolder(folder.path, folder.form, folder.adapters, snapshot.name());
   }
 
   private static ModelFolder openModel(Path path, ModelArchitecture declared) throws IOException {
@@ -110,6 +129,10 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
     // Release 1e0611e0 stacked adapters; then it is the model below them that has moved.
     boolean stacked = named != null && hasAdapters(named) && moved != null && !hasAdapters(moved);
     Path folder = moved == null || stacked ? named : moved;
+    HubName onHub = folder == null ? config.baseOnHub() : HubName.of(folder);
+    if (onHub != null) {
+      return adapt(path, config, openBase(path, onHub));
+    }
     if (folder == null || (Files.exists(folder) && Files.isSameFile(folder, path))) {
       throw config
           .values()
@@ -117,10 +140,29 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
               AdapterConfig.BASE,
               "the folder of the model that was adapted; say where it is with --base DIR");
     }
-    ModelFolder base = open(folder, stacked ? moved : null);
+    return adapt(path, config, open(folder, stacked ? moved : null));
+  }
+
+  private static ModelFolder openBase(Path adapter, HubName name) throws IOException {
+    String remedy = "name the base model of " + adapter + " with --base DIR";
+    Snapshot snapshot;
+    try {
+      snapshot = HubModel.fetch(name);
+    } catch (ModelFileException e) {
+      throw new ModelFileException(e.getMessage() + "; or " + remedy, e);
+    }
+    // Some published adapters name themselves.
+    if (hasAdapters(snapshot.folder())) {
+      throw new ModelFileException(name + " is an adapter (expected a whole model); " + remedy);
+    }
+    return open(snapshot, null);
+  }
+
+  private static ModelFolder adapt(Path path, AdapterConfig config, ModelFolder base)
+      throws IOException {
     Path digests = path.resolve(FileDigests.NAME);
     if (Files.exists(digests)) {
-      FileDigests.parse(Files.readString(digests)).checkModel(folder);
+      FileDigests.parse(Files.readString(digests)).checkModel(base.path);
     }
     StoredAdapter adapter = new StoredAdapter(path, config, base);
     return new ModelFolder(path, adapter.form(), adapter);
@@ -134,6 +176,18 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
         .filter(folder -> !name.isEmpty() && is(folder))
         .findFirst()
         .orElse(null);
+  }
+
+  /** How a run records it: by name and commit if it came from the Hub, else by absolute path. */
+  public String location() {
+    return name == null ? path.toAbsolutePath().normalize().toString() : name.toString();
+  }
+
+  /** As {@link #location}, for {@link #tokenizerFolder}. */
+  public String tokenizerLocation() {
+    return adapters == null || tokenizerFolder().equals(path)
+        ? location()
+        : adapters.base().tokenizerLocation();
   }
 
   /** The architecture according to config.json alone, which may wrongly say that it is tied. */

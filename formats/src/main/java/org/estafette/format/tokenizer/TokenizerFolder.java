@@ -15,7 +15,7 @@ import org.estafette.algorithm.tokenizer.Tokenizers;
 /** Reads the tokenizer of a model's folder. */
 public final class TokenizerFolder {
   /** The files of all supported tokenizer formats. */
-  private static final List<String> FILES =
+  static final List<String> FILES =
       List.of(
           "tokenizer.json",
           "tokenizer_config.json",
@@ -27,7 +27,7 @@ public final class TokenizerFolder {
           "chat_template.jinja",
           "generation_config.json");
 
-  private static final String MODEL = "config.json";
+  static final String MODEL = "config.json";
 
   /** The largest tokenizers have 40 MB. */
   private static final long MAX_FILE_BYTES = 1L << 28;
@@ -37,12 +37,12 @@ public final class TokenizerFolder {
   /**
    * Opens a folder's tokenizer, or the byte tokenizer if it has no tokenizer files.
    *
-   * @param path a folder, or a {@code tokenizer.json} of any name
+   * @param path a folder, a {@code tokenizer.json} of any name, or a name on the Hub
    * @throws IOException if a file cannot be read
    * @throws IllegalArgumentException if the files hold no supported tokenizer
    */
   public static Tokenizer open(Path path) throws IOException {
-    return open(path, false);
+    return open(HubTokenizer.folder(path), false);
   }
 
   /**
@@ -51,7 +51,7 @@ public final class TokenizerFolder {
    * a BOS token and {@code add_eos_token} is false.
    */
   public static Tokenizer openAsFormerly(Path path) throws IOException {
-    return open(path, true);
+    return open(HubTokenizer.folder(path), true);
   }
 
   private static Tokenizer open(Path path, boolean former) throws IOException {

@@ -1,0 +1,94 @@
+package org.estafette.format.hub;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.estafette.format.ModelFileException;
+
+/** The authorities that are trusted: Java's own, and those that the user has given to Python. */
+final class Certificates {
+  private static final List<String> VARIABLES =
+      List.of("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE");
+
+  private Certificates() {}
+
+  static SSLContext context(HubSettings settings) throws IOException {
+    Set<Certificate> trusted = new HashSet<>();
+    Set<String> seen = new HashSet<>();
+    for (String variable : VARIABLES) {
+      String path = settings.get(variable);
+      if (!path.isEmpty() && seen.add(path)) {
+        trusted.addAll(read(variable, Path.of(path)));
+      }
+    }
+    try {
+      return trusted.isEmpty() ? SSLContext.getDefault() : withDefaults(trusted);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("Java's trusted certificates cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  private static List<Certificate> read(String variable, Path path) throws ModelFileException {
+    String expected = variable + "=" + path + " (expected a file of certificates in PEM format)";
+    List<Certificate> found = new ArrayList<>();
+    try {
+      for (Path file : files(path)) {
+        try (InputStream in = Files.newInputStream(file)) {
+          found.addAll(CertificateFactory.getInstance("X.509").generateCertificates(in));
+        }
+      }
+    } catch (IOException | GeneralSecurityException e) {
+      throw new ModelFileException(expected + ": " + e, e);
+    }
+    if (found.isEmpty()) {
+      throw new ModelFileException(expected);
+    }
+    return found;
+  }
+
+  /** Python's requests also takes a folder, in which OpenSSL names each file by a hash. */
+  private static List<Path> files(Path path) throws IOException {
+    if (!Files.isDirectory(path)) {
+      return List.of(path);
+    }
+    try (Stream<Path> all = Files.list(path)) {
+      return all.filter(f -> f.getFileName().toString().matches("[0-9a-f]{8}\\.[0-9]+")).toList();
+    }
+  }
+
+  private static SSLContext withDefaults(Set<Certificate> given)
+      throws GeneralSecurityException, IOException {
+    Set<Certificate> all = new HashSet<>(given);
+    String algorithm = TrustManagerFactory.getDefaultAlgorithm();
+    TrustManagerFactory factory = TrustManagerFactory.getInstance(algorithm);
+    factory.init((KeyStore) null);
+    for (TrustManager manager : factory.getTrustManagers()) {
+      if (manager instanceof X509TrustManager x509) {
+        all.addAll(List.of(x509.getAcceptedIssuers()));
+      }
+    }
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (Certificate certificate : all) {
+      store.setCertificateEntry(String.valueOf(store.size()), certificate);
+    }
+    factory.init(store);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, factory.getTrustManagers(), null);
+    return context;
+  }
+}

@@ -1,0 +1,69 @@
+package org.estafette.format.hub;
+
+import java.io.PrintStream;
+import java.util.Locale;
+
+/** Shows downloads: in a terminal as one line that is updated, elsewhere as a line now and then. */
+final class DownloadProgress {
+  private static final long IN_PLACE_NANOS = 200_000_000;
+  private static final long PLAIN_NANOS = 10_000_000_000L;
+
+  private final PrintStream out;
+  private final boolean enabled;
+  private final boolean inPlace;
+  private long printedAt = System.nanoTime();
+  private long received;
+  private boolean lineOpen;
+
+  /**
+   * @param enabled if false, only notices are shown
+   */
+  DownloadProgress(PrintStream out, boolean enabled, boolean inPlace) {
+    this.out = out;
+    this.enabled = enabled;
+    this.inPlace = inPlace;
+  }
+
+  /** Prints a line that stays. */
+  void notice(String text) {
+    clear();
+    out.println("  " + text);
+  }
+
+  /** Some bytes have arrived, and the file now has {@code done}. */
+  void on(RemoteFile file, int bytes, long done) {
+    received += bytes;
+    long now = System.nanoTime();
+    if (!enabled || now - printedAt < (inPlace ? IN_PLACE_NANOS : PLAIN_NANOS)) {
+      return;
+    }
+    String line =
+        String.format(
+            Locale.ROOT,
+            "  download  %s: %s of %s, %.1f MB/s",
+            file.name(),
+            size(done),
+            size(file.size()),
+            received * 1e3 / (now - printedAt));
+    out.print(inPlace ? "\r" + line + "\u001b[K" : line + "\n");
+    out.flush();
+    lineOpen = inPlace;
+    printedAt = now;
+    received = 0;
+  }
+
+  /** Removes the line that is updated. */
+  void clear() {
+    if (lineOpen) {
+      out.print("\r\u001b[2K");
+      out.flush();
+      lineOpen = false;
+    }
+  }
+
+  static String size(long bytes) {
+    return bytes < 1_000_000
+        ? String.format(Locale.ROOT, "%d kB", Math.ceilDiv(bytes, 1000))
+        : String.format(Locale.ROOT, "%,.1f MB", bytes / 1e6);
+  }
+}

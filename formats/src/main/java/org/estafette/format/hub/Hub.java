@@ -1,0 +1,145 @@
+package org.estafette.format.hub;
+
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.hub.HubApi.Listing;
+import org.estafette.format.hub.Snapshot.NotCachedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns a name into a folder. A branch or tag is looked up on the Hub each time, and a commit only
+ * if the cache cannot answer. If the Hub cannot be reached, the cache is used alone.
+ */
+public final class Hub {
+  /** Snapshots that were used without the Hub. A command opens one often, but waits only once. */
+  private static final Set<Path> USED_ALONE = ConcurrentHashMap.newKeySet();
+
+  private static final Snapshot.Source NO_SOURCE =
+      new Snapshot.Source() {
+        @Override
+        public @Nullable Set<String> files() {
+          return null;
+        }
+
+        @Override
+        public void fetch(List<String> files) throws IOException {
+          throw new NotCachedException(files.getFirst());
+        }
+      };
+
+  private final HubSettings settings;
+  private final DownloadProgress progress;
+
+  /** Fetches the files that some purpose needs. */
+  @FunctionalInterface
+  public interface Selection {
+    /**
+     * May be called again for the cache alone. The files without which it fails should come last,
+     * so that an interrupted download is not later taken for a whole one.
+     */
+    void fetchFrom(Snapshot snapshot) throws IOException;
+  }
+
+  Hub(HubSettings settings, PrintStream out, boolean terminal) {
+    this.settings = settings;
+    this.progress =
+        new DownloadProgress(out, !settings.isOn("HF_HUB_DISABLE_PROGRESS_BARS"), terminal);
+  }
+
+  /** The Hub and the cache that the environment names. Progress goes to standard error. */
+  public static Hub ofEnvironment() {
+    Console console = System.console();
+    return new Hub(HubSettings.ofProcess(), System.err, console != null && console.isTerminal());
+  }
+
+  /**
+   * Lets Java give a password to the proxy for HTTPS, if the environment has one. Java reads that
+   * permission once, so a program that uses its HTTP client before a download calls this first.
+   */
+  public static void allowProxyPassword() {
+    HubHttp.allowProxyPassword(HubSettings.ofProcess());
+  }
+
+  /**
+   * Brings the selected files of a model into the cache.
+   *
+   * @throws ModelFileException if the model is unknown, gated or out of reach; it says which
+   */
+  public Snapshot fetch(HubName name, Selection selection) throws IOException {
+    CachedRepository cache = new CachedRepository(settings.cache(), name);
+    if (settings.offline()) {
+      return cached(name, cache, selection, "HF_HUB_OFFLINE forbids a download");
+    }
+    if (name.isPinned() && USED_ALONE.contains(cache.snapshot(name.revision()))) {
+      try {
+        return select(new Snapshot(name, cache, NO_SOURCE), selection);
+      } catch (NotCachedException more) {
+        USED_ALONE.remove(cache.snapshot(name.revision()));
+      }
+    }
+    try (HubApi api = new HubApi(settings, progress::notice)) {
+      return online(name, cache, selection, api);
+    } catch (TransferException e) {
+      String reason = "the Hub cannot be reached (" + e.getMessage() + ")";
+      Snapshot snapshot = cached(name, cache, selection, reason);
+      USED_ALONE.add(snapshot.folder());
+      progress.notice("note      " + reason + ", so " + snapshot.name() + " comes from the cache");
+      return snapshot;
+    }
+  }
+
+  private Snapshot online(HubName name, CachedRepository cache, Selection selection, HubApi api)
+      throws IOException {
+    boolean patient = cache.commit(name) == null;
+    Listing listing = name.isPinned() ? null : api.list(name, patient);
+    HubName pinned = listing == null ? name : name.at(listing.commit());
+    Snapshot.Source source =
+        new Snapshot.Source() {
+          @Override
+          public Set<String> files() throws IOException {
+            return (listing == null ? api.list(pinned, patient) : listing).files();
+          }
+
+          @Override
+          public void fetch(List<String> files) throws IOException {
+            new Downloader(pinned, api, cache, progress).fetch(files);
+          }
+        };
+    Snapshot snapshot = select(new Snapshot(pinned, cache, source), selection);
+    // Until now the name meant the former commit, whose files are all there.
+    cache.setCommit(name, pinned.revision());
+    return snapshot;
+  }
+
+  private Snapshot cached(HubName name, CachedRepository cache, Selection selection, String reason)
+      throws IOException {
+    String commit = cache.commit(name);
+    if (commit == null) {
+      throw new ModelFileException(
+          String.format(
+              Locale.ROOT,
+              "%s: there is no such folder, the cache %s has no such model, and %s",
+              name,
+              settings.cache(),
+              reason));
+    }
+    try {
+      return select(new Snapshot(name.at(commit), cache, NO_SOURCE), selection);
+    } catch (NotCachedException e) {
+      throw new ModelFileException(
+          name + ": the cache " + cache + " lacks " + e.getMessage() + ", and " + reason, e);
+    }
+  }
+
+  private static Snapshot select(Snapshot snapshot, Selection selection) throws IOException {
+    selection.fetchFrom(snapshot);
+    return snapshot;
+  }
+}

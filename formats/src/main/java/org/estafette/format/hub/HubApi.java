@@ -1,0 +1,190 @@
+package org.estafette.format.hub;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.hub.HubHttp.Answer;
+import org.jspecify.annotations.Nullable;
+
+/** What the Hub is asked about a model, and what its refusals mean. */
+final class HubApi implements AutoCloseable {
+  private static final int MAX_LISTING_BYTES = 1 << 26;
+
+  private final HubSettings settings;
+  private final Consumer<String> notices;
+
+  /** Made at the first request, since a model in the cache needs none. */
+  private @Nullable HubHttp http;
+
+  /** A revision's commit, and the names of its files. */
+  record Listing(String commit, Set<String> files) {}
+
+  HubApi(HubSettings settings, Consumer<String> notices) {
+    this.settings = settings;
+    this.notices = notices;
+  }
+
+  private HubHttp http() throws IOException {
+    if (http == null) {
+      http = new HubHttp(settings);
+    }
+    return http;
+  }
+
+  /**
+   * Lists a revision.
+   *
+   * @param patient whether to try again if the Hub is in trouble
+   * @throws TransferException if it cannot be reached
+   */
+  Listing list(HubName name, boolean patient) throws IOException {
+    String revision = URLEncoder.encode(name.revision(), StandardCharsets.UTF_8);
+    String path = "/api/models/" + name.qualified() + "/revision/" + revision;
+    Retries retries = new Retries(notices);
+    while (true) {
+      try (Answer answer = http().send("GET", path, 0, settings.answerTimeout())) {
+        if (answer.status() != 200) {
+          throw refusal(name, null, answer);
+        }
+        return listing(name, answer.body().readNBytes(MAX_LISTING_BYTES));
+      } catch (TransferException e) {
+        if (!patient || !e.connected()) {
+          throw e;
+        }
+        retries.after(e);
+      }
+    }
+  }
+
+  private Listing listing(HubName name, byte[] body) throws IOException {
+    // A network's login page, for example, which is as good as no answer.
+    String other = http().endpoint() + " answers with something other than the model's files";
+    JsonNode json;
+    try {
+      json = new ObjectMapper().readTree(body);
+    } catch (JsonProcessingException e) {
+      throw new TransferException(other, false, Duration.ZERO, e);
+    }
+    String commit = json.path("sha").asText();
+    if (!HubName.isCommit(commit)
+        || !json.path("siblings").isArray()
+        || (name.isPinned() && !commit.equals(name.revision()))) {
+      throw new TransferException(other, false, Duration.ZERO, null);
+    }
+    Set<String> files = new HashSet<>();
+    json.path("siblings").forEach(file -> files.add(file.path("rfilename").asText()));
+    return new Listing(commit, files);
+  }
+
+  /** Asks for the hash and size of a file. */
+  RemoteFile describe(HubName pinned, String file) throws IOException {
+    Retries retries = new Retries(notices);
+    while (true) {
+      try (Answer answer = http().send("HEAD", path(pinned, file), 0, settings.answerTimeout())) {
+        if (answer.status() != 200) {
+          throw refusal(pinned, file, answer);
+        }
+        String tag = answer.tag().replaceFirst("^W/", "").replace("\"", "");
+        String linked = answer.header("X-Linked-Size");
+        String size = linked.isEmpty() ? answer.header("Content-Length") : linked;
+        if (!RemoteFile.isTag(tag) || !size.matches("[0-9]{1,16}")) {
+          throw new ModelFileException(
+              String.format(
+                  Locale.ROOT,
+                  "%s: %s gives no hash or no size of %s, so it could not be checked (expected the"
+                      + " Hub's ETag and Content-Length)",
+                  pinned,
+                  http().endpoint(),
+                  file));
+        }
+        return new RemoteFile(file, tag, Long.parseLong(size));
+      } catch (TransferException e) {
+        retries.after(e);
+      }
+    }
+  }
+
+  /** A file's content from some byte on (status 206), or all of it (200). */
+  Answer open(HubName pinned, String file, long from) throws IOException {
+    Answer answer = http().send("GET", path(pinned, file), from, settings.downloadTimeout());
+    if (answer.status() == 200 || answer.status() == 206) {
+      return answer;
+    }
+    answer.close();
+    if (!answer.fromHub() && answer.header("X-Error-Code").isEmpty()) {
+      // A signed address may have expired, and the next attempt gets a new one.
+      throw new TransferException("the host that stores it answers " + answer.status(), null);
+    }
+    throw refusal(pinned, file, answer);
+  }
+
+  private static String path(HubName pinned, String file) {
+    return "/" + pinned.qualified() + "/resolve/" + pinned.revision() + "/" + file;
+  }
+
+  private ModelFileException refusal(HubName name, @Nullable String file, Answer answer)
+      throws IOException {
+    String hub = http().endpoint().toString();
+    String page = hub + "/" + name.qualified();
+    String code = answer.header("X-Error-Code");
+    String token =
+        http().hasToken()
+            ? "check that your token (HF_TOKEN, or the one of `hf auth login`) is valid and may"
+                + " read it"
+            : "set HF_TOKEN to your access token, or run `hf auth login`";
+    String reason;
+    if (code.equals("GatedRepo")) {
+      reason = "this model is gated; accept its terms at " + page + ", and " + token;
+    } else if (code.equals("RevisionNotFound")) {
+      reason =
+          "the model has no revision "
+              + name.revision()
+              + " (expected a branch, tag or commit of "
+              + page
+              + ")";
+    } else if (code.equals("DisabledRepo")) {
+      reason = hub + " has disabled this model";
+    } else if (!Set.of(401, 403, 404).contains(answer.status())) {
+      reason = hub + " answers " + answer.status() + (file == null ? "" : " for " + file);
+    } else if (file == null) {
+      reason =
+          String.format(
+              Locale.ROOT,
+              "there is no such folder, and %s has no such model%s (status %d); check the spelling,"
+                  + " and if the model is private or gated, %s",
+              hub,
+              name.isLatest() || code.equals("RepoNotFound") ? "" : " or revision",
+              answer.status(),
+              token);
+    } else if (answer.status() == 404) {
+      reason = hub + " lists " + file + ", but does not have it";
+    } else {
+      reason =
+          String.format(
+              Locale.ROOT,
+              "%s refuses %s (status %d); if the model is gated, accept its terms at %s, and %s",
+              hub,
+              file,
+              answer.status(),
+              page,
+              token);
+    }
+    return new ModelFileException((file == null ? name : name.repository()) + ": " + reason);
+  }
+
+  @Override
+  public void close() {
+    if (http != null) {
+      http.close();
+    }
+  }
+}

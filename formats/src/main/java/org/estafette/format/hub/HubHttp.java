@@ -1,0 +1,209 @@
+package org.estafette.format.hub;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.Set;
+import javax.net.ssl.SSLHandshakeException;
+import org.estafette.format.ModelFileException;
+import org.jspecify.annotations.Nullable;
+
+/** Sends requests, and follows redirects itself so that only the Hub gets the token. */
+final class HubHttp implements AutoCloseable {
+  private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+  private static final int MAX_REDIRECTS = 10;
+
+  private final URI endpoint;
+  private final String token;
+  private final Proxies proxies;
+  private final HttpClient client;
+
+  /**
+   * The last response to a request.
+   *
+   * @param fromHub false if a redirect led to another host
+   * @param tag the file's hash according to the Hub; empty if it gave none
+   */
+  record Answer(int status, HttpHeaders headers, InputStream body, boolean fromHub, String tag)
+      implements AutoCloseable {
+    String header(String name) {
+      return headers.firstValue(name).orElse("");
+    }
+
+    @Override
+    public void close() throws IOException {
+      body.close();
+    }
+  }
+
+  HubHttp(HubSettings settings) throws IOException {
+    this.endpoint = settings.endpoint();
+    this.token = settings.token();
+    this.proxies = new Proxies(settings);
+    allowProxyPassword(settings);
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .proxy(proxies);
+    this.client = builder.sslContext(Certificates.context(settings)).build();
+  }
+
+  /** See {@link Hub#allowProxyPassword}. */
+  static void allowProxyPassword(HubSettings settings) {
+    if (new Proxies(settings).hasPassword()) {
+      System.getProperties().putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
+    }
+  }
+
+  URI endpoint() {
+    return endpoint;
+  }
+
+  boolean hasToken() {
+    return !token.isEmpty();
+  }
+
+  /**
+   * Sends one request.
+   *
+   * @param path below the endpoint
+   * @param from the first byte that is wanted
+   * @param timeout for the response to begin, and for each read of its body
+   * @throws TransferException if there is no response, or one that asks to try again
+   */
+  Answer send(String method, String path, long from, Duration timeout) throws IOException {
+    URI target = URI.create(endpoint + path);
+    String tag = "";
+    for (int hop = 0; hop <= MAX_REDIRECTS; hop++) {
+      HttpResponse<InputStream> response = exchange(method, target, from, timeout);
+      HttpHeaders headers = response.headers();
+      int status = response.statusCode();
+      boolean redirect = REDIRECTS.contains(status);
+      // A storage host has tags of its own, so the one on the Hub's redirect comes first.
+      tag = tag.isEmpty() ? headers.firstValue("X-Linked-Etag").orElse("") : tag;
+      tag = tag.isEmpty() && !redirect ? headers.firstValue("ETag").orElse("") : tag;
+      boolean described =
+          method.equals("HEAD") && !tag.isEmpty() && headers.firstValue("X-Linked-Size").isPresent();
+      if (status == 407 || status == 408 || status == 429 || status >= 500) {
+        response.body().close();
+        throw failure(target, status, headers);
+      }
+      if (!redirect || described) {
+        InputStream body = new TimedInput(response.body(), timeout, host(target));
+        return new Answer(redirect ? 200 : status, headers, body, isHub(target), tag);
+      }
+      response.body().close();
+      target = next(target, headers.firstValue("Location").orElse(""));
+    }
+    throw new ModelFileException(
+        endpoint + path + " redirects more than " + MAX_REDIRECTS + " times (expected a file)");
+  }
+
+  private HttpResponse<InputStream> exchange(String method, URI target, long from, Duration timeout)
+      throws IOException {
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(target)
+            .method(method, HttpRequest.BodyPublishers.noBody())
+            .timeout(timeout)
+            .header("User-Agent", "estafette")
+            .header("Accept-Encoding", "identity");
+    if (from > 0) {
+      request.header("Range", "bytes=" + from + "-");
+    }
+    if (hasToken() && isHub(target)) {
+      request.header("Authorization", "Bearer " + token);
+    }
+    URI proxy = proxies.of(target);
+    String password = proxy == null ? null : Proxies.authorization(proxy);
+    if (password != null) {
+      request.header("Proxy-Authorization", password);
+    }
+    try {
+      return client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+    } catch (InterruptedException e) {
+      throw Retries.interrupted();
+    } catch (IOException e) {
+      throw failure(target, proxy, e);
+    }
+  }
+
+  private boolean isHub(URI target) {
+    return target.getScheme().equals(endpoint.getScheme())
+        && target.getHost().equalsIgnoreCase(endpoint.getHost())
+        && Proxies.port(target) == Proxies.port(endpoint);
+  }
+
+  private static URI next(URI from, String location) throws ModelFileException {
+    URI next;
+    try {
+      next = location.isEmpty() ? null : HubSettings.address(from.resolve(location).toString());
+    } catch (IllegalArgumentException malformed) {
+      next = null;
+    }
+    if (next == null || (from.getScheme().equals("https") && !next.getScheme().equals("https"))) {
+      throw new ModelFileException(
+          host(from) + " redirects to an address that is malformed or not HTTPS");
+    }
+    return next;
+  }
+
+  /** All that messages show of an address, since the rest may be a signature or a password. */
+  private static String host(URI address) {
+    return address.getHost() + (address.getPort() < 0 ? "" : ":" + address.getPort());
+  }
+
+  private static TransferException failure(URI target, int status, HttpHeaders headers) {
+    if (status == 407) {
+      return new TransferException(
+          "the proxy refuses the credentials (expected http://user:password@host:port in"
+              + " HTTPS_PROXY)",
+          false,
+          Duration.ZERO,
+          null);
+    }
+    String seconds = headers.firstValue("Retry-After").orElse("");
+    return new TransferException(
+        host(target) + " answers " + status + (status == 429 ? " (too many requests)" : ""),
+        true,
+        Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0),
+        null);
+  }
+
+  private static TransferException failure(URI target, @Nullable URI proxy, IOException e) {
+    String reason =
+        switch (e) {
+          case HttpTimeoutException timeout -> "no answer in time";
+          case SSLHandshakeException tls ->
+              "no trusted connection ("
+                  + tls.getMessage()
+                  + "); SSL_CERT_FILE can name a further authority";
+          case ConnectException connect -> isUnknownHost(e) ? "unknown host" : "no connection";
+          default -> String.valueOf(e.getMessage());
+        };
+    boolean connected =
+        !(e instanceof ConnectException
+            || e instanceof HttpConnectTimeoutException
+            || e instanceof SSLHandshakeException);
+    String route = proxy == null ? "" : " through the proxy " + host(proxy);
+    return new TransferException(host(target) + route + ": " + reason, connected, Duration.ZERO, e);
+  }
+
+  private static boolean isUnknownHost(@Nullable Throwable t) {
+    return t != null && (t instanceof UnresolvedAddressException || isUnknownHost(t.getCause()));
+  }
+
+  @Override
+  public void close() {
+    client.shutdownNow();
+  }
+}

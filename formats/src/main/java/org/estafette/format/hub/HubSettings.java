@@ -1,0 +1,136 @@
+package org.estafette.format.hub;
+
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import org.estafette.format.ModelFileException;
+import org.jspecify.annotations.Nullable;
+
+/** The environment variables of huggingface_hub, with its defaults. */
+final class HubSettings {
+  private static final Set<String> TRUE = Set.of("1", "on", "yes", "true");
+  private static final double MAX_TIMEOUT_SECONDS = 86_400;
+
+  private final Function<String, @Nullable String> variables;
+
+  HubSettings(Function<String, @Nullable String> variables) {
+    this.variables = variables;
+  }
+
+  /** A Java program cannot set its own environment, so a system property of the same name wins. */
+  static HubSettings ofProcess() {
+    return new HubSettings(name -> System.getProperty(name, System.getenv(name)));
+  }
+
+  /** The first of these variables that is set; empty if none is. */
+  String get(String... names) {
+    for (String name : names) {
+      String value = variables.apply(name);
+      if (value != null && !value.isBlank()) {
+        return value.strip();
+      }
+    }
+    return "";
+  }
+
+  boolean isOn(String... names) {
+    return TRUE.contains(get(names).toLowerCase(Locale.ROOT));
+  }
+
+  boolean offline() {
+    return isOn("HF_HUB_OFFLINE", "TRANSFORMERS_OFFLINE");
+  }
+
+  Path cache() {
+    return path(home().resolve("hub"), "HF_HUB_CACHE", "HUGGINGFACE_HUB_CACHE");
+  }
+
+  private Path home() {
+    Path caches = path(userHome().resolve(".cache"), "XDG_CACHE_HOME");
+    return path(caches.resolve("huggingface"), "HF_HOME");
+  }
+
+  private Path userHome() {
+    String home = get("HOME");
+    return Path.of(home.isEmpty() ? System.getProperty("user.home") : home);
+  }
+
+  private Path path(Path otherwise, String... names) {
+    String value = get(names);
+    if (value.equals("~") || value.startsWith("~/")) {
+      value = userHome() + value.substring(1);
+    }
+    return (value.isEmpty() ? otherwise : Path.of(value)).toAbsolutePath().normalize();
+  }
+
+  /** The Hub's address, without a slash at its end. */
+  URI endpoint() throws ModelFileException {
+    String given = get("HF_ENDPOINT").replaceFirst("/+$", "");
+    URI address = address(given.isEmpty() ? "https://huggingface.co" : given);
+    if (address == null || address.getUserInfo() != null) {
+      // The value is not shown, as it may hold a password.
+      throw new ModelFileException(
+          "HF_ENDPOINT is not usable (expected an address such as https://huggingface.co, without a"
+              + " password; a token goes into HF_TOKEN)");
+    }
+    return address;
+  }
+
+  /** The text as an address for HTTP or HTTPS; null if it is none. */
+  static @Nullable URI address(String text) {
+    try {
+      URI address = URI.create(text);
+      return address.getHost() != null && String.valueOf(address.getScheme()).matches("https?")
+          ? address
+          : null;
+    } catch (IllegalArgumentException malformed) {
+      return null;
+    }
+  }
+
+  /** The user's token; empty if there is none. No message may contain it. */
+  String token() throws IOException {
+    if (isOn("HF_HUB_DISABLE_IMPLICIT_TOKEN")) {
+      return "";
+    }
+    String token = get("HF_TOKEN", "HUGGING_FACE_HUB_TOKEN");
+    String source = "HF_TOKEN";
+    Path stored = path(home().resolve("token"), "HF_TOKEN_PATH");
+    if (token.isEmpty() && Files.isReadable(stored)) {
+      token = Files.readString(stored).replace("\uFEFF", "").strip();
+      source = stored.toString();
+    }
+    if (!token.matches("[!-~]*")) {
+      throw new ModelFileException(
+          source + " has spaces or special characters (expected one token, such as hf_…)");
+    }
+    return token;
+  }
+
+  /** How long the Hub may take to describe a model or a file. */
+  Duration answerTimeout() throws ModelFileException {
+    return seconds("HF_HUB_ETAG_TIMEOUT", 10);
+  }
+
+  /** How long a download may go without a byte. */
+  Duration downloadTimeout() throws ModelFileException {
+    return seconds("HF_HUB_DOWNLOAD_TIMEOUT", 10);
+  }
+
+  private Duration seconds(String name, int otherwise) throws ModelFileException {
+    String value = get(name);
+    if (value.isEmpty()) {
+      return Duration.ofSeconds(otherwise);
+    }
+    double seconds = value.matches("[0-9]*\\.?[0-9]+") ? Double.parseDouble(value) : 0;
+    if (seconds < 0.001) {
+      throw new ModelFileException(name + "=" + value + " (expected seconds, more than 0)");
+    }
+    return Duration.ofMillis((long) (1000 * Math.min(seconds, MAX_TIMEOUT_SECONDS)));
+  }
+}

@@ -1,0 +1,126 @@
+package org.estafette.format.hub;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.estafette.format.ModelFileException;
+import org.jspecify.annotations.Nullable;
+
+/** The files of one commit, as a folder in the cache that gets those which are asked for. */
+public final class Snapshot {
+  /** Names may come from the server, and must not lead out of the folder. */
+  private static final Pattern FILE = Pattern.compile("\\w[\\w.-]{0,199}");
+
+  private final HubName name;
+  private final CachedRepository cache;
+  private final Source source;
+  private @Nullable Set<String> listed;
+
+  /** Where files come from that are not in the cache. */
+  interface Source {
+    /** The commit's files; null if only the cache is used. */
+    @Nullable Set<String> files() throws IOException;
+
+    void fetch(List<String> files) throws IOException;
+  }
+
+  Snapshot(HubName name, CachedRepository cache, Source source) {
+    this.name = name;
+    this.cache = cache;
+    this.source = source;
+  }
+
+  /** The name with its commit, which means the same files on every machine. */
+  public HubName name() {
+    return name;
+  }
+
+  /** The folder in this machine's cache. */
+  public Path folder() {
+    return cache.snapshot(name.revision());
+  }
+
+  /** Whether the commit has a file; without the Hub, whether the cache has it. */
+  public boolean has(String file) throws IOException {
+    if (isCached(file)) {
+      return true;
+    }
+    if (cache.lacks(name.revision(), file)) {
+      return false;
+    }
+    if (listed == null) {
+      listed = source.files();
+    }
+    if (listed != null && !listed.contains(file)) {
+      cache.setLacking(name.revision(), file);
+    }
+    return listed != null && listed.contains(file);
+  }
+
+  private boolean isCached(String file) throws ModelFileException {
+    if (!FILE.matcher(file).matches()) {
+      throw new ModelFileException(
+          name
+              + " refers to "
+              + file.replaceAll("\\p{Cc}", "?")
+              + " (expected a file in the same folder)");
+    }
+    return Files.isRegularFile(folder().resolve(file));
+  }
+
+  /** Fetches those of some files that the commit has, in their order. */
+  public void fetchPresent(Collection<String> files) throws IOException {
+    List<String> present = new ArrayList<>();
+    for (String file : files) {
+      if (has(file)) {
+        present.add(file);
+      }
+    }
+    fetch(present);
+  }
+
+  /**
+   * Fetches files in their order.
+   *
+   * @throws ModelFileException if one is missing, before any is fetched
+   */
+  public void fetch(Collection<String> files) throws IOException {
+    List<String> needed = new ArrayList<>();
+    for (String file : files) {
+      if (!has(file)) {
+        throw missing(file, "");
+      }
+      if (!isCached(file)) {
+        needed.add(file);
+      }
+    }
+    if (!needed.isEmpty()) {
+      source.fetch(needed);
+    }
+  }
+
+  /**
+   * The failure for a needed file that {@link #has} denies.
+   *
+   * @param advice ends the message, unless the file is only missing from the cache
+   */
+  public IOException missing(String file, String advice) {
+    return listed != null || cache.lacks(name.revision(), file)
+        ? new ModelFileException(name.repository() + " has no " + file + advice)
+        : new NotCachedException(file);
+  }
+
+  /** The commit may have a file, but the cache does not. */
+  static final class NotCachedException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    NotCachedException(String file) {
+      super(file);
+    }
+  }
+}

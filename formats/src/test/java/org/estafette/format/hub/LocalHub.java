@@ -1,0 +1,239 @@
+package org.estafette.format.hub;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/**
+ * A Hub on the loopback interface. It answers for files itself, as a mirror does, or redirects as
+ * the Hub does: to itself for small files, and to a second server for weights.
+ */
+public final class LocalHub implements AutoCloseable {
+  public static final String TOKEN = "hf_secret";
+
+  /** What happens to a download of weights. */
+  enum Fault {
+    CUT,
+    STALL,
+    DAMAGE,
+    BUSY,
+    NO_RANGES
+  }
+
+  record Request(String method, String path, Headers headers, boolean toStorage) {}
+
+  final List<Request> requests = new CopyOnWriteArrayList<>();
+  final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
+  final Set<String> gated = ConcurrentHashMap.newKeySet();
+
+  /** Headers that replace the true ones in what is said about weights. */
+  final Map<String, String> lies = new ConcurrentHashMap<>();
+
+  private final Map<String, String> commits = new ConcurrentHashMap<>();
+  private final Map<String, Map<String, byte[]>> files = new ConcurrentHashMap<>();
+  private final Map<String, String> properties = new HashMap<>();
+  private final boolean redirects;
+  private final HttpServer hub;
+  private final HttpServer storage;
+
+  public LocalHub(boolean redirects) throws IOException {
+    this.redirects = redirects;
+    this.hub = start(exchange -> answer(exchange, false));
+    this.storage = start(exchange -> answer(exchange, true));
+  }
+
+  private static HttpServer start(HttpHandler handler) throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext("/", handler);
+    server.start();
+    return server;
+  }
+
+  private static String address(HttpServer server) {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  String address() {
+    return address(hub);
+  }
+
+  /** Makes this process use this Hub, and nothing of the user's, until it is closed. */
+  public void use(Path home) {
+    set("HF_ENDPOINT", address());
+    set("HF_HOME", home.toString());
+    set("HF_HUB_CACHE", home.resolve("hub").toString());
+    set("HF_TOKEN", TOKEN);
+    set("HF_HUB_OFFLINE", "0");
+    set("no_proxy", "*");
+    Stream.of("SSL_CERT_FILE", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE").forEach(v -> set(v, ""));
+  }
+
+  public void set(String variable, String value) {
+    properties.put(variable, value);
+    System.setProperty(variable, value);
+  }
+
+  /** Publishes the files of a folder under a branch or tag, and returns the new commit. */
+  public String publish(String repository, String revision, Path folder) throws IOException {
+    Map<String, byte[]> content = new TreeMap<>();
+    try (Stream<Path> all = Files.list(folder)) {
+      for (Path file : all.toList()) {
+        content.put(file.getFileName().toString(), Files.readAllBytes(file));
+      }
+    }
+    String commit = hash("SHA-1", "commit " + files.size(), new byte[0]);
+    files.put(commit, content);
+    commits.put(repository + "@" + revision, commit);
+    commits.put(repository + "@" + commit, commit);
+    return commit;
+  }
+
+  /** The names of the files that were downloaded since the last call. */
+  public List<String> downloads() {
+    List<String> names =
+        requests.stream()
+            .filter(r -> r.method().equals("GET") && r.path().matches("/\\w+/[^/]+/resolve/.*"))
+            .map(r -> r.path().substring(r.path().lastIndexOf('/') + 1))
+            .toList();
+    requests.clear();
+    return names;
+  }
+
+  static String tag(String file, byte[] content) {
+    return file.endsWith(".safetensors")
+        ? hash("SHA-256", "", content)
+        : hash("SHA-1", "blob " + content.length + "\0", content);
+  }
+
+  private static String hash(String algorithm, String prefix, byte[] content) {
+    try {
+      MessageDigest digest = MessageDigest.getInstance(algorithm);
+      digest.update(prefix.getBytes(UTF_8));
+      return HexFormat.of().formatHex(digest.digest(content));
+    } catch (NoSuchAlgorithmException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void answer(HttpExchange x, boolean isStorage) throws IOException {
+    String path = x.getRequestURI().getPath();
+    requests.add(new Request(x.getRequestMethod(), path, x.getRequestHeaders(), isStorage));
+    boolean listing = path.startsWith("/api/models/");
+    boolean redirected = path.startsWith("/stored/");
+    String[] parts = path.replaceFirst("^/(api/models/|stored/)?", "").split("/", listing ? 4 : 5);
+    String repository = parts[0] + "/" + parts[1];
+    String commit = commits.get(repository + "@" + parts[3]);
+    if (commit == null) {
+      boolean known = commits.containsKey(repository + "@main");
+      refuse(x, known || !redirects ? 404 : 401, known ? "RevisionNotFound" : "RepoNotFound");
+    } else if (listing) {
+      var siblings = files.get(commit).keySet().stream().map(f -> Map.of("rfilename", f)).toList();
+      byte[] json =
+          new ObjectMapper().writeValueAsBytes(Map.of("sha", commit, "siblings", siblings));
+      x.sendResponseHeaders(200, json.length);
+      x.getResponseBody().write(json);
+      x.close();
+    } else if (gated.contains(repository)
+        && !isStorage
+        && !("Bearer " + TOKEN).equals(x.getRequestHeaders().getFirst("Authorization"))) {
+      refuse(x, 401, "GatedRepo");
+    } else {
+      file(x, parts[4], files.get(commit).get(parts[4]), redirected);
+    }
+  }
+
+  private void refuse(HttpExchange x, int status, String code) throws IOException {
+    if (redirects) {
+      x.getResponseHeaders().set("X-Error-Code", code);
+    }
+    x.sendResponseHeaders(status, -1);
+    x.close();
+  }
+
+  private void file(HttpExchange x, String name, byte[] content, boolean redirected)
+      throws IOException {
+    Headers headers = x.getResponseHeaders();
+    boolean large = name.endsWith(".safetensors");
+    String tag = '"' + tag(name, content) + '"';
+    boolean redirect = redirects && !redirected;
+    if (redirect) {
+      String path = "/stored" + x.getRequestURI().getPath();
+      headers.set("Location", large ? address(storage) + path + "?signature=1" : path);
+      if (large) {
+        headers.set("X-Linked-Etag", tag);
+        headers.set("X-Linked-Size", String.valueOf(content.length));
+      }
+    } else if (x.getRequestMethod().equals("HEAD")) {
+      headers.set("ETag", large && redirects ? "\"of-the-storage\"" : tag);
+      headers.set("Content-Length", String.valueOf(content.length));
+    } else {
+      send(x, content.clone(), large ? faults.poll() : null);
+      return;
+    }
+    if (large) {
+      lies.forEach(headers::set);
+    }
+    x.sendResponseHeaders(redirect ? (large ? 302 : 307) : 200, -1);
+    x.close();
+  }
+
+  private void send(HttpExchange x, byte[] content, Fault fault) throws IOException {
+    if (fault == Fault.BUSY) {
+      refuse(x, 429, "");
+      return;
+    }
+    String range = fault == Fault.NO_RANGES ? null : x.getRequestHeaders().getFirst("Range");
+    int from = range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", ""));
+    int length = content.length - from;
+    if (range != null) {
+      x.getResponseHeaders()
+          .set("Content-Range", "bytes " + from + "-" + (content.length - 1) + "/" + content.length);
+    }
+    if (fault == Fault.DAMAGE) {
+      content[content.length - 1] ^= 1;
+    }
+    // Without a length, half of the file looks like a whole answer.
+    x.sendResponseHeaders(range == null ? 200 : 206, fault == Fault.CUT ? 0 : length);
+    boolean half = fault == Fault.CUT || fault == Fault.STALL;
+    x.getResponseBody().write(content, from, half ? length / 2 : length);
+    x.getResponseBody().flush();
+    if (fault != Fault.STALL) {
+      x.close();
+    }
+  }
+
+  /** From now on it cannot be reached. */
+  public void stop() {
+    hub.stop(0);
+    storage.stop(0);
+  }
+
+  @Override
+  public void close() {
+    stop();
+    properties.keySet().forEach(System::clearProperty);
+  }
+}
