@@ -3,6 +3,7 @@ package org.estafette.actor.cli;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -39,18 +40,19 @@ final class FineTuneDefaults {
    * The defaults once the data is known; none for plain text without {@code --lora}.
    *
    * @param run the configuration without them
+   * @param tokens the length of the run
    */
-  static Map<String, String> of(RunConfig run, Dataset data) {
+  static Map<String, String> of(RunConfig run, Dataset data, long tokens) {
     boolean examples = data instanceof ExampleDataset;
     if (!examples && !run.source().getBoolean("estafette.model.fine-tuning")) {
       return Map.of();
     }
     Map<String, String> defaults = new LinkedHashMap<>();
     defaults.put("model.fine-tuning", "true");
-    int step = tokensPerStep(run.tokens());
+    int step = tokensPerStep(tokens);
     int context = run.model().context();
     // Whoever sets the batch means sequences that fill the context.
-    if (!run.typed("model.batch")) {
+    if (!run.typed("model.batch") && ConfigReader.isDefault(run, "model.batch")) {
       defaults.put("model.batch", String.valueOf(Math.max(1, step / context)));
       if (examples && step < context) {
         defaults.put("data.pack-tokens", String.valueOf(step));
