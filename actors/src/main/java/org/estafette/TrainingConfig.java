@@ -12,6 +12,7 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.run.ChatSettings;
 import org.estafette.actor.session.OpenedRun;
 import org.jspecify.annotations.Nullable;
 
@@ -122,7 +123,11 @@ public final class TrainingConfig {
 
   OpenedRun open() throws IOException {
     if (resumed == null) {
-      Map<String, String> all = withBase(ConfigReader.read(file, settings));
+      Map<String, String> all = withBase(ConfigReader.read(file, settings), settings);
+      boolean contextGiven =
+          ChatSettings.setsContext(settings)
+              || (file != null && ConfigReader.sets(file, ChatSettings.CONTEXT));
+      all.putAll(ChatSettings.of(ConfigReader.read(file, all), contextGiven, false));
       return OpenedRun.fresh(
           ConfigReader.read(file, all),
           folder,
@@ -132,13 +137,15 @@ public final class TrainingConfig {
           });
     }
     RunFolder existing = RunFolder.open(resumed);
-    Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), settings));
+    Map<String, String> kept = new LinkedHashMap<>(settings);
+    kept.putAll(BaseSettings.keptCommits(existing.config(), ConfigReader.recorded(existing.config(), settings)));
+    Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), kept), kept);
     return OpenedRun.resumed(existing, ConfigReader.recorded(existing.config(), all));
   }
 
   /** The settings, with those that tie the run to the model it starts from. */
-  private Map<String, String> withBase(RunConfig config) throws IOException {
-    Map<String, String> all = new LinkedHashMap<>(settings);
+  private Map<String, String> withBase(RunConfig config, Map<String, String> given) throws IOException {
+    Map<String, String> all = new LinkedHashMap<>(given);
     all.putAll(BaseSettings.recorded(config, resumes()));
     return all;
   }

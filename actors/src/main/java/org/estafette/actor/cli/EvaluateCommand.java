@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -9,14 +10,20 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.LossSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredLoss;
+import org.estafette.actor.run.ChatSettings;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.format.data.UnreadableDataException;
 import org.estafette.format.model.ModelFolder;
@@ -41,6 +48,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  estafette evaluate runs/run-20261120-190000 --batches 200",
       "  estafette evaluate models/SmolLM2-135M --data book.txt",
+      "  estafette evaluate models/SmolLM2-135M-Instruct --data chats.jsonl --json",
     })
 final class EvaluateCommand implements Callable<Integer> {
   /** Batches that suffice for an estimate; a run's validation data may take hours. */
@@ -48,7 +56,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint of a run, a run folder for its newest, or a model's folder.")
+      description = "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -56,8 +64,10 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description = "Data to use instead of the run's; a text is evaluated in full.")
+      description = "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
   @Nullable Path data;
+
+  @Mixin ChatOptions chats = new ChatOptions();
 
   @Option(
       names = "--batches",
@@ -98,7 +108,7 @@ final class EvaluateCommand implements Callable<Integer> {
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
     }
     RunConfig config =
-        ConfigReader.recorded(conf, settings(base.settings(ConfigReader.recorded(conf, Map.of()))));
+        ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf, Map.of())));
     if (config.model().external()) {
       return evaluateScriptsModel(checkpoint.path());
     }
@@ -106,6 +116,9 @@ final class EvaluateCommand implements Callable<Integer> {
     boolean other = !config.data().path().equals(trained);
     if (data != null && !other) {
       System.err.println(data + " is the run's own data: measuring only its validation part");
+    }
+    if (other && !config.model().init().isEmpty()) {
+      config = withChats(config);
     }
     try (TrainingParts parts = open(config, other)) {
       Float32Vector parameters = StateCheckpoints.parameters(checkpoint, parts.model());
@@ -116,19 +129,25 @@ final class EvaluateCommand implements Callable<Integer> {
           StateCheckpoints.average(checkpoint, parts.model()).orElse(null),
           checkpoint.path());
       if (gradients) {
-        if (parts.dataset() instanceof CountedValidation c && c.validationSamples() == 0) {
-          throw new ConfigException(
-              "--gradients with a text shorter than model.context (expected a full sequence)");
-        }
-        long used =
-            Math.min(limit(false), parts.dataset().validationBatches(config.model().stepBatch()));
-        GradientAdvice.print(
-            json ? System.err : System.out,
-            config,
-            parts.trainers().gradients(parameters, Math.max(2, used)));
+        GradientAdvice.print(json ? System.err : System.out, config, gradients(parts, parameters));
       }
     }
     return ExitStatus.OK.code();
+  }
+
+  private GradientReport gradients(TrainingParts parts, Float32Vector parameters) {
+    Dataset dataset = parts.dataset();
+    if (dataset instanceof CountedValidation c && c.validationSamples() == 0) {
+      throw new ConfigException(
+          "--gradients with a text shorter than model.context (expected a full sequence)");
+    }
+    int size = dataset.newBatch(parts.config().model().stepBatch()).size();
+    long used = Math.min(limit(false), dataset.validationBatches(size));
+    try {
+      return parts.trainers().gradients(parameters, Math.max(2, used));
+    } catch (IllegalArgumentException tooLittleData) {
+      throw new ConfigException("--gradients: " + tooLittleData.getMessage(), tooLittleData);
+    }
   }
 
   /** Evaluates what a user's script has trained like a model that comes from no run. */
@@ -153,7 +172,7 @@ final class EvaluateCommand implements Callable<Integer> {
   private int evaluateFolder() throws Exception {
     if (data == null) {
       throw new ConfigException(
-          "evaluate " + path + " (expected --data with a text to evaluate on)");
+          "evaluate " + path + (Files.exists(path) ? "" : ": there is no such folder, so it is taken for a name on the Hub") + " (expected --data with a text to evaluate on)");
     }
     if (gradients) {
       throw new ConfigException(
@@ -169,20 +188,45 @@ final class EvaluateCommand implements Callable<Integer> {
     settings.put("model.recompute", "true");
     RunConfig config = ConfigReader.read(null, settings(settings));
     model.checkTokenizer(config);
+    config = withChats(config);
     try (TrainingParts parts = open(config, true)) {
+      if (ConfiguredLoss.isPreferences(parts.dataset())) {
+        throw new ConfigException(
+            "evaluate "
+                + path
+                + " on preferences, whose loss compares a model with the one that its training began"
+                + " with (expected a run's folder or one of its checkpoints, or other data)");
+      }
       measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
     }
     return ExitStatus.OK.code();
+  }
+
+  /** With a context that holds the chats, unless the user has chosen one. */
+  private RunConfig withChats(RunConfig config) throws IOException {
+    boolean contextGiven = ChatSettings.setsContext(TrainingOptions.parse(set));
+    Map<String, String> more = ChatSettings.of(config, contextGiven, true);
+    return more.isEmpty() ? config : ConfigReader.with(config, more);
   }
 
   private long limit(boolean allByDefault) {
     return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
   }
 
+  private Map<String, String> settingsOfRun(RunConfig run) {
+    Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
+    String loss = run.loss().otherwise().name();
+    if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {
+      defaults.put("loss.kind", LossSection.AUTO); // The run's --loss was meant for its own data.
+    }
+    return settings(defaults);
+  }
+
   private Map<String, String> settings(Map<String, String> defaults) {
     Map<String, String> settings = new LinkedHashMap<>(defaults);
     // A model's loss should not depend on the processor that measures it.
     settings.put("compute.precision", "float32");
+    settings.putAll(chats.settings());
     settings.putAll(TrainingOptions.parse(set));
     if (data != null) {
       settings.put("data.path", TrainingOptions.absolute(data));

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.DataSection;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
@@ -63,6 +64,11 @@ public final class ChatSettings {
       return settings;
     }
     return settings;
+  }
+
+  /** Whether a user's settings choose the context. */
+  public static boolean setsContext(Map<String, String> settings) {
+    return settings.keySet().stream().map(ConfigReader::currentName).anyMatch(CONTEXT::equals);
   }
 
   /** The longest context that the model can have. */

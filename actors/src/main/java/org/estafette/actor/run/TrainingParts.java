@@ -236,6 +236,12 @@ public final class TrainingParts implements AutoCloseable {
         : new ExampleDataset(read.examples(), read.tokenizer(), request);
   }
 
+  /** Opens only the data, to look at it. */
+  public static Dataset dataset(RunConfig config, ReadProgress progress, Consumer<String> notices)
+      throws UnreadableDataException {
+    return dataset(config, null, false, progress, notices);
+  }
+
   public RunConfig config() {
     return config;
   }

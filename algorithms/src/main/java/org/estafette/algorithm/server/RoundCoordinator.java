@@ -35,17 +35,17 @@ public final class RoundCoordinator extends AbstractServer {
   public enum Averaging {
     /** Equally, as in DiLoCo. */
     UNIFORM,
-    /** By tokens seen, as FedAvg weights by samples. */
+    /** By the tokens that counted, as FedAvg weights by samples. */
     TOKENS,
-    /** By tokens seen times the tokens of a step, as in Decoupled DiLoCo (arXiv 2604.21428). */
+    /** By those tokens times those of a step, as in Decoupled DiLoCo (arXiv 2604.21428). */
     QUALITY;
 
     /** A push's weight, relative to the others of its round. */
     public double weight(RoundReport report) {
       return switch (this) {
         case UNIFORM -> 1;
-        case TOKENS -> report.tokens();
-        case QUALITY -> (double) report.tokens() * report.tokens() / report.steps();
+        case TOKENS -> report.counted();
+        case QUALITY -> (double) report.counted() * report.counted() / report.steps();
       };
     }
   }
@@ -372,6 +372,14 @@ public final class RoundCoordinator extends AbstractServer {
 
   /** Sets the weights of the pushes that have arrived. */
   private void weigh(double[] weights) {
+    if (plan.weighsBySteps()) {
+      int steps = 0;
+      for (PseudoGradient push : arrived.values()) {
+        steps += push.report().steps();
+      }
+      Arrays.fill(weights, StepWeight.of(steps, 1.0 / weights.length));
+      return;
+    }
     int j = 0;
     double total = 0;
     double maxSteps = 0;
