@@ -1,0 +1,238 @@
+package org.estafette.format.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.Examples;
+import org.estafette.algorithm.tokenizer.ChatMessage;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.algorithm.tokenizer.Tokenizers;
+import org.estafette.format.tokenizer.ChatTokenizer;
+import org.estafette.format.tokenizer.TokenizerFolder;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Chats become examples. The expected tokens are those of transformers: see chats/make.py. */
+class ChatDataTest {
+  private static final Path CHATS = DataFolder.RESOURCES.resolve("chats");
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String ONE =
+      "{'messages':[{'role':'user','content':'Q'},{'role':'assistant','content':'A'}]}\n";
+  private static final String PLAIN = "User:\nQ\n\nAssistant:\n[A</s>]";
+
+  private DataFolder data;
+  private ChatTokenizer tokenizer;
+
+  @BeforeEach
+  void open(@TempDir Path scratch) throws IOException {
+    data = new DataFolder(scratch);
+    tokenizer =
+        new ChatTokenizer(TokenizerFolder.open(CHATS.resolve("tokenizer")), "", LocalDate.EPOCH);
+  }
+
+  @Test
+  void realTemplatesShouldGiveTheTokensOfTransformersAndCountEachAnswerThroughItsEnd()
+      throws IOException {
+    for (JsonNode expected : JSON.readTree(CHATS.resolve("expected.json").toFile())) {
+      String name = expected.get("template").asText();
+      List<Example> examples =
+          measured(
+              CHATS.resolve("chats.jsonl"), "chat-template", template(name), "chat-date", "2026-03-31");
+      List<String> answers = new ArrayList<>();
+      for (int i = 0; i < examples.size(); i++) {
+        Example example = examples.get(i);
+        assertThat(example.tokens(0, example.length()))
+            .as(name)
+            .isEqualTo(JSON.convertValue(expected.get("tokens").get(i), int[].class));
+        if (expected.hasNonNull("masks")) {
+          assertThat(IntStream.range(0, example.length()).map(t -> example.counts(t) ? 1 : 0).toArray())
+              .as(name)
+              .isEqualTo(JSON.convertValue(expected.get("masks").get(i), int[].class));
+        }
+        int[] counted =
+            IntStream.range(0, example.length()).filter(example::counts).map(example::token).toArray();
+        answers.add(tokenizer.spelled(counted).replace(expected.get("end").asText(), "$"));
+      }
+      if (!expected.hasNonNull("masks")) {
+        String last = name.startsWith("qwen3") ? "<think>\n\n</think>\n\n" : "";
+        String space = name.startsWith("mistral") ? " " : "";
+        assertThat(answers)
+            .as(name)
+            .containsExactly(
+                last + space + "Héllo$",
+                space + "2$" + space + "It is\n4.$",
+                space + "a$" + last + space + "a$");
+      }
+    }
+  }
+
+  @Test
+  void tablesShouldGiveTheSameExamplesAsJsonLines() {
+    List<String> expected = marked(CHATS.resolve("chats.jsonl"));
+    assertThat(marked(CHATS.resolve("chats.parquet"))).isEqualTo(expected);
+    assertThat(marked(CHATS.resolve("chats.arrow"))).isEqualTo(expected);
+    assertThat(data.notices).contains("chats     unused fields: \"id\"");
+  }
+
+  @Test
+  void everyShapeShouldGiveTheSameChat() throws IOException {
+    String shapes =
+        ONE
+            + """
+            {'conversations':[{'from':'human','value':'Q'},{'from':'gpt','value':'A'}]}
+            {'instruction':'Q','input':'','output':'A'}
+            {'prompt':[{'role':'user','content':[{'type':'text','text':'Q'}]}],
+             'completion':[{'role':'assistant','content':'A'}]}
+            """;
+    assertThat(marked(json("a.jsonl", "\uFEFF" + shapes))).hasSize(4).containsOnly(PLAIN);
+    String cell = JSON.readTree(ONE.replace('\'', '"')).get("messages").toString();
+    Path csv = data.write("a.csv", "id;messages\r\n1;\"" + cell.replace("\"", "\"\"") + "\"\r\n");
+    assertThat(marked(csv)).containsExactly(PLAIN);
+    Path other = json("b.jsonl", "{'question':'Q','answer':'A'}");
+    assertThatThrownBy(() -> marked(other))
+        .hasMessageContaining("--fields prompt=question,completion=answer");
+    assertThat(marked(other, "fields", "prompt=question,completion=answer")).containsExactly(PLAIN);
+  }
+
+  @Test
+  void plainCompletionsShouldGetNoTemplateUnlessAsked() throws IOException {
+    Path file = json("a.jsonl", "{'prompt':'Q','completion':'A'}");
+    assertThat(marked(file)).containsExactly("Q[A</s>]");
+    assertThat(marked(file, "fields", "prompt")).containsExactly(PLAIN);
+  }
+
+  @Test
+  void preferencesShouldBecomePairs() throws IOException {
+    Path file =
+        json(
+            "a.jsonl",
+            """
+            {'prompt':'Q','chosen':'A','rejected':'B'}
+            {'chosen':'It is red','rejected':'It is blue'}
+            {'prompt':'Q','chosen':[{'role':'user','content':'Q'},{'role':'assistant','content':'A'}],
+             'rejected':[{'role':'user','content':'Q'},{'role':'assistant','content':'B'}]}
+            """);
+    assertThat(marked(file))
+        .containsExactly(
+            "Q[A</s>]", "Q[B</s>]", "It is[ red</s>]", "It is[ blue</s>]", PLAIN, PLAIN.replace("[A", "[B"));
+    Examples split = ((ExampleDataset) open(file, false, 100)).examples();
+    assertThat(split.paired()).isTrue();
+    assertThat(split.validation()).hasSize(2);
+  }
+
+  @Test
+  void toolCallsShouldCountButNeitherTheirResultsNorTurnsWithoutWeight() throws IOException {
+    Path file =
+        json(
+            "a.jsonl",
+            """
+            {'tools':[{'name':'f'}],'messages':[{'role':'user','content':'Q'},
+             {'role':'assistant','content':'bad','weight':0},{'role':'user','content':'Q'},
+             {'role':'assistant','content':null,'tool_calls':[{'function':{'name':'f','arguments':{'x':1}}}]},
+             {'role':'tool','content':'result'},{'role':'assistant','content':'A'}]}
+            """);
+    assertThat(marked(file, "chat-template", template("qwen2_5.jinja")).getFirst())
+        .contains("assistant\nbad<|im_end|>\n", "assistant\n[A<|im_end|>]\n")
+        .contains("[<tool_call>\n{\"name\": \"f\", \"arguments\": {\"x\": 1}}\n</tool_call><|im_end|>]");
+    marked(file, "chat-template", template("phi3.jinja"));
+    assertThat(data.notices)
+        .contains("caution   the chat template leaves out \"tool turns\", \"tool_calls\", \"tools\"");
+  }
+
+  @Test
+  void badRecordsShouldBeNamedAndUselessOnesCounted() throws IOException {
+    Path bad = json("bad.jsonl", ONE + ONE + ONE.replace("assistant", "asistant"));
+    assertThatThrownBy(() -> marked(bad))
+        .hasMessageContaining("bad.jsonl: line 3: a message has the role \"asistant\"");
+    Path file =
+        json(
+            "a.jsonl",
+            ONE
+                + ONE.replace("'A'", "'" + "A".repeat(5000) + "'")
+                + ONE.replace("'Q'", "'" + "Q".repeat(50) + "'")
+                + ONE.replace("assistant", "user"));
+    assertThat(((ExampleDataset) open(file, true, 30)).examples().validation())
+        .extracting(Example::length)
+        .containsExactly(22, 30);
+    assertThat(String.join("\n", data.notices))
+        .containsPattern("cut 1 of 4 examples to the context of 30 .*line 2")
+        .containsPattern("left out 1 of 4 examples whose answer begins beyond .*line 3")
+        .containsPattern("left out 1 of 4 examples with nothing to learn.*line 4");
+  }
+
+  @Test
+  void splitsShouldBeUsedAndRecordsWithATextStayText() throws IOException {
+    json("set/train.jsonl", ONE.repeat(5));
+    json("set/validation.jsonl", ONE.repeat(2));
+    json("set/test.jsonl", ONE);
+    Examples examples = ((ExampleDataset) open(data.path.resolve("set"), false, 100)).examples();
+    assertThat(examples.training()).hasSize(5);
+    assertThat(examples.validation()).hasSize(2);
+    assertThat(data.notices).contains("files     leaving out the test data test.jsonl");
+    Path both = json("both.jsonl", "{'instruction':'Q','output':'A','text':'Q and A'}\n".repeat(50));
+    assertThat(data.open(both)).isNotInstanceOf(ExampleDataset.class);
+    assertThat(data.notices).anyMatch(line -> line.endsWith("--fields instruction,output"));
+  }
+
+  @Test
+  void theSavedTokenizerShouldHaveTheTemplateAndStopAtTheEndOfATurn() throws IOException {
+    Path file = json("a.jsonl", ONE);
+    List<ChatMessage> question = List.of(new ChatMessage("user", "Q"));
+    Dataset bytes = data.open(file, true, 1, 100);
+    assertThat(Tokenizers.of(bytes.tokenizer().files()).chat(question))
+        .contains("User:\nQ\n\nAssistant:\n");
+    Example example = ((ExampleDataset) bytes).examples().validation().getFirst();
+    assertThat(example.tokens(example.length() - 2, example.length())).containsExactly('A', 0);
+    Dataset given = open(file, true, 1000, "chat-template", template("smollm2.jinja"));
+    Tokenizer saved = Tokenizers.of(given.tokenizer().files());
+    assertThat(saved.chat(question).orElseThrow()).endsWith("<|im_start|>assistant\n");
+    assertThat(saved.stops()).contains(saved.encode("<|im_end|>")[0]);
+  }
+
+  private static String template(String name) throws IOException {
+    return Files.readString(CHATS.resolve(name));
+  }
+
+  private Path json(String name, String singleQuoted) throws IOException {
+    return data.write(name, singleQuoted.replace('\'', '"'));
+  }
+
+  private Dataset open(Path path, boolean measuring, int context, String... options) {
+    Stream<String> own = Stream.of("tokenizer", CHATS.resolve("tokenizer").toString());
+    return data.open(
+        path, measuring, 1, context, Stream.concat(own, Stream.of(options)).toArray(String[]::new));
+  }
+
+  private List<Example> measured(Path path, String... options) {
+    return ((ExampleDataset) open(path, true, 2000, options)).examples().validation();
+  }
+
+  /** The text of each example, with what counts in square brackets. */
+  private List<String> marked(Path path, String... options) {
+    List<String> texts = new ArrayList<>();
+    for (Example example : measured(path, options)) {
+      StringBuilder text = new StringBuilder();
+      for (int i = 0; i < example.length(); i++) {
+        text.append(example.counts(i) && !example.counts(i - 1) ? "[" : "");
+        text.append(tokenizer.spelled(example.token(i)));
+        text.append(example.counts(i) && !example.counts(i + 1) ? "]" : "");
+      }
+      texts.add(text.toString());
+    }
+    return texts;
+  }
+}
