@@ -183,7 +183,11 @@ class ChatDataTest {
     assertThat(examples.training()).hasSize(5);
     assertThat(examples.validation()).hasSize(2);
     assertThat(data.notices).contains("files     leaving out the test data test.jsonl");
-    Path both = json("both.jsonl", "{'instruction':'Q','output':'A','text':'Q and A'}\n".repeat(50));
+    StringBuilder records = new StringBuilder();
+    for (int i = 0; i < 200; i++) {
+      records.append("{'instruction':'Q','output':'A','text':'Q and A ").append(i).append("'}\n");
+    }
+    Path both = json("both.jsonl", records.toString());
     assertThat(data.open(both)).isNotInstanceOf(ExampleDataset.class);
     assertThat(data.notices).anyMatch(line -> line.endsWith("--fields instruction,output"));
   }

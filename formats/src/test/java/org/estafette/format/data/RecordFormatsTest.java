@@ -120,12 +120,12 @@ class RecordFormatsTest {
 
   @Test
   void recordsWithoutTheFieldShouldBeRefusedUnlessTheirSyntaxIsWanted() throws IOException {
-    String chat = "[" + "{\"messages\": [{\"role\": \"user\"}]},".repeat(20) + "{}]";
+    String chat = "[" + "{\"events\": [{\"role\": \"user\"}]},".repeat(20) + "{}]";
     data.write("chat/chat.json", chat);
     data.write("chat/prepare.py", "print()");
     assertThatThrownBy(() -> data.open(data.path.resolve("chat")))
         .hasMessageContaining("chat.json: line 1: there is no text in \"text\"")
-        .hasMessageContaining("[messages] in data.field");
+        .hasMessageContaining("[events] in data.field");
     Path csv = data.write("a.csv", CSV.replace("id,text", "id,body"));
     assertThatThrownBy(() -> data.open(csv)).hasMessageContaining("[id, body] in data.field");
     assertThat(tokens(data.open(csv, "field", "body"))).isEqualTo(TOKENS);
