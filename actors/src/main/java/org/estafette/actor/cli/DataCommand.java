@@ -105,7 +105,8 @@ final class DataCommand {
       PrintStream notes = json ? System.err : System.out;
       ReadProgressPrinter progress = new ReadProgressPrinter(System.err, plain);
       try (ChatData found =
-          ChatSettings.open(config, false, progress, line -> notes.println("  " + line)).orElse(null)) {
+          ChatSettings.open(config, false, progress, line -> notes.println("  " + line))
+              .orElse(null)) {
         if (found != null) {
           showChats(found, config.model().context());
         } else {
@@ -156,9 +157,8 @@ final class DataCommand {
       }
       System.out.printf(
           Locale.ROOT,
-          "  examples  %,d, with %,d tokens, of which %,d count: those in [[ ]]%n"
-              + "  lengths   %,d to %,d tokens, median %,d; the context is %,d, so %,d are cut and %,d"
-              + " left out%n",
+          "  examples  %,d, with %,d tokens, of which %,d count: those in [[ ]]%n  lengths   %,d to"
+              + " %,d tokens, median %,d; the context is %,d, so %,d are cut and %,d left out%n",
           tally.records(),
           tally.tokens(),
           tally.counted(),
@@ -209,7 +209,8 @@ final class DataCommand {
       } else {
         System.out.printf(
             Locale.ROOT,
-            "  data      %s%n  text      no chats: it is read in windows of %,d tokens, and every token counts%n%s",
+            "  data      %s%n  text      no chats: it is read in windows of %,d tokens, and every"
+                + " token counts%n%s",
             dataset,
             batch.length(),
             text);

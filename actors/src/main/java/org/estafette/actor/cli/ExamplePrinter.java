@@ -42,7 +42,8 @@ final class ExamplePrinter {
           switch (record.fate(context)) {
             case WHOLE -> "";
             case CUT ->
-                String.format(Locale.ROOT, "; the last %,d are cut", whole.length() - kept.length());
+                String.format(
+                    Locale.ROOT, "; the last %,d are cut", whole.length() - kept.length());
             case TOO_LONG -> "; left out, because its answer begins beyond the context";
             case NOTHING_TO_LEARN -> "; left out, because it has nothing to learn";
           });

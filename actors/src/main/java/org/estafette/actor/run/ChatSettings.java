@@ -50,7 +50,10 @@ public final class ChatSettings {
       if (chats == null) {
         return settings;
       }
-      chats.date().ifPresent(date -> settings.put("data.chat-date", ConfigUtil.quoteString(date.toString())));
+      chats
+          .date()
+          .ifPresent(
+              date -> settings.put("data.chat-date", ConfigUtil.quoteString(date.toString())));
       int most = Math.min(MAX_CONTEXT, positions(config));
       if (!contextGiven && most > config.model().context()) {
         int needed = chats.lengths().length(measuring ? 1 : SHARE_THAT_FITS);

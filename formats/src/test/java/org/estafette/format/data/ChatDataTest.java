@@ -51,7 +51,11 @@ class ChatDataTest {
       String name = expected.get("template").asText();
       List<Example> examples =
           measured(
-              CHATS.resolve("chats.jsonl"), "chat-template", template(name), "chat-date", "2026-03-31");
+              CHATS.resolve("chats.jsonl"),
+              "chat-template",
+              template(name),
+              "chat-date",
+              "2026-03-31");
       List<String> answers = new ArrayList<>();
       for (int i = 0; i < examples.size(); i++) {
         Example example = examples.get(i);
@@ -59,12 +63,18 @@ class ChatDataTest {
             .as(name)
             .isEqualTo(JSON.convertValue(expected.get("tokens").get(i), int[].class));
         if (expected.hasNonNull("masks")) {
-          assertThat(IntStream.range(0, example.length()).map(t -> example.counts(t) ? 1 : 0).toArray())
+          assertThat(
+                  IntStream.range(0, example.length())
+                      .map(t -> example.counts(t) ? 1 : 0)
+                      .toArray())
               .as(name)
               .isEqualTo(JSON.convertValue(expected.get("masks").get(i), int[].class));
         }
         int[] counted =
-            IntStream.range(0, example.length()).filter(example::counts).map(example::token).toArray();
+            IntStream.range(0, example.length())
+                .filter(example::counts)
+                .map(example::token)
+                .toArray();
         answers.add(tokenizer.spelled(counted).replace(expected.get("end").asText(), "$"));
       }
       if (!expected.hasNonNull("masks")) {
@@ -128,7 +138,12 @@ class ChatDataTest {
             """);
     assertThat(marked(file))
         .containsExactly(
-            "Q[A</s>]", "Q[B</s>]", "It is[ red</s>]", "It is[ blue</s>]", PLAIN, PLAIN.replace("[A", "[B"));
+            "Q[A</s>]",
+            "Q[B</s>]",
+            "It is[ red</s>]",
+            "It is[ blue</s>]",
+            PLAIN,
+            PLAIN.replace("[A", "[B"));
     Examples split = ((ExampleDataset) open(file, false, 100)).examples();
     assertThat(split.paired()).isTrue();
     assertThat(split.validation()).hasSize(2);
@@ -147,10 +162,12 @@ class ChatDataTest {
             """);
     assertThat(marked(file, "chat-template", template("qwen2_5.jinja")).getFirst())
         .contains("assistant\nbad<|im_end|>\n", "assistant\n[A<|im_end|>]\n")
-        .contains("[<tool_call>\n{\"name\": \"f\", \"arguments\": {\"x\": 1}}\n</tool_call><|im_end|>]");
+        .contains(
+            "[<tool_call>\n{\"name\": \"f\", \"arguments\": {\"x\": 1}}\n</tool_call><|im_end|>]");
     marked(file, "chat-template", template("phi3.jinja"));
     assertThat(data.notices)
-        .contains("caution   the chat template leaves out \"tool turns\", \"tool_calls\", \"tools\"");
+        .contains(
+            "caution   the chat template leaves out \"tool turns\", \"tool_calls\", \"tools\"");
   }
 
   @Test
