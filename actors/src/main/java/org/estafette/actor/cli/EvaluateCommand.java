@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -198,7 +199,7 @@ final class EvaluateCommand implements Callable<Integer> {
     return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
   }
 
-  private Map<String, String> settingsOfRun(RunConfig run) {
+  private Map<String, String> settingsOfRun(RunConfig run) throws IOException {
     Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
     String loss = run.loss().otherwise().name();
     if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {

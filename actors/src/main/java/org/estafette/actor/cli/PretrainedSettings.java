@@ -70,12 +70,11 @@ record PretrainedSettings(
   }
 
   /**
-   * The defaults once the data is known.
+   * The default for the context once the data is known, if that differs.
    *
    * @param first the configuration with which it was opened
    */
-  Map<String, String> defaults(RunConfig first, Dataset data) {
-    Map<String, String> all = new LinkedHashMap<>(defaults);
+  Map<String, String> context(RunConfig first, Dataset data) {
     if (data instanceof ExampleDataset packed && first.model().context() > CONTEXT) {
       // A context beyond the usual one takes memory, so it ends with the longest example.
       Examples examples = packed.examples();
@@ -83,9 +82,9 @@ record PretrainedSettings(
           Stream.concat(examples.training().stream(), examples.validation().stream())
               .mapToInt(Example::length)
               .reduce(CONTEXT, Math::max);
-      all.put("model.context", String.valueOf(longest));
+      return Map.of("model.context", String.valueOf(longest));
     }
-    return all;
+    return Map.of();
   }
 
   /** An adapter's copy of its base's tokenizer is not used, so that nodes need only the base. */

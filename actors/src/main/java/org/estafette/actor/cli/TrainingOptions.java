@@ -141,7 +141,10 @@ final class TrainingOptions {
   void openModel() throws IOException {
     if (model != null) {
       pretrained = PretrainedSettings.of(model, base.folder);
-      defaults = pretrained.defaults();
+      defaults = new LinkedHashMap<>(pretrained.defaults());
+      if (lora) {
+        defaults.putAll(FineTuneDefaults.lora(pretrained.folder().form().width()));
+      }
     }
   }
 
@@ -275,7 +278,9 @@ final class TrainingOptions {
   /** Reads the configuration of a new run again, as a {@link ConfigSource}. */
   RunConfig readWithData(RunConfig first, Dataset dataset, Map<String, String> settled) {
     if (pretrained != null) {
-      defaults = pretrained.defaults(first, dataset);
+      long length = Long.parseLong(settled.getOrDefault("tokens", String.valueOf(first.tokens())));
+      defaults.putAll(pretrained.context(first, dataset));
+      defaults.putAll(FineTuneDefaults.of(first, dataset, length));
     }
     derived.putAll(settled);
     return read(null);
@@ -284,6 +289,13 @@ final class TrainingOptions {
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */
   RunConfig readWithBase(@Nullable Path recorded) throws IOException {
     RunConfig config = read(recorded);
+    if (lora && config.model().lora().isEmpty()) {
+      throw new ConfigException(
+          recorded == null && model == null
+              ? "--lora without a model to adapt (expected --model MODEL as well)"
+              : "--lora for a run with model.lora.rank = 0, which trains all weights (expected"
+                  + " only one of the two)");
+    }
     if (recorded != null) {
       derived.putAll(BaseSettings.keptCommits(recorded, config));
       config = read(recorded);
