@@ -62,7 +62,8 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description = "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
+      description =
+          "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
   @Nullable Path data;
 
   @Option(
@@ -186,8 +187,8 @@ final class EvaluateCommand implements Callable<Integer> {
         throw new ConfigException(
             "evaluate "
                 + path
-                + " on preferences, whose loss compares a model with the one that its training began"
-                + " with (expected a run's folder or one of its checkpoints, or other data)");
+                + " on preferences, whose loss compares a model with the one that its training"
+                + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
       measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
     }

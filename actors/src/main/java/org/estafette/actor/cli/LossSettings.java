@@ -1,6 +1,7 @@
 package org.estafette.actor.cli;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -8,21 +9,20 @@ import java.util.Map;
 import org.estafette.actor.config.MethodChoice;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredLoss;
+import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.format.model.FileDigests;
 
-/**
- * The settings that the loss implies for a new run from a stored model. They are found before the
- * data is read, because the configuration is then written for other processes and for a resume.
- */
+/** The settings that the loss implies for a new run, once its data is known. */
 final class LossSettings {
   private LossSettings() {}
 
   /**
    * @param usualRate whether {@code inner.rate} is the default for fine-tuning, and not the user's
    */
-  static Map<String, String> of(RunConfig config, boolean usualRate) throws IOException {
-    MethodChoice loss = config.loss().kind(config.loss().automatic() && hasPreferences(config));
+  static Map<String, String> of(RunConfig config, Dataset data, boolean usualRate) {
+    MethodChoice loss = config.loss().kind(ConfiguredLoss.isPreferences(data));
     Map<String, String> settings = new LinkedHashMap<>();
     if (loss.name().equals(CrossEntropy.NAME)) {
       return settings;
@@ -31,13 +31,15 @@ final class LossSettings {
     if (usualRate && share != 1) {
       settings.put("inner.rate", String.format(Locale.ROOT, "%.2g", share * config.inner().rate()));
     }
-    String adapter = config.model().adapter();
-    String digest = adapter.isEmpty() ? "" : FileDigests.ofModel(Path.of(adapter)).text();
-    settings.put("loss.adapter-digest", TrainingOptions.quoted(digest));
+    settings.put("loss.adapter-digest", TrainingOptions.quoted(digest(config.model().adapter())));
     return settings;
   }
 
-  private static boolean hasPreferences(RunConfig config) {
-    return false;
+  private static String digest(String adapter) {
+    try {
+      return adapter.isEmpty() ? "" : FileDigests.ofModel(Path.of(adapter)).text();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 }

@@ -257,7 +257,14 @@ final class TrainingOptions {
       defaults = pretrained.defaults(first, dataset);
     }
     derived.putAll(settled);
+    boolean usualRate = pretrained != null && !userSets("inner.rate");
+    derived.putAll(LossSettings.of(read(null), dataset, usualRate));
     return read(null);
+  }
+
+  private boolean userSets(String key) {
+    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
+        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */
@@ -284,15 +291,7 @@ final class TrainingOptions {
       derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
     }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
-    if (recorded == null) {
-      derived.putAll(LossSettings.of(read(null), pretrained != null && !userSets("inner.rate")));
-    }
     return read(recorded);
-  }
-
-  private boolean userSets(String key) {
-    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
-        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** The file at that path, or the bundled plan with that name. */
