@@ -106,10 +106,7 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
     long tokens = 0;
     for (Example example : all) {
       int[] counted =
-          IntStream.range(0, example.length())
-              .filter(example::counts)
-              .map(example::token)
-              .toArray();
+          IntStream.range(0, example.length()).filter(example::counts).map(example::token).toArray();
       bytes += tokenizer.decode(counted).getBytes(StandardCharsets.UTF_8).length;
       tokens += counted.length;
     }
