@@ -287,7 +287,14 @@ final class TrainingOptions {
       defaults.putAll(FineTuneDefaults.of(first, dataset, length));
     }
     derived.putAll(settled);
+    boolean usualRate = pretrained != null && !userSets("inner.rate");
+    derived.putAll(LossSettings.of(read(null), dataset, usualRate));
     return read(null);
+  }
+
+  private boolean userSets(String key) {
+    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
+        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */
@@ -327,9 +334,6 @@ final class TrainingOptions {
       derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
     }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
-    if (recorded == null) {
-      derived.putAll(LossSettings.of(read(null), pretrained != null && !userSets("inner.rate")));
-    }
     return read(recorded);
   }
 
