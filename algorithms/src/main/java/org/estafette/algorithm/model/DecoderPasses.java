@@ -121,7 +121,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
     if (shape.pack == null) {
       device.attention(out, kept, qkv, shape.block(layer));
     } else {
-      shape.pack.attention(layer, out, kept, qkv);
+      shape.pack.attention().forward(layer, out, kept, qkv);
     }
   }
 
@@ -138,7 +138,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
     if (shape.pack == null) {
       device.attentionBackward(dQkv, dOut, out, kept, qkv, scratch, shape.block(layer));
     } else {
-      shape.pack.attentionBackward(layer, dQkv, dOut, out, kept, qkv, scratch);
+      shape.pack.attention().backward(layer, dQkv, dOut, out, kept, qkv, scratch);
     }
   }
 

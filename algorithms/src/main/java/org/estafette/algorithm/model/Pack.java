@@ -2,7 +2,6 @@ package org.estafette.algorithm.model;
 
 import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
-import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +9,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The examples in one pass of a decoder, one after another. Only rows that the loss depends on are
  * among them: no padding, and nothing after an example's last counted target.
+ *
+ * <p>Chats often begin alike, with a system prompt. A token's activations depend only on the tokens
+ * up to it, so an example shares the rows of such a beginning with the example before.
  */
 final class Pack {
+  /** Fewer shared rows do not pay for the copies that attention then needs. */
+  private static final int MIN_SHARED = 8;
+
   private final Device device;
   private final DecoderConfig config;
   private final int shortTexts;
@@ -20,9 +25,6 @@ final class Pack {
   private final int[] inputs;
 
   private final int[] positions;
-
-  /** The rows of each example. */
-  private final int[] lengths;
 
   /** For each counted target its row, and its token. */
   private final int[] countedRows;
@@ -34,9 +36,9 @@ final class Pack {
 
   private final DeviceVector positionsOnDevice;
   private final DeviceVector chunkOnDevice;
+  private final PackAttention attention;
 
   private int rows;
-  private int examples;
   private int counted;
 
   Pack(Device device, DecoderConfig config, PassShape largest, SliceAllocator allocator) {
@@ -46,12 +48,12 @@ final class Pack {
     this.shortTexts = config.shortTexts();
     this.inputs = new int[capacity];
     this.positions = new int[capacity];
-    this.lengths = new int[capacity];
     this.countedRows = new int[capacity];
     this.targets = new int[capacity];
     this.shapes = new PassShape[capacity + 1];
     this.positionsOnDevice = allocator.next(capacity);
     this.chunkOnDevice = allocator.next(capacity);
+    this.attention = new PackAttention(device, largest, this::shape, allocator);
   }
 
   /**
@@ -62,8 +64,8 @@ final class Pack {
    */
   int read(Batch.Tokens batch, int from) {
     rows = 0;
-    examples = 0;
     counted = 0;
+    attention.clear();
     int start = from;
     while (start < batch.tokens()) {
       int end = endOfExample(batch, start);
@@ -71,7 +73,7 @@ final class Pack {
       while (needed > start && batch.targets()[needed - 1] < 0) {
         needed--;
       }
-      if (needed - start > inputs.length - rows) {
+      if (needed - start > attention.room()) {
         break;
       }
       if (needed > start) {
@@ -81,6 +83,7 @@ final class Pack {
       start = end;
     }
     device.upload(positions, 0, rows, positionsOnDevice);
+    attention.upload();
     return start;
   }
 
@@ -102,15 +105,35 @@ final class Pack {
   }
 
   private void add(Batch.Tokens batch, int from, int to, int firstPosition) {
-    for (int i = from; i < to; i++, rows++) {
+    int shared = shared(batch.inputs(), from, to, firstPosition);
+    attention.add(to - from, shared);
+    for (int i = from + shared; i < to; i++, rows++) {
       inputs[rows] = batch.inputs()[i];
       positions[rows] = firstPosition + i - from;
+    }
+    for (int i = from; i < to; i++) {
       if (batch.targets()[i] >= 0) {
-        countedRows[counted] = rows;
+        countedRows[counted] = attention.lastRow(i - from);
         targets[counted++] = batch.targets()[i];
       }
     }
-    lengths[examples++] = to - from;
+  }
+
+  /** The number of an example's first tokens for which it uses the rows of the example before. */
+  private int shared(int[] tokens, int from, int to, int firstPosition) {
+    int most = Math.min(to - from, attention.lastLength());
+    int same = 0;
+    while (same < most
+        && inputs[attention.lastRow(same)] == tokens[from + same]
+        && positions[attention.lastRow(same)] == firstPosition + same) {
+      same++;
+    }
+    return same < MIN_SHARED ? 0 : same;
+  }
+
+  /** The attention within each example. */
+  PackAttention attention() {
+    return attention;
   }
 
   /** All rows as one sequence, which is what they are to all but attention and positions. */
@@ -156,36 +179,5 @@ final class Pack {
   /** Adds the rows of the chunk that was gathered last to their places among all. */
   void scatter(DeviceVector all, DeviceVector chunk, int count) {
     device.decoder().lookupBackward(all, chunkOnDevice, chunk, count, config.width());
-  }
-
-  /** {@link Device#attention} within each example. */
-  void attention(int layer, DeviceVector out, DeviceVector kept, DeviceVector qkv) {
-    int row = 0;
-    long keptAt = 0;
-    for (int e = 0; e < examples; e++) {
-      AttentionShape shape = shape(lengths[e]).block(layer);
-      device.attention(out, kept, qkv, shape, row, keptAt);
-      row += lengths[e];
-      keptAt += device.attentionKept(shape);
-    }
-  }
-
-  /** {@link Device#attentionBackward} within each example. */
-  void attentionBackward(
-      int layer,
-      DeviceVector dQkv,
-      DeviceVector dOut,
-      DeviceVector out,
-      DeviceVector kept,
-      DeviceVector qkv,
-      DeviceVector scratch) {
-    int row = 0;
-    long keptAt = 0;
-    for (int e = 0; e < examples; e++) {
-      AttentionShape shape = shape(lengths[e]).block(layer);
-      device.attentionBackward(dQkv, dOut, out, kept, qkv, scratch, shape, row, keptAt);
-      row += lengths[e];
-      keptAt += device.attentionKept(shape);
-    }
   }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -19,10 +21,13 @@ import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.model.lora.LowRank;
+import org.estafette.device.CpuDevice;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
+import org.estafette.kernel.GemmProviders;
+import org.estafette.kernel.RowKernels;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.TensorSpec;
@@ -106,14 +111,18 @@ class PackTest {
    * @param answers the start and end of each stretch of counted tokens
    */
   private int put(Batch.Tokens batch, int at, int length, int... answers) {
+    return put(batch, at, random.ints(length, 0, VOCABULARY).toArray(), answers);
+  }
+
+  private int put(Batch.Tokens batch, int at, int[] tokens, int... answers) {
     BitSet counted = new BitSet();
     for (int i = 0; i < answers.length; i += 2) {
       counted.set(answers[i], answers[i + 1]);
     }
-    Example example = new Example(random.ints(length, 0, VOCABULARY).toArray(), counted);
+    Example example = new Example(tokens, counted);
     example.copyTo(batch, at);
     examples.add(example);
-    return at + length;
+    return at + tokens.length;
   }
 
   /** Several turns, an end that does not count, an empty sequence and a full one. */
@@ -190,6 +199,66 @@ class PackTest {
   @MethodSource("models")
   void packedExamplesShouldGiveTheLossAndGradientOfSeparateOnes(Model model) {
     assertEqualsSeparateExamples(model, packed());
+  }
+
+  /** Tokens that begin with {@code same} of the latest example. */
+  private int[] beginningAlike(int same, int length) {
+    int[] tokens = random.ints(length, 0, VOCABULARY).toArray();
+    System.arraycopy(examples.getLast().tokens(0, same), 0, tokens, 0, same);
+    return tokens;
+  }
+
+  /** With counted tokens within what is shared, an example twice, and one that shares nothing. */
+  private Batch.Tokens sharing() {
+    Batch.Tokens batch = padding(SIZE);
+    int at = put(batch, 0, 25, 15, 25);
+    at = put(batch, at, beginningAlike(12, 20), 10, 20);
+    put(batch, at, beginningAlike(17, 30), 5, 9, 22, 30);
+    at = put(batch, LENGTH, beginningAlike(30, 30), 25, 30);
+    at = put(batch, at, 20, 12, 20);
+    put(batch, at, beginningAlike(9, 14), 9, 14);
+    return batch;
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void examplesThatBeginAlikeShouldGiveTheLossAndGradientOfSeparateOnes(Model model) {
+    assertEqualsSeparateExamples(model, sharing());
+  }
+
+  @Test
+  void onlyTheRowsThatTheLossDependsOnShouldBeComputed() {
+    Batch.Tokens batch = padding(SIZE);
+    int at = put(batch, 0, 30, 20, 25);
+    put(batch, at, beginningAlike(10, 20), 15, 20);
+    try (LanguageModel model = gpt(TextLimits.of(SIZE, LENGTH));
+        DeviceArena x = DEVICE.allocate("parameters", model.layout().length())) {
+      List<Integer> computed = new ArrayList<>();
+      model.lossAndProducts(batch, x.all(), (matrices, dOut, in, rows) -> computed.add(rows));
+      assertThat(computed).containsOnly(24 + 19 - 10);
+    }
+  }
+
+  @Test
+  void stepsShouldAllocateNothing() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    Batch.Tokens[] batches = {packed(), sharing()};
+    // The vector kernels allocate until they are compiled.
+    Device scalar = new CpuDevice(GemmProviders.get(), RowKernels.scalar());
+    GptConfig config = new GptConfig(VOCABULARY, LENGTH, 1, 1, 4, true);
+    try (Model model = new Gpt(scalar, config, new TextLimits(SIZE, 1, LENGTH, false));
+        DeviceArena x = DEVICE.allocate("parameters", model.layout().length());
+        DeviceArena dx = DEVICE.allocate("a gradient", model.layout().length())) {
+      long least = Long.MAX_VALUE;
+      for (int step = 0; step < 100 && least > 0; step++) {
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (Batch.Tokens batch : batches) {
+          model.lossAndGradient(batch, x.all(), dx.all());
+        }
+        least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
+      }
+      assertThat(least).isZero();
+    }
   }
 
   @Test

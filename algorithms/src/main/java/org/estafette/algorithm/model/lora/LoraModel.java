@@ -21,6 +21,7 @@ import org.estafette.memory.TensorSpec;
  * <pre>W = W₀ + alpha/r·B·A</pre>
  *
  * <p>The products are added to the weights before a batch, so that any decoder can be adapted.
+ * They stay there until the adapters change.
  */
 public final class LoraModel implements Model {
   private final Device device;
@@ -35,8 +36,16 @@ public final class LoraModel implements Model {
     /** The model's own weights with the adapters added. */
     final DeviceVector merged;
 
-    /** The original values of the adapted matrices. */
-    final DeviceVector[] frozen;
+    /** The original values of the adapted matrices, on the host. */
+    private final Float32Vector[] shared;
+
+    /** Copies of them on a GPU, from where they are restored faster. The CPU needs none. */
+    private final DeviceVector[] frozen;
+
+    /** The adapters that were added last, if {@link #isMerged}. */
+    private final DeviceVector added;
+
+    private boolean isMerged;
 
     final Adapters adapters;
     final AdapterBackward gradients;
@@ -50,13 +59,18 @@ public final class LoraModel implements Model {
     Buffers(SliceAllocator allocator) {
       List<LoraLayout.Target> targets = layout.targets();
       merged = allocator.next(base.layout().length());
-      frozen = new DeviceVector[targets.size()];
+      shared = new Float32Vector[targets.size()];
       matrices = new DeviceVector[targets.size()];
-      for (int i = 0; i < frozen.length; i++) {
+      for (int i = 0; i < matrices.length; i++) {
         TensorSpec matrix = targets.get(i).matrix();
-        frozen[i] = allocator.next(matrix.size());
+        shared[i] = weights.view(matrix);
         matrices[i] = merged.slice(matrix);
       }
+      frozen = new DeviceVector[device.name().equals("cpu") ? 0 : matrices.length];
+      for (int i = 0; i < frozen.length; i++) {
+        frozen[i] = allocator.next(matrices[i].length());
+      }
+      added = allocator.next(layout.adapters().length());
       originals = new DeviceVector[layout.copies().size()];
       for (int i = 0; i < originals.length; i++) {
         originals[i] = merged.slice(layout.copies().get(i).original());
@@ -80,13 +94,27 @@ public final class LoraModel implements Model {
     }
 
     void merge(AdapterMatrices parameters) {
-      for (int i = 0; i < frozen.length; i++) {
-        device.copy(frozen[i], matrices[i]);
+      if (isMerged) {
+        // Validation and the batches of one step all use the same adapters.
+        device.axpy(-1, parameters.source, added);
+        isMerged = device.squaredNorm(added) == 0;
+      }
+      device.copy(parameters.source, added);
+      if (isMerged) {
+        return;
+      }
+      for (int i = 0; i < matrices.length; i++) {
+        if (frozen.length == 0) {
+          device.upload(shared[i], matrices[i]);
+        } else {
+          device.copy(frozen[i], matrices[i]);
+        }
         adapters.add(layout.targets().get(i), parameters.a[i], parameters.b[i], matrices[i]);
       }
       for (int i = 0; i < originals.length; i++) {
         device.copy(parameters.copies[i], originals[i]);
       }
+      isMerged = true;
     }
   }
 

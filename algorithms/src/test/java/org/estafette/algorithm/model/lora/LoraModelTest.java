@@ -101,6 +101,26 @@ class LoraModelTest {
   }
 
   @Test
+  void theLossShouldFollowEveryChangeOfTheAdapters() {
+    Batch batch = GradientCheck.tokens(random, 3, 9, 13);
+    Llama model = llama();
+    LoraLayout layout = layout(model, LoraConfig.ALL);
+    try (LoraModel adapted = new LoraModel(device, model, layout, weights(model));
+        DeviceArena arena = device.allocate("test", layout.adapters().length())) {
+      Float32Vector adapters = weights(adapted);
+      device.upload(adapters, arena.all());
+      double first = adapted.loss(batch, arena.all());
+      assertThat(adapted.loss(batch, arena.all())).isEqualTo(first);
+      device.fill(arena.all().slice(0, 1), 2);
+      assertThat(adapted.loss(batch, arena.all())).isNotEqualTo(first);
+      device.fill(arena.all(), Float.NaN);
+      assertThat(adapted.loss(batch, arena.all())).isNaN();
+      device.upload(adapters, arena.all());
+      assertThat(adapted.loss(batch, arena.all())).isEqualTo(first);
+    }
+  }
+
+  @Test
   void shouldMatchTheBaseModelAtFirstAndTheMergedModelLater() {
     Batch batch = GradientCheck.tokens(random, 3, 9, 13);
     for (LanguageModel model : List.of(llama(), gpt())) {
