@@ -10,6 +10,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.Example;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.data.Examples;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
@@ -43,18 +47,18 @@ record PretrainedSettings(
   static PretrainedSettings of(Path path, @Nullable Path base) throws IOException {
     ModelFolder folder = StoredModel.open(path, base);
     ModelArchitecture form = folder.form();
-    String location = TrainingOptions.absolute(folder.path());
+    String location = TrainingOptions.quoted(folder.location());
     Map<String, String> settings = new LinkedHashMap<>();
     settings.put("model.kind", PretrainedProvider.KIND);
     settings.put("model.pretrained.config", TrainingOptions.quoted(form.text()));
     StoredAdapter adapter = folder.adapters();
     settings.put(
-        "model.init", adapter == null ? location : TrainingOptions.absolute(adapter.base().path()));
+        "model.init", adapter == null ? location : TrainingOptions.quoted(adapter.base().location()));
     settings.put("model.adapter", adapter == null ? NONE : location);
     // The configuration may be a copy of that of another model's run.
     settings.put("model.digest", NONE);
     settings.put("model.lora.config", NONE);
-    settings.put("data.tokenizer", TrainingOptions.absolute(tokenizer(folder)));
+    settings.put("data.tokenizer", TrainingOptions.quoted(tokenizer(folder)));
     Map<String, String> defaults = new LinkedHashMap<>();
     defaults.put("model.context", String.valueOf(Math.min(CONTEXT, form.positions())));
     defaults.put("compute.precision", "auto");
@@ -65,15 +69,33 @@ record PretrainedSettings(
     return new PretrainedSettings(folder, settings, defaults);
   }
 
+  /**
+   * The default for the context once the data is known, if that differs.
+   *
+   * @param first the configuration with which it was opened
+   */
+  Map<String, String> context(RunConfig first, Dataset data) {
+    if (data instanceof ExampleDataset packed && first.model().context() > CONTEXT) {
+      // A context beyond the usual one takes memory, so it ends with the longest example.
+      Examples examples = packed.examples();
+      int longest =
+          Stream.concat(examples.training().stream(), examples.validation().stream())
+              .mapToInt(Example::length)
+              .reduce(CONTEXT, Math::max);
+      return Map.of("model.context", String.valueOf(longest));
+    }
+    return Map.of();
+  }
+
   /** An adapter's copy of its base's tokenizer is not used, so that nodes need only the base. */
-  private static Path tokenizer(ModelFolder folder) throws IOException {
+  private static String tokenizer(ModelFolder folder) throws IOException {
     StoredAdapter adapter = folder.adapters();
     Path own = folder.tokenizerFolder();
     if (adapter == null) {
-      return own;
+      return folder.location();
     }
     Path original = adapter.base().tokenizerFolder();
-    return own.equals(original) || !isSameTokenizer(own, original) ? own : original;
+    return own.equals(original) || !isSameTokenizer(own, original) ? folder.tokenizerLocation() : adapter.base().tokenizerLocation();
   }
 
   /** Compares the files as a checkpoint would save them, without the settings for sampling. */

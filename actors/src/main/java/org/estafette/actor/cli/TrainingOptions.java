@@ -7,11 +7,17 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.actor.run.ConfigSource;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.format.hub.HubName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,17 +48,28 @@ final class TrainingOptions {
 
   @Option(
       names = "--model",
-      paramLabel = "DIR",
-      description = "Model to fine-tune: a Hugging Face model or adapter, or a checkpoint.")
+      paramLabel = "MODEL",
+      description = "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model or adapter, or a checkpoint.")
   @Nullable Path model;
+
+  @Option(
+      names = "--lora",
+      description = "Train adapters of rank 16 on all matrices of --model, not its own weights.")
+  boolean lora;
 
   @Mixin BaseOption base = new BaseOption();
 
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
+      description = "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
   @Nullable Path tokenizer;
+
+  @Option(
+      names = "--loss",
+      paramLabel = "NAME",
+      description = "cross-entropy, dpo or a class. Default: dpo if the data is preferences.")
+  @Nullable String loss;
 
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
   @Nullable Integer workers;
@@ -62,6 +79,14 @@ final class TrainingOptions {
       paramLabel = "N",
       description = "Tokens to train on, over all workers.")
   @Nullable Long tokens;
+
+  @Option(
+      names = "--epochs",
+      paramLabel = "N",
+      description =
+          "Passes over the data, instead of --tokens; may be a fraction. Default with --model: 1"
+              + " to 3, by the data's size.")
+  @Nullable Double epochs;
 
   @Option(names = "--seed", paramLabel = "N", description = "Random seed.")
   @Nullable Long seed;
@@ -116,8 +141,21 @@ final class TrainingOptions {
   void openModel() throws IOException {
     if (model != null) {
       pretrained = PretrainedSettings.of(model, base.folder);
-      defaults = pretrained.defaults();
+      defaults = new LinkedHashMap<>(pretrained.defaults());
+      if (lora) {
+        defaults.putAll(FineTuneDefaults.lora(pretrained.folder().form().width()));
+      }
     }
+  }
+
+  /** As {@link #openModel()}, for a resumed run: names keep the commits that it began with. */
+  void openModel(Path recorded) throws IOException {
+    if (model != null) {
+      RunConfig begun = ConfigReader.recorded(recorded, Map.of());
+      model = BaseSettings.asBegun(begun, model);
+      base.folder = base.folder == null ? null : BaseSettings.asBegun(begun, base.folder);
+    }
+    openModel();
   }
 
   Map<String, String> settings() {
@@ -125,9 +163,11 @@ final class TrainingOptions {
         new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
-    put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
+    put(settings, "data.tokenizer", tokenizer == null ? null : nameOrPath(tokenizer));
+    put(settings, "loss.kind", loss == null ? null : quoted(loss));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
+    put(settings, "epochs", epochs);
     put(settings, "seed", seed);
     put(settings, "device", device == null ? null : quoted(device));
     if (faults != null) {
@@ -179,6 +219,11 @@ final class TrainingOptions {
     return quoted(path.toAbsolutePath().normalize());
   }
 
+  /** A name on the Hub as it is, anything else as an absolute path; quoted. */
+  static String nameOrPath(Path given) {
+    return HubName.of(given) == null ? absolute(given) : quoted(given);
+  }
+
   /** A number as it is, anything else as an absolute path. */
   private static String shareOrPath(String given) {
     boolean number = given.matches("[0-9]*\\.?[0-9]+") && !Files.exists(Path.of(given));
@@ -204,6 +249,9 @@ final class TrainingOptions {
     if (conf == null) {
       own.remove("tuning"); // It is on anyway, and by name it would change what a count means.
     }
+    if (model != null && recorded == null && !hasLength()) {
+      own.put("epochs", "auto");
+    }
     own.putAll(settings());
     if (conf == null) {
       return recorded == null ? ConfigReader.read(null, own) : ConfigReader.recorded(recorded, own);
@@ -220,16 +268,47 @@ final class TrainingOptions {
     }
   }
 
+  private boolean hasLength() {
+    Set<String> typed =
+        settings().keySet().stream().map(ConfigReader::currentName).collect(Collectors.toSet());
+    return Stream.of("tokens", "epochs")
+        .anyMatch(key -> typed.contains(key) || (conf != null && ConfigReader.sets(conf, key)));
+  }
+
+  /** Reads the configuration of a new run again, as a {@link ConfigSource}. */
+  RunConfig readWithData(RunConfig first, Dataset dataset, Map<String, String> settled) {
+    if (pretrained != null) {
+      long length = Long.parseLong(settled.getOrDefault("tokens", String.valueOf(first.tokens())));
+      defaults.putAll(pretrained.context(first, dataset));
+      defaults.putAll(FineTuneDefaults.of(first, dataset, length));
+    }
+    derived.putAll(settled);
+    return read(null);
+  }
+
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */
   RunConfig readWithBase(@Nullable Path recorded) throws IOException {
     RunConfig config = read(recorded);
+    if (lora && config.model().lora().isEmpty()) {
+      throw new ConfigException(
+          recorded == null && model == null
+              ? "--lora without a model to adapt (expected --model MODEL as well)"
+              : "--lora for a run with model.lora.rank = 0, which trains all weights (expected"
+                  + " only one of the two)");
+    }
+    if (recorded != null) {
+      derived.putAll(BaseSettings.keptCommits(recorded, config));
+      config = read(recorded);
+    }
     if (pretrained == null) {
       derived.putAll(base.settings(config));
     } else if (recorded == null) {
       pretrained.checkTokenizer(config);
     }
     if (config.model().init().isEmpty()) {
-      return config;
+      Map<String, String> commit = BaseSettings.recorded(config, recorded != null);
+      derived.putAll(commit); // That of the tokenizer, if it is given by name.
+      return commit.isEmpty() ? config : read(recorded);
     }
     if (recorded != null && (conf != null || model != null)) {
       Map<String, String> kept =
@@ -244,7 +323,15 @@ final class TrainingOptions {
       derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
     }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
+    if (recorded == null) {
+      derived.putAll(LossSettings.of(read(null), pretrained != null && !userSets("inner.rate")));
+    }
     return read(recorded);
+  }
+
+  private boolean userSets(String key) {
+    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
+        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** The file at that path, or the bundled plan with that name. */

@@ -7,11 +7,14 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.BatchSource;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.random.CounterRandom;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
@@ -133,6 +136,19 @@ public final class DeviceTrainer implements LocalTrainer {
     }
   }
 
+  /**
+   * Takes the training batches from another source than the dataset's own, and transforms them.
+   *
+   * @param seed for the transform's random choices
+   */
+  public void trainOn(BatchSource batches, DataTransform transform, long seed) {
+    long key = CounterRandom.key(CounterRandom.key("data transform"), seed);
+    losses.readFrom((into, ofShard, number) -> {
+      batches.fill(into, ofShard, number);
+      transform.apply(into, CounterRandom.key(key, ofShard, number), model, parameters);
+    });
+  }
+
   @Override
   public long dimension() {
     return parameters.length();
@@ -148,9 +164,9 @@ public final class DeviceTrainer implements LocalTrainer {
     return parameters;
   }
 
-  /** The model, for sampling between rounds. */
+  /** The model without the loss that wraps it, for sampling between rounds. */
   public Model model() {
-    return model;
+    return model instanceof LossModel wrapped ? wrapped.model() : model;
   }
 
   @Override
