@@ -50,7 +50,9 @@ final class TrainingOptions {
   @Option(
       names = "--model",
       paramLabel = "MODEL",
-      description = "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model or adapter, or a checkpoint.")
+      description =
+          "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model"
+              + " or adapter, or a checkpoint.")
   @Nullable Path model;
 
   @Option(
@@ -63,7 +65,8 @@ final class TrainingOptions {
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
+      description =
+          "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
   @Mixin ChatOptions chats = new ChatOptions();
