@@ -18,6 +18,7 @@ import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.GenerationConfig;
@@ -67,6 +68,7 @@ public final class ConfiguredModel {
     }
     InitialModel.checkTokenizer(config);
     try (Model probe = createBase(device, recompute)) {
+      DeviceTrainer.checkExamples(probe, dataset);
       this.languageModel = probe instanceof LanguageModel;
       this.baseLayout = probe.layout();
       this.frozen =
@@ -189,7 +191,7 @@ public final class ConfiguredModel {
     }
     Map<String, byte[]> files = new TreeMap<>(tokenizer);
     files.putAll(frozen.files(config.model()));
-    return new SavedModel(AdapterConfig.names(names), Map.of(), files, true);
+    return new SavedModel(AdapterConfig.names(frozen.modules()), Map.of(), files, true);
   }
 
   /**

@@ -133,8 +133,10 @@ public final class AdapterConfig {
             .map(h -> ModuleNames.of(h.tensor().name()))
             .filter(module -> ModuleNames.endsWithAny(module, parts))
             .count();
-    List<String> targets =
-        meant == layout.lowRank().size() ? parts : modules(layout.lowRank(), names);
+    List<String> modules = modules(layout.lowRank(), names);
+    // The other parts of a multimodal model have modules of these names too.
+    boolean nested = modules.getFirst().startsWith(TextModel.MODULES);
+    List<String> targets = meant == modules.size() && !nested ? parts : modules;
     targets.forEach(json.putArray(TARGETS)::add);
     return new AdapterConfig(json);
   }
@@ -144,9 +146,9 @@ public final class AdapterConfig {
   }
 
   /** The same, with no other targets than these. */
-  AdapterConfig only(List<LowRank> adapters) {
+  AdapterConfig only(List<LowRank> adapters, UnaryOperator<String> names) {
     ObjectNode narrowed = json.deepCopy().remove(FILTERS);
-    modules(adapters, Transformers.names()).forEach(narrowed.putArray(TARGETS)::add);
+    modules(adapters, names).forEach(narrowed.putArray(TARGETS)::add);
     return new AdapterConfig(narrowed);
   }
 
@@ -171,12 +173,21 @@ public final class AdapterConfig {
    * @throws IllegalArgumentException if no matrix is a target, or a pattern is malformed
    */
   public LoraLayout layout(Layout model, boolean transposed) {
+    return layout(model, transposed, Transformers.names());
+  }
+
+  /**
+   * As {@link #layout(Layout, boolean)}.
+   *
+   * @param names see {@link ModelArchitecture#moduleNames}
+   */
+  public LoraLayout layout(Layout model, boolean transposed, UnaryOperator<String> names) {
     ModuleNames modules = new ModuleNames(c, transposed);
     List<TensorSpec> hidden = model.hidden().stream().map(HiddenWeights::tensor).toList();
     List<LowRank> lowRank = new ArrayList<>();
     List<String> inFull = new ArrayList<>();
     for (TensorSpec tensor : model.tensors()) {
-      String module = ModuleNames.of(Transformers.names().apply(tensor.name()));
+      String module = ModuleNames.of(names.apply(tensor.name()));
       boolean inBlock = hidden.contains(tensor);
       if (modules.isSaved(module)) {
         inFull.add(tensor.name());

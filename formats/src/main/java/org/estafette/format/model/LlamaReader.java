@@ -39,6 +39,10 @@ final class LlamaReader {
     return new LlamaReader(family, config);
   }
 
+  static boolean knows(String type) {
+    return FAMILIES.containsKey(type);
+  }
+
   Family family() {
     return family;
   }

@@ -87,11 +87,12 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
   private static ModelFolder openModel(Path path, ModelArchitecture declared) throws IOException {
     try (WeightFiles weights = WeightFiles.open(path)) {
       String table = declared.names(weights.names()).apply(declared.table());
+      String head = declared.untied().names(weights.names()).apply(ModelArchitecture.HEAD);
       // transformers does not tie an output matrix that has values of its own.
       boolean ownHead =
           declared.isTied()
-              && weights.names().contains(ModelArchitecture.HEAD)
-              && !weights.hasSameValues(ModelArchitecture.HEAD, weights, table);
+              && weights.names().contains(head)
+              && !weights.hasSameValues(head, weights, table);
       ModelArchitecture form = ownHead ? declared.untied() : declared;
       return new ModelFolder(path, form.storedAs(weights.get(table).dtype()), null);
     }

@@ -39,12 +39,17 @@ public final class Phi3Family implements Family {
     model.readWindows(layer -> true);
     RotationReader rope = RotationReader.of(c);
     model.rotatedShare = rope.share();
+    int width = (int) (model.headWidth * model.rotatedShare);
+    if (width < 2 || width > model.headWidth || width % 2 != 0) {
+      throw c.unsupported(
+          "partial_rotary_factor", "a share of " + model.headWidth + " that is an even number");
+    }
     double base = rope.base("rope_theta");
     // The first models of this family called LongRoPE "su" or "yarn".
     Rotation rotation =
         rope.type("default", "longrope", "su", "yarn").equals("default")
             ? new Rotary(base, new Rotary.None())
-            : rope.longRope(base, (int) (model.headWidth * model.rotatedShare));
+            : rope.longRope(base, width);
     model.rotations = layer -> rotation;
   }
 }

@@ -3,10 +3,12 @@ package org.estafette.format.model;
 import com.google.auto.service.AutoService;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
+import org.estafette.algorithm.tokenizer.Tokenizer;
 
 /**
  * {@code model.kind = "pretrained"}: a model whose architecture comes from a config.json and whose
@@ -29,9 +31,11 @@ public final class PretrainedProvider implements ModelProvider {
   @Override
   public Model create(Request request) {
     ModelArchitecture form = form(request);
-    int tokens = request.dataset().tokenizer().vocabulary();
+    Tokenizer tokenizer = request.dataset().tokenizer();
+    int tokens = tokenizer.vocabulary();
     int vocabulary = form.vocabulary();
-    if (tokens > vocabulary) {
+    // Gemma 3's tokenizer ends with a special token for images, which its text models lack.
+    if (IntStream.range(vocabulary, tokens).anyMatch(t -> !tokenizer.decode(t).isEmpty())) {
       throw new IllegalArgumentException(
           String.format(
               Locale.ROOT,

@@ -23,13 +23,14 @@ import org.estafette.memory.TensorSpec;
 
 /** A LoRA adapter as Python's peft saves it, matched with its base model. Every tensor is used. */
 public final class StoredAdapter {
-  private static final UnaryOperator<String> NAMES = AdapterConfig.names(Transformers.names());
-
   private final Path path;
   private final ModelFolder base;
   private final AdapterConfig config;
   private final ModelArchitecture form;
   private final LoraLayout layout;
+
+  /** Maps the names of tensors to those in the adapter's file. */
+  private final UnaryOperator<String> savedAs;
 
   /**
    * Frozen tensors that the adapter brings along, as peft does with embeddings: the name in the
@@ -44,11 +45,12 @@ public final class StoredAdapter {
   StoredAdapter(Path path, AdapterConfig given, ModelFolder base) throws IOException {
     this.path = path;
     this.base = base;
+    this.savedAs = AdapterConfig.names(base.form().moduleNames());
     try (WeightFiles weights = WeightFiles.open(path)) {
       this.config = withoutMissingTargets(given, base.form(), weights.names());
       this.form = resized(untied(base.form()), weights);
-      this.layout = config.layout(form.layout(), form.isTransposed());
-      weights.check(layout.adapters(), NAMES);
+      this.layout = config.layout(form.layout(), form.isTransposed(), form.moduleNames());
+      weights.check(layout.adapters(), savedAs);
       findFrozen(weights);
     }
   }
@@ -57,21 +59,25 @@ public final class StoredAdapter {
    * Release 1e0611e0 named more targets than it had trained. peft gives these a B of zero, which
    * changes nothing, unless it is told to leave B random.
    */
-  private static AdapterConfig withoutMissingTargets(
+  private AdapterConfig withoutMissingTargets(
       AdapterConfig config, ModelArchitecture base, Set<String> stored) {
-    List<LowRank> named = config.layout(base.untied().layout(), base.isTransposed()).lowRank();
+    List<LowRank> named =
+        config.layout(base.untied().layout(), base.isTransposed(), base.moduleNames()).lowRank();
     List<LowRank> present =
         named.stream()
-            .filter(l -> stored.contains(NAMES.apply(l.a())) || stored.contains(NAMES.apply(l.b())))
+            .filter(
+                l -> stored.contains(savedAs.apply(l.a())) || stored.contains(savedAs.apply(l.b())))
             .toList();
     boolean random = config.values().string("init_lora_weights", "").equals("false");
-    return random || present.isEmpty() || present.equals(named) ? config : config.only(present);
+    return random || present.isEmpty() || present.equals(named)
+        ? config
+        : config.only(present, base.moduleNames());
   }
 
   /** peft adapts the token table or the output matrix without changing the other. */
   private ModelArchitecture untied(ModelArchitecture model) {
     ModelArchitecture untied = model.untied();
-    LoraLayout all = config.layout(untied.layout(), model.isTransposed());
+    LoraLayout all = config.layout(untied.layout(), model.isTransposed(), model.moduleNames());
     Set<String> changed = new HashSet<>(all.inFull());
     all.lowRank().forEach(l -> changed.add(l.matrix()));
     if (!model.isTied()
@@ -83,7 +89,7 @@ public final class StoredAdapter {
   }
 
   /** If tokens were added, the adapter has a longer table than its base. */
-  private static ModelArchitecture resized(ModelArchitecture model, WeightFiles weights)
+  private ModelArchitecture resized(ModelArchitecture model, WeightFiles weights)
       throws ModelFileException {
     for (String name : spellings(model.table())) {
       if (weights.names().contains(name) && weights.get(name).shape().size() == 2) {
@@ -94,8 +100,8 @@ public final class StoredAdapter {
   }
 
   /** The names of a tensor: of its own, below a low-rank adapter, and beside its trained copy. */
-  private static List<String> spellings(String tensor) {
-    String name = NAMES.apply(tensor);
+  private List<String> spellings(String tensor) {
+    String name = savedAs.apply(tensor);
     int dot = name.lastIndexOf('.');
     return List.of(
         name,
@@ -105,7 +111,7 @@ public final class StoredAdapter {
 
   private void findFrozen(WeightFiles weights) throws ModelFileException {
     Set<String> unused = new TreeSet<>(weights.names());
-    layout.adapters().tensors().forEach(t -> unused.remove(NAMES.apply(t.name())));
+    layout.adapters().tensors().forEach(t -> unused.remove(savedAs.apply(t.name())));
     Set<String> adapted = new HashSet<>();
     layout.lowRank().forEach(l -> adapted.add(l.module()));
     List<String> inFull = layout.inFull();
@@ -122,7 +128,7 @@ public final class StoredAdapter {
     for (String name : inFull) {
       frozen.remove(name);
       // After tokens were added, peft saves a trained table or head twice.
-      String saved = NAMES.apply(name);
+      String saved = savedAs.apply(name);
       String twice = saved.replaceFirst("\\.weight$", ".modules_to_save.weight");
       if (unused.contains(twice) && weights.hasSameValues(twice, weights, saved)) {
         unused.remove(twice);
@@ -167,14 +173,17 @@ public final class StoredAdapter {
   public Float32Vector parameters(Layout expected) throws IOException {
     Float32Vector trained = Float32Vector.allocate(expected.length());
     try (WeightFiles weights = WeightFiles.open(path)) {
-      weights.readInto(expected, trained, NAMES);
+      weights.readInto(expected, trained, savedAs);
     }
     return trained;
   }
 
   /** Whether it applies unchanged to a variant of its model, such as the tied one. */
   boolean fits(Layout model) {
-    return config.layout(model, form.isTransposed()).adapters().equals(layout.adapters())
+    return config
+            .layout(model, form.isTransposed(), form.moduleNames())
+            .adapters()
+            .equals(layout.adapters())
         && model.tensors().stream().map(TensorSpec::name).toList().containsAll(frozen.keySet());
   }
 
@@ -195,7 +204,7 @@ public final class StoredAdapter {
     try (Device cpu = Devices.open("cpu")) {
       Adapters.merge(
           cpu,
-          config.layout(model, form.isTransposed()),
+          config.layout(model, form.isTransposed(), form.moduleNames()),
           parameters(layout.adapters()),
           parameters);
     }

@@ -1,42 +1,47 @@
 // Causal attention in float32 without a tokens x tokens matrix in memory (FlashAttention; Dao et
-// al., 2022), for all head widths up to 128. Rows of qkv have heads queries, keyHeads keys and as many
+// al., 2022), for all head widths up to 256. Rows of qkv have heads queries, keyHeads keys and as many
 // values; adjacent heads share keys and values. A row sees the latest window rows. lse is the
 // log-sum-exp of each row and head.
 //
-// Blocks (tile of 32 rows, head, sequence) of 256 threads: 8 adjacent threads share a row, and
-// thread j of them processes its columns j, j + 8, …. E = (maximum head width) / 8.
+// Blocks (tile of TILE rows, head, sequence): 8 adjacent threads share a row, and thread j of them
+// processes its columns j, j + 8, …. E = (maximum head width) / 8.
 #include "common.cuh"
 
-constexpr int TILE = 32;
+// Tiles of wide heads have fewer rows, to fit into the shared memory of every GPU.
+template <int E>
+struct Tile {
+  static constexpr int rows = E > 16 ? 16 : 32;
+};
 
 // Copies a tile to shared memory, with zeros past the last row and past column d.
 template <int E>
 DEVICE void fetch(float* to, const float* from, int ld, int first, int tokens, int d) {
-  const int w = 8 * E + 1;
-  for (int i = threadIdx.x; i < TILE * 8 * E; i += 256) {
+  constexpr int TILE = Tile<E>::rows, w = 8 * E + 1;
+  for (int i = threadIdx.x; i < TILE * 8 * E; i += 8 * TILE) {
     int r = i / (8 * E), c = i % (8 * E);
     to[r * w + c] = first + r < tokens && c < d ? from[(u64)(first + r) * ld + c] : 0;
   }
 }
 
-// Four elements of a·bT in this thread's row: columns j, j + 8, j + 16, j + 24.
+// TILE / 8 elements of a·bT in this thread's row: columns j, j + 8, ….
 template <int E>
 DEVICE void products(float* s, const float* a, const float* b) {
-  const int w = 8 * E + 1;
+  constexpr int TILE = Tile<E>::rows, w = 8 * E + 1;
   int row = threadIdx.x >> 3, j = threadIdx.x & 7;
-  s[0] = s[1] = s[2] = s[3] = 0;
+#pragma unroll
+  for (int i = 0; i < TILE / 8; i++) s[i] = 0;
 #pragma unroll 4
   for (int k = 0; k < 8 * E; k++) {
     float x = a[row * w + k];
 #pragma unroll
-    for (int i = 0; i < 4; i++) s[i] = fmaf(x, b[(j + 8 * i) * w + k], s[i]);
+    for (int i = 0; i < TILE / 8; i++) s[i] = fmaf(x, b[(j + 8 * i) * w + k], s[i]);
   }
 }
 
 // acc[e] += sum over k of p[row][k]·b[k][j + 8e].
 template <int E>
 DEVICE void accumulate(float* acc, const float* p, const float* b) {
-  const int w = 8 * E + 1;
+  constexpr int TILE = Tile<E>::rows, w = 8 * E + 1;
   int row = threadIdx.x >> 3, j = threadIdx.x & 7;
 #pragma unroll 4
   for (int k = 0; k < TILE; k++) {
@@ -64,7 +69,7 @@ DEVICE float rowSum(float x) {
 
 template <int E>
 DEVICE void forward(float* out, float* lse, const float* qkv, Shape s) {
-  const int w = 8 * E + 1;
+  constexpr int TILE = Tile<E>::rows, w = 8 * E + 1;
   float* q = (float*)dynamicShared;
   float* k = q + TILE * w;
   float* v = k + TILE * w;
@@ -85,11 +90,11 @@ DEVICE void forward(float* out, float* lse, const float* qkv, Shape s) {
     fetch<E>(k, keys, ld, key, s.tokens, s.d);
     fetch<E>(v, keys + s.keyHeads * s.d, ld, key, s.tokens, s.d);
     __syncthreads();
-    float x[4];
+    float x[TILE / 8];
     products<E>(x, q, k);
     float m = max;
 #pragma unroll
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < TILE / 8; i++) {
       int column = key + j + 8 * i;
       x[i] = s.sees(first + row, column) ? x[i] * s.scale : -INFINITY;
       m = fmaxf(m, x[i]);
@@ -100,7 +105,7 @@ DEVICE void forward(float* out, float* lse, const float* qkv, Shape s) {
     float shift = m == -INFINITY ? 0 : m;
     float keep = expf(max - shift), part = 0;
 #pragma unroll
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < TILE / 8; i++) {
       float e = expf(x[i] - shift);
       p[row * (TILE + 1) + j + 8 * i] = e;
       part += e;
@@ -145,18 +150,19 @@ KERNEL void attention_dots_b(
   rowDots(delta, dOut, out, rows, tokens, heads, d);
 }
 
-// This thread's four elements of P and dS for a tile of queries and a tile of keys.
+// This thread's elements of P and dS for a tile of queries and a tile of keys.
 template <int E>
 DEVICE void gradients(
     float* p, float* ds, const float* q, const float* k, const float* v, const float* dO,
     const float* lse, const float* delta, int query, int key, Shape s) {
+  constexpr int TILE = Tile<E>::rows;
   int row = query + (threadIdx.x >> 3), j = threadIdx.x & 7;
   products<E>(p, q, k);
   products<E>(ds, dO, v);
   bool there = row < s.tokens;
   float l = there ? lse[row] : 0, dot = there ? delta[row] : 0;
 #pragma unroll
-  for (int i = 0; i < 4; i++) {
+  for (int i = 0; i < TILE / 8; i++) {
     int column = key + j + 8 * i;
     p[i] = there && s.sees(row, column) ? expf(p[i] * s.scale - l) : 0;
     ds[i] = p[i] * (ds[i] - dot) * s.scale;
@@ -168,7 +174,7 @@ template <int E>
 DEVICE void backwardKeys(
     float* dQkv, const float* dOut, const float* lse, const float* delta, const float* qkv,
     Shape s) {
-  const int w = 8 * E + 1;
+  constexpr int TILE = Tile<E>::rows, w = 8 * E + 1;
   float* q = (float*)dynamicShared;
   float* k = q + TILE * w;
   float* v = k + TILE * w;
@@ -192,10 +198,10 @@ DEVICE void backwardKeys(
       fetch<E>(q, qkv + start * ld + head * s.d, ld, query, s.tokens, s.d);
       fetch<E>(dO, dOut + start * width + head * s.d, width, query, s.tokens, s.d);
       __syncthreads();
-      float p[4], ds[4];
+      float p[TILE / 8], ds[TILE / 8];
       gradients<E>(p, ds, q, k, v, dO, lse + stats, delta + stats, query, key, s);
 #pragma unroll
-      for (int i = 0; i < 4; i++) {
+      for (int i = 0; i < TILE / 8; i++) {
         pT[(j + 8 * i) * (TILE + 1) + row] = p[i];
         dsT[(j + 8 * i) * (TILE + 1) + row] = ds[i];
       }
@@ -214,7 +220,7 @@ template <int E>
 DEVICE void backwardQueries(
     float* dQkv, const float* dOut, const float* lse, const float* delta, const float* qkv,
     Shape s) {
-  const int w = 8 * E + 1;
+  constexpr int TILE = Tile<E>::rows, w = 8 * E + 1;
   float* q = (float*)dynamicShared;
   float* k = q + TILE * w;
   float* v = k + TILE * w;
@@ -237,36 +243,37 @@ DEVICE void backwardQueries(
     fetch<E>(k, keys, ld, key, s.tokens, s.d);
     fetch<E>(v, keys + s.keyHeads * s.d, ld, key, s.tokens, s.d);
     __syncthreads();
-    float p[4], ds[4];
+    float p[TILE / 8], ds[TILE / 8];
     gradients<E>(p, ds, q, k, v, dO, lse + stats, delta + stats, query, key, s);
 #pragma unroll
-    for (int i = 0; i < 4; i++) tile[row * (TILE + 1) + j + 8 * i] = ds[i];
+    for (int i = 0; i < TILE / 8; i++) tile[row * (TILE + 1) + j + 8 * i] = ds[i];
     __syncwarp();
     accumulate<E>(dq, tile, k);
   }
   write<E>(dQkv + start * ld + head * s.d, dq, ld, query, s.tokens, s.d, 1);
 }
 
-#define ATTENTION(D)                                                                              \
-  KERNEL void __launch_bounds__(256, 2) attention_f##D(                                           \
+#define ATTENTION(D, T)                                                                           \
+  KERNEL void __launch_bounds__(T, 2) attention_f##D(                                             \
       float* out, float* lse, const float* qkv, int tokens, int heads, int d, float scale,        \
       int keyHeads, int window) {                                                                 \
     forward<D / 8>(out, lse, qkv, Shape{tokens, heads, d, scale, keyHeads, window});              \
   }                                                                                               \
-  KERNEL void __launch_bounds__(256, 2) attention_keys_f##D(                                      \
+  KERNEL void __launch_bounds__(T, 2) attention_keys_f##D(                                        \
       float* dQkv, const float* dOut, const float* lse, const float* delta, const float* qkv,     \
       int tokens, int heads, int d, float scale, int keyHeads, int window) {                      \
     backwardKeys<D / 8>(                                                                          \
         dQkv, dOut, lse, delta, qkv, Shape{tokens, heads, d, scale, keyHeads, window});           \
   }                                                                                               \
-  KERNEL void __launch_bounds__(256, 2) attention_queries_f##D(                                   \
+  KERNEL void __launch_bounds__(T, 2) attention_queries_f##D(                                     \
       float* dQkv, const float* dOut, const float* lse, const float* delta, const float* qkv,     \
       int tokens, int heads, int d, float scale, int keyHeads, int window) {                      \
     backwardQueries<D / 8>(                                                                       \
         dQkv, dOut, lse, delta, qkv, Shape{tokens, heads, d, scale, keyHeads, window});           \
   }
 
-ATTENTION(32)
-ATTENTION(64)
-ATTENTION(96)
-ATTENTION(128)
+ATTENTION(32, 256)
+ATTENTION(64, 256)
+ATTENTION(96, 256)
+ATTENTION(128, 256)
+ATTENTION(256, 128)
