@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -9,13 +10,17 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.LossSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredLoss;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.Measurement;
@@ -50,7 +55,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint of a run, a run folder for its newest, or a model's folder.")
+      description = "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -101,7 +106,7 @@ final class EvaluateCommand implements Callable<Integer> {
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
     }
     RunConfig config =
-        ConfigReader.recorded(conf, settings(base.settings(ConfigReader.recorded(conf, Map.of()))));
+        ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf, Map.of())));
     if (config.model().external()) {
       return evaluateScriptsModel(checkpoint.path());
     }
@@ -162,7 +167,7 @@ final class EvaluateCommand implements Callable<Integer> {
   private int evaluateFolder() throws Exception {
     if (data == null) {
       throw new ConfigException(
-          "evaluate " + path + " (expected --data with a text to evaluate on)");
+          "evaluate " + path + (Files.exists(path) ? "" : ": there is no such folder, so it is taken for a name on the Hub") + " (expected --data with a text to evaluate on)");
     }
     if (gradients) {
       throw new ConfigException(
@@ -179,6 +184,13 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig config = ConfigReader.read(null, settings(settings));
     model.checkTokenizer(config);
     try (TrainingParts parts = open(config, true)) {
+      if (ConfiguredLoss.isPreferences(parts.dataset())) {
+        throw new ConfigException(
+            "evaluate "
+                + path
+                + " on preferences, whose loss compares a model with the one that its training began"
+                + " with (expected a run's folder or one of its checkpoints, or other data)");
+      }
       measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
     }
     return ExitStatus.OK.code();
@@ -186,6 +198,15 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private long limit(boolean allByDefault) {
     return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
+  }
+
+  private Map<String, String> settingsOfRun(RunConfig run) throws IOException {
+    Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
+    String loss = run.loss().otherwise().name();
+    if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {
+      defaults.put("loss.kind", LossSection.AUTO); // The run's --loss was meant for its own data.
+    }
+    return settings(defaults);
   }
 
   private Map<String, String> settings(Map<String, String> defaults) {

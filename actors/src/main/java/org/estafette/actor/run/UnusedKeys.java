@@ -14,6 +14,8 @@ import java.util.function.Predicate;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.method.StrategyKind;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +41,15 @@ final class UnusedKeys {
           new Rule("staleness.", "a server", c -> !c.withoutServer()),
           new Rule("grace.", "strategy = async", c -> c.strategyKind() == StrategyKind.ASYNC),
           new Rule("staleness.", "strategy = async", c -> !c.synchronous()),
-          new Rule("outer.weight", "strategy = async", c -> !c.synchronous()),
+          new Rule(
+              "outer.weight",
+              "strategy = async",
+              c -> !c.synchronous() || is(c, "outer.weight", "by-steps")),
+          new Rule(
+              "outer.averaging",
+              "another outer.weight than by-steps",
+              c -> !is(c, "outer.weight", "by-steps")),
+          new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",
               "strategy = sync",
@@ -116,6 +126,13 @@ final class UnusedKeys {
                 + ")"));
   }
 
+  /** Reports the keys that have no effect on this kind of data. */
+  static void report(RunConfig config, Dataset data, Consumer<String> notices) {
+    if (config.data().packTokens() > 0 && !(data instanceof ExampleDataset)) {
+      notices.accept("caution   no effect in this run: data.pack-tokens (needs chats)");
+    }
+  }
+
   /** Whether a key, relative to {@code estafette}, has no effect in this run. */
   static boolean isUnused(String key, RunConfig config) {
     return needs(key, config).isPresent();
@@ -129,7 +146,7 @@ final class UnusedKeys {
         .or(() ->
             Optional.ofNullable(
                 MethodKind.neededBy(
-                    key.replace(".options.", ".").replace(".partition-options.", "."),
+                    key.replaceAll("\\.(partition-|order-|transform-)?options\\.", "."),
                     config.source().getConfig("estafette"))));
   }
 

@@ -139,6 +139,11 @@ public record ServerPlan(
     return weight == BY_STEPS;
   }
 
+  /** Whether all workers share one shard, each step of which must enter the model once. */
+  boolean sharesSteps() {
+    return shards instanceof ShardChoice.Shared;
+  }
+
   /** This plan with another guard. */
   public ServerPlan with(GuardPlan other) {
     return with(other, overlapAbove, rate);

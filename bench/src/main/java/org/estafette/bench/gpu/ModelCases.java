@@ -137,7 +137,7 @@ final class ModelCases {
     addDecoder(name, (d, b) -> new Llama(d, config, TextLimits.of(b, 41)), tokens);
   }
 
-  /** Adds a case with the tokens as a text, and one with them as packed examples. */
+  /** Adds a case with the tokens as a text, and two with them as packed examples. */
   private void addDecoder(String name, BiFunction<Device, Integer, Model> make, Batch.Tokens text) {
     add(name, make, text, 0);
     int[] targets = text.targets().clone();
@@ -151,6 +151,13 @@ final class ModelCases {
       }
     }
     Batch packed = new Batch.Tokens(text.size(), text.length(), text.inputs(), targets);
+    int[] alike = new int[targets.length];
+    for (int i = 0, position = 0; i < alike.length; i++) {
+      alike[i] = text.inputs()[position < 10 ? position : i];
+      position = targets[i] < Batch.Tokens.IGNORED ? 0 : position + 1;
+    }
+    Batch sharing = new Batch.Tokens(text.size(), text.length(), alike, targets);
+    add(name + ", packed with shared beginnings", make, sharing, 0);
     add(name + ", packed", make, packed, 0);
   }
 
