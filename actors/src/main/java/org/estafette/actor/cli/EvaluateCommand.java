@@ -63,8 +63,7 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description =
-          "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
+      description = "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
   @Nullable Path data;
 
   @Option(

@@ -146,7 +146,8 @@ final class PretrainedCommandsTest {
     assertThat(result.status()).isEqualTo(ExitStatus.CHECKPOINT.code());
     assertThat(result.err())
         .contains(
-            "config.json: model_type=\"mamba\" (expected gpt2, llama, mistral, qwen2, qwen3)");
+            "config.json: model_type=\"mamba\" (expected gpt2, gemma3_text, granite, llama,"
+                + " mistral, olmo2, phi3, qwen2, qwen3, smollm3)");
     Files.writeString(odd.resolve("config.json"), "{\"model_type\": \"gpt2\"}");
     Files.writeString(odd.resolve("pytorch_model.bin"), "");
     result = InProcessCli.call(dir, "generate", odd.toString());

@@ -32,8 +32,8 @@ final class KernelSources {
           "decoder.cu");
 
   private static final Pattern KERNEL =
-      Pattern.compile("KERNEL void (?:__launch_bounds__\\([\\d, ]+\\) )?(\\w+?)(##D)?\\(");
-  private static final Pattern INSTANCE = Pattern.compile("(?m)^ATTENTION\\((\\d+)\\)$");
+      Pattern.compile("KERNEL void (?:__launch_bounds__\\([\\w, ]+\\) )?(\\w+?)(##D)?\\(");
+  private static final Pattern INSTANCE = Pattern.compile("(?m)^ATTENTION\\((\\d+)[\\d, ]*\\)$");
 
   private KernelSources() {}
 

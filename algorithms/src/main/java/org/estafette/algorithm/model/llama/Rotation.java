@@ -6,7 +6,7 @@ package org.estafette.algorithm.model.llama;
  */
 public interface Rotation {
   /** The block does not rotate (Kazemnejad et al., 2023). */
-  Rotation NONE = new Absent();
+  Rotation NONE = (_, _) -> 0;
 
   /**
    * f(i), in radians per token.
@@ -29,13 +29,5 @@ public interface Rotation {
   /** See {@link #shortTexts}. */
   default Rotation ofLongTexts() {
     return this;
-  }
-
-  /** See {@link #NONE}. */
-  record Absent() implements Rotation {
-    @Override
-    public double frequency(int pair, int width) {
-      return 0;
-    }
   }
 }

@@ -47,7 +47,7 @@ final class RotationTables {
 
   /** The row for the last token of a text. */
   DeviceVector lastRow(DeviceVector table, int tokens) {
-    long row = tokens - 1 + (tokens > shortRows ? shortRows : 0);
+    long row = tokens - 1L + (tokens > shortRows ? shortRows : 0);
     return table.slice(row * width, width);
   }
 
