@@ -10,6 +10,7 @@ from typing import Any
 import peft
 import pytest
 import torch
+import transformers
 from safetensors.torch import load_file, save_file
 
 from launcher import Estafette, settings
@@ -42,6 +43,14 @@ MODELS: dict[str, tuple[str, dict[str, Any], dict[str, Any]]] = {
         {},
     ),
     "gpt2": ("gpt2", dict(n_inner=40), {}),
+    "smollm3 with YaRN": (
+        "smollm3", dict(pad_token_id=None, no_rope_layers=[1, 0]),
+        dict(rope_scaling=dict(type="yarn", factor=16.0, original_max_position_embeddings=16)),
+    ),
+    "granite": ("granite", dict(
+        embedding_multiplier=3.0, attention_multiplier=0.2, residual_multiplier=0.4,
+        logits_scaling=2.0), {}),
+    "olmo2": ("olmo2", {}, {}),
 }
 
 #: The family, whether it is tied, and the adapter's configuration.
@@ -57,6 +66,7 @@ ADAPTERS: dict[str, tuple[str, bool, dict[str, Any]]] = {
         target_modules="all-linear",
         modules_to_save=["lm_head", "norm", "layers.0.self_attn.v_proj"],
     )),
+    "Phi-3's fused matrices": ("phi3", False, dict(target_modules="all-linear")),
     "GPT-2's tables, head and norms": ("gpt2", True, dict(
         target_modules=["attn.c_proj", "c_fc", "wte", "wpe", "lm_head"], fan_in_fan_out=True,
         modules_to_save=["ln_1"],
@@ -153,7 +163,7 @@ def test_an_adapter_has_the_loss_that_peft_computes_and_is_trained_on(
     estafette: Estafette, tmp_path: Path, text: Path, name: str
 ) -> None:
     family, tied, config = ADAPTERS[name]
-    base = base_model(tmp_path / "base", family, tie_word_embeddings=tied)
+    base = base_model(tmp_path / "base", family, tie_word_embeddings=tied, pad_token_id=None)
     adapter = save_adapter(tmp_path / "adapter", base, **config)
     given = loss(text, base, adapter)
     assert abs(given - loss(text, base)) > 50 * TOLERANCE
@@ -191,5 +201,29 @@ def test_peft_loads_new_adapters_for_a_part_of_the_model(
     checkpoint = train(estafette, base, {"model.lora.rank": 2, "model.lora.targets": targets})
     trained = loss(text, base, checkpoint)
     assert trained < loss(text, base) - 0.05
+    estafette.run("checkpoint", "export", checkpoint, "export")
+    assert loss(text, tmp_path / "export") == close_to(trained)
+
+
+def test_the_text_model_of_a_multimodal_gemma_gets_adapters_that_peft_loads(
+    estafette: Estafette, tmp_path: Path, text: Path
+) -> None:
+    base = base_model(tmp_path / "base", "gemma3_text", sliding_window=5, layer_types=WINDOWS)
+    inner = load(base)
+    eyes = dict(hidden_size=8, intermediate_size=8, num_hidden_layers=1, num_attention_heads=1,
+                image_size=16, patch_size=8)
+    whole = transformers.AutoModelForCausalLM.from_config(transformers.AutoConfig.for_model(
+        "gemma3", text_config=inner.config.to_dict(), vision_config=eyes, mm_tokens_per_image=4))
+    whole.model.language_model.load_state_dict(inner.model.state_dict())
+    whole.save_pretrained(base)
+    # As in Google's tokenizer, the token for images lies beyond the text model's vocabulary.
+    tokenizer = transformers.AutoTokenizer.from_pretrained(STORIES)
+    tokenizer.add_special_tokens({"additional_special_tokens": ["<image_soft_token>"]})
+    tokenizer.save_pretrained(base)
+
+    checkpoint = train(estafette, base, {"model.lora.rank": 2, "model.lora.targets": "all"})
+    trained = loss(text, base, checkpoint)
+    assert trained < loss(text, base) - 0.05
+    assert our_loss(estafette, checkpoint, text) == close_to(trained)
     estafette.run("checkpoint", "export", checkpoint, "export")
     assert loss(text, tmp_path / "export") == close_to(trained)

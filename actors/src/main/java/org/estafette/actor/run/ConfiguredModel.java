@@ -198,7 +198,7 @@ public final class ConfiguredModel {
     }
     Map<String, byte[]> files = new TreeMap<>(tokenizer);
     files.putAll(frozen.files(config.model()));
-    return new SavedModel(AdapterConfig.names(names), Map.of(), files, true);
+    return new SavedModel(AdapterConfig.names(frozen.modules()), Map.of(), files, true);
   }
 
   /**

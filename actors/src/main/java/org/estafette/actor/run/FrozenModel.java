@@ -24,8 +24,13 @@ import org.estafette.memory.Float32Vector;
  * The base model, which is frozen while adapters are trained.
  *
  * @param weights shared by all workers of a node
+ * @param modules maps the names of tensors to those by which the adapter knows them
  */
-record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weights) {
+record FrozenModel(
+    AdapterConfig adapter,
+    LoraLayout layout,
+    Float32Vector weights,
+    UnaryOperator<String> modules) {
   /**
    * Reads it, after checking that it is the one that the run began with.
    *
@@ -55,19 +60,23 @@ record FrozenModel(AdapterConfig adapter, LoraLayout layout, Float32Vector weigh
               m.kind().name()));
     }
     boolean transposed = model instanceof Gpt;
+    UnaryOperator<String> modules = InitialModel.moduleNames(m, names);
     AdapterConfig adapter;
     LoraLayout layout;
     if (m.loraConfig().isEmpty()) {
-      adapter = AdapterConfig.of(lora, model.layout(), transposed, names);
+      adapter = AdapterConfig.of(lora, model.layout(), transposed, modules);
       layout = new LoraLayout(lora, model.layout(), transposed);
       reportUnusedTargets(config, lora, layout, notices);
     } else {
       adapter = AdapterConfig.parse(m.loraConfig());
-      layout = adapter.layout(model.layout(), transposed);
+      layout = adapter.layout(model.layout(), transposed, modules);
       reportUnusedKeys(config, lora, adapter, notices);
     }
     return new FrozenModel(
-        adapter, layout, InitialModel.read(m, model.layout(), names, Set.copyOf(layout.inFull())));
+        adapter,
+        layout,
+        InitialModel.read(m, model.layout(), names, Set.copyOf(layout.inFull())),
+        modules);
   }
 
   private static void reportUnusedTargets(

@@ -120,6 +120,21 @@ public final class InitialModel {
     }
   }
 
+  /**
+   * Maps the names of a model's tensors to those by which its adapters know them.
+   *
+   * @param usual those of a model that is no part of a multimodal one
+   */
+  static UnaryOperator<String> moduleNames(ModelSection m, UnaryOperator<String> usual) {
+    Path init = Path.of(m.init());
+    try {
+      ModelFolder folder = ModelFolder.is(init) ? ModelFolder.open(init) : null;
+      return folder != null && folder.form().isNested() ? folder.form().moduleNames() : usual;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static void check(ModelFolder folder, Layout layout, ModelSection m) throws IOException {
     // Runs of release 1e0611e0 took config.json's word that a model is tied, and stay so.
     boolean asBegun =

@@ -39,7 +39,7 @@ final class DecoderCases {
           {1, 200, 2, 64, 1, 65},
           {1, 150, 3, 96, 3, 1},
           {1, 97, 2, 128, 1, 64},
-          {1, 21, 2, 256, 1, 8}
+          {1, 37, 2, 256, 1, 19}
         }) {
       AttentionShape shape = new AttentionShape(s[0], s[1], s[2], s[3], s[4], s[5]);
       c.cases.add(OpCases.attention(c.numbers, shape));

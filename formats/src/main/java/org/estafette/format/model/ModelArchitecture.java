@@ -33,7 +33,10 @@ public final class ModelArchitecture {
   private final DecoderConfig config;
   private final int positions;
 
-  private ModelArchitecture(ObjectNode json, DecoderConfig config, int positions) {
+  private final boolean nested;
+
+  private ModelArchitecture(ObjectNode json, DecoderConfig config, int positions, boolean nested) {
+    this.nested = nested;
     this.json = json;
     this.config = config;
     this.positions = positions;
@@ -45,10 +48,16 @@ public final class ModelArchitecture {
    * @throws IllegalArgumentException if the model is not supported; the message says why
    */
   public static ModelArchitecture parse(String text) {
-    return of(ConfigJson.parse(text));
+    ObjectNode json = ConfigJson.parse(text);
+    ObjectNode inner = TextModel.config(json);
+    return inner == null ? of(json, false) : of(inner, true);
   }
 
-  private static ModelArchitecture of(ObjectNode json) {
+  private ModelArchitecture of(ObjectNode changed) {
+    return of(changed, nested);
+  }
+
+  private static ModelArchitecture of(ObjectNode json, boolean nested) {
     ConfigJson config = new ConfigJson(json);
     config.expectAbsent("quantization_config", "weights in float32, float16 or bfloat16");
     config.expectAbsent("transformers_weights", "weights in model.safetensors, or its shards");
@@ -66,10 +75,10 @@ public final class ModelArchitecture {
     }
     if (config.string("model_type", "").equals("gpt2")) {
       GptConfig gpt = GptReader.read(config);
-      return new ModelArchitecture(json, gpt, gpt.context());
+      return new ModelArchitecture(json, gpt, gpt.context(), nested);
     }
     LlamaReader reader = LlamaReader.of(config);
-    return new ModelArchitecture(json, reader.read(), reader.positions());
+    return new ModelArchitecture(json, reader.read(), reader.positions(), nested);
   }
 
   /** The tensors. */
@@ -145,14 +154,28 @@ public final class ModelArchitecture {
     UnaryOperator<String> names =
         name -> {
           String saved = Transformers.names().apply(name);
+          if (nested) {
+            return TextModel.storedName(saved, stored);
+          }
           return bare && saved.startsWith(prefix) ? saved.substring(prefix.length()) : saved;
         };
     if (!isTied()) {
       return names;
     }
     String table = names.apply(table());
-    String shared = !stored.contains(table) && stored.contains(HEAD) ? HEAD : table;
+    String head = names.apply(HEAD);
+    String shared = !stored.contains(table) && stored.contains(head) ? head : table;
     return name -> name.equals(HEAD) || name.equals(table()) ? shared : names.apply(name);
+  }
+
+  /** Whether it is the text model inside a multimodal one. */
+  public boolean isNested() {
+    return nested;
+  }
+
+  /** Maps the names of the layout's tensors to those by which adapters know them. */
+  public UnaryOperator<String> moduleNames() {
+    return nested ? TextModel::moduleName : Transformers.names();
   }
 
   /** The dtype of the weights before any training here; float32 by default. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -23,6 +24,9 @@ enum TokenizerClass {
       Map.of("eos_token", Gpt2Files.END, "unk_token", Gpt2Files.END, "pad_token", Gpt2Files.END));
 
   private static final String KEY = "tokenizer_class";
+
+  /** Model types for which transformers disregards the class that the files name. */
+  private static final Set<String> FOLLOW_THE_FILE = Set.of("mistral", "phi3", "granite", "olmo2");
 
   private final String written;
 
@@ -56,7 +60,7 @@ enum TokenizerClass {
     String declared = own.isEmpty() ? model.path(KEY).asText("") : own;
     String type = model.path("model_type").asText("");
     TokenizerClass chosen;
-    if (type.equals("mistral") && files.containsKey(TokenizerJson.NAME)) {
+    if (FOLLOW_THE_FILE.contains(type) && files.containsKey(TokenizerJson.NAME)) {
       chosen = GENERIC;
     } else if ((type.equals("qwen2") || (type.equals("qwen3") && declared.isEmpty()))
         && isByteLevel(files)) {

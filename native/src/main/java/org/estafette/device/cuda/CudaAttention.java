@@ -11,10 +11,12 @@ import org.estafette.device.DeviceVector;
  */
 final class CudaAttention {
   /** Maximum head width. */
-  static final int MAX_HEAD_WIDTH = 128;
+  static final int MAX_HEAD_WIDTH = 256;
 
-  private static final int FLOAT_TILE = 32;
-  private static final int FLOAT_THREADS = 256;
+  /** Wider heads have one kernel, in float32 and with smaller tiles. */
+  private static final int NARROW = 128;
+
+  private static final int FLOAT_THREADS_PER_ROW = 8;
   private static final int HALF_THREADS = 128;
 
   /** Rows per block in bfloat16, 32 per warp; halved for the keys of wide heads. */
@@ -57,11 +59,16 @@ final class CudaAttention {
 
   /** The compiled kernel width to use for a head width. */
   private static int kernelWidth(int headWidth) {
-    return (headWidth + 31) / 32 * 32;
+    return headWidth > NARROW ? MAX_HEAD_WIDTH : (headWidth + 31) / 32 * 32;
+  }
+
+  /** Rows per block in float32. */
+  private static int floatTile(AttentionShape s) {
+    return s.headWidth() > NARROW ? 16 : 32;
   }
 
   private boolean useBfloat16(AttentionShape s, DeviceVector... operands) {
-    if (!gpu.mixed || s.headWidth() % 32 != 0) {
+    if (!gpu.mixed || s.headWidth() % 32 != 0 || s.headWidth() > NARROW) {
       return false;
     }
     for (DeviceVector v : operands) {
@@ -100,11 +107,11 @@ final class CudaAttention {
   private static final String[] QUERIES_B = names("attention_queries_b");
 
   private static String[] names(String stem) {
-    return new String[] {stem + 32, stem + 64, stem + 96, stem + 128};
+    return new String[] {stem + 32, stem + 64, stem + 96, stem + 128, stem + 256};
   }
 
   private static String kernel(String[] names, AttentionShape s) {
-    return names[kernelWidth(s.headWidth()) / 32 - 1];
+    return names[Math.min(kernelWidth(s.headWidth()) / 32, names.length) - 1];
   }
 
   void forward(DeviceVector out, DeviceVector kept, DeviceVector qkv, AttentionShape s) {
@@ -130,6 +137,7 @@ final class CudaAttention {
               HALF_THREADS,
               shared(w, HALF_TILE, w <= 64 ? 64 : 32));
     } else {
+      int tile = floatTile(s);
       stream
           .and(s.headWidth())
           .and(scale(s))
@@ -137,11 +145,11 @@ final class CudaAttention {
           .and(s.window())
           .run(
               kernel(FORWARD_F, s),
-              tiles(s, FLOAT_TILE),
+              tiles(s, tile),
               s.heads(),
               s.sequences(),
-              FLOAT_THREADS,
-              4 * (3 * FLOAT_TILE * (w + 1) + FLOAT_TILE * (FLOAT_TILE + 1)));
+              FLOAT_THREADS_PER_ROW * tile,
+              4 * (3 * tile * (w + 1) + tile * (tile + 1)));
     }
     gpu.wrote(useBfloat16, out, n);
     gpu.wroteFloat(kept, kept(s));
@@ -223,7 +231,8 @@ final class CudaAttention {
               HALF_THREADS,
               shared(w, 2 * tile, step) + statistics);
     } else {
-      int square = FLOAT_TILE * (FLOAT_TILE + 1);
+      int tile = floatTile(s);
+      int square = tile * (tile + 1);
       stream
           .and(s.headWidth())
           .and(scale(s))
@@ -231,11 +240,11 @@ final class CudaAttention {
           .and(s.window())
           .run(
               kernel(keys ? KEYS_F : QUERIES_F, s),
-              tiles(s, FLOAT_TILE),
+              tiles(s, tile),
               keys ? s.keyHeads() : s.heads(),
               s.sequences(),
-              FLOAT_THREADS,
-              4 * (4 * FLOAT_TILE * (w + 1) + (keys ? 2 : 1) * square));
+              FLOAT_THREADS_PER_ROW * tile,
+              4 * (4 * tile * (w + 1) + (keys ? 2 : 1) * square));
     }
   }
 }
