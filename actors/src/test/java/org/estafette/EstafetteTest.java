@@ -6,10 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.run.Tally;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.algorithm.server.ServerState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -100,5 +109,35 @@ final class EstafetteTest {
             .set("data.path", Path.of("/d/e"));
     assertThat(config.open().config().privacy().personal()).containsExactly("/a b", "c");
     assertThat(config.open().config().data().path()).isEqualTo("/d/e");
+  }
+
+  @Test
+  void shouldKeepItsEpochsWhenResumedWithMoreOfThemAndOtherWorkers() throws Exception {
+    Path folder = dir.resolve("tally");
+    TrainingConfig first = TrainingConfig.defaults().folder(folder).epochs(40);
+    String quick = "workers.count=2 management.enabled=false channel.term=512KiB";
+    for (var setting : Tally.settings(quick).entrySet()) {
+      first = first.set(setting.getKey(), setting.getValue());
+    }
+    Consumer<Progress> interrupt =
+        progress -> {
+          throw new IllegalStateException("enough");
+        };
+    try (Training training = Estafette.train(first.onProgress(interrupt))) {
+      assertThatThrownBy(training::await).hasMessage("enough");
+    }
+    TrainingConfig resumed = TrainingConfig.resume(folder).set("workers.count", 3).epochs(41);
+    assertThatThrownBy(() -> Estafette.train(resumed.set("model.batch", 3)))
+        .hasMessageContaining("would repeat some samples");
+    try (Training training = Estafette.train(resumed)) {
+      assertThat(training.await().finished()).isTrue();
+    }
+    RunConfig config = ConfigReader.recorded(folder.resolve("config.conf"), Map.of());
+    try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notice -> {})) {
+      StateCheckpoints checkpoints = parts.checkpoints(folder.resolve("checkpoints"), 2, "tally");
+      ServerState last = checkpoints.read(checkpoints.latest().checkpoint());
+      assertThat(Tally.counts(last.vectors().get(ServerState.PARAMETERS), 1)).containsOnly(41);
+      assertThat(last.tokens()).isEqualTo(config.tokens()).isEqualTo(41 * config.data().size());
+    }
   }
 }

@@ -72,6 +72,9 @@ final class ToyMethodsTest {
     "topology.reach=1, strategy=gossip topology.kind=wide-chain",
     "data.partition=stripes, strategy=async",
     "data.stripe=7, data.partition=stripes",
+    "data.order=backwards, strategy=async",
+    "data.transform=harder-noise, strategy=async",
+    "data.transform=harder-noise, strategy=gossip",
     "shards.choice=any, strategy=async"
   })
   void shouldLearnAndChangeTheResult(String toy, String baseline) throws Exception {
@@ -89,7 +92,10 @@ final class ToyMethodsTest {
     "data.partition=org.estafette.toy.Stripes data.partition-options.stripe=7,"
         + " data.partition=stripes data.stripe=7",
     "shards.choice=org.estafette.toy.AnyShard, shards.choice=any",
+    "data.transform=org.estafette.toy.HarderNoise data.transform-options.noise-scale=0.3,"
+        + " data.transform=harder-noise data.noise-scale=0.3",
     // Classes without a provider.
+    "data.order=org.estafette.algorithm.data.StoredOrder, data.order=stored",
     "data.partition=org.estafette.algorithm.data.Partition$BySource, data.partition=by-source",
     "shards.choice=org.estafette.algorithm.pace.ShardChoice$LeastVisited,"
         + " shards.choice=least-visited",
