@@ -40,7 +40,7 @@ public final class Tally {
   public static Map<String, String> settings(String more) {
     String all =
         "data.kind=%s model.kind=%s model.context=16 model.batch=2 tuning=off inner.optimizer=sgd"
-            + " inner.rate=1 inner.clip=0 inner.weight-decay=0 schedule.kind=constant"
+            + " inner.rate=1 inner.clip=0 inner.weight-decay=0 schedule.floor=1"
             + " schedule.warmup=0 outer.rule=sgd outer.rate=1 outer.weight=1 local-steps.count=4"
             + " guard.outliers=false evaluation.every=1 evaluation.sample=0 "
             + more.replace("strategy=sync", "strategy=sync outer.aggregation.rule=%s");
