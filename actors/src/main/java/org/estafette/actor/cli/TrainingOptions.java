@@ -17,6 +17,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
 import org.estafette.actor.run.ConfigSource;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.format.hub.HubName;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,17 +48,28 @@ final class TrainingOptions {
 
   @Option(
       names = "--model",
-      paramLabel = "DIR",
-      description = "Model to fine-tune: a Hugging Face model or adapter, or a checkpoint.")
+      paramLabel = "MODEL",
+      description = "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model or adapter, or a checkpoint.")
   @Nullable Path model;
+
+  @Option(
+      names = "--lora",
+      description = "Train adapters of rank 16 on all matrices of --model, not its own weights.")
+  boolean lora;
 
   @Mixin BaseOption base = new BaseOption();
 
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, or a folder that contains one; the same as data.tokenizer.")
+      description = "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
   @Nullable Path tokenizer;
+
+  @Option(
+      names = "--loss",
+      paramLabel = "NAME",
+      description = "cross-entropy, dpo or a class. Default: dpo if the data is preferences.")
+  @Nullable String loss;
 
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
   @Nullable Integer workers;
@@ -133,12 +145,23 @@ final class TrainingOptions {
     }
   }
 
+  /** As {@link #openModel()}, for a resumed run: names keep the commits that it began with. */
+  void openModel(Path recorded) throws IOException {
+    if (model != null) {
+      RunConfig begun = ConfigReader.recorded(recorded, Map.of());
+      model = BaseSettings.asBegun(begun, model);
+      base.folder = base.folder == null ? null : BaseSettings.asBegun(begun, base.folder);
+    }
+    openModel();
+  }
+
   Map<String, String> settings() {
     Map<String, String> settings =
         new LinkedHashMap<>(pretrained == null ? Map.of() : pretrained.settings());
     put(settings, "data.path", data == null ? null : absolute(data));
     put(settings, "data.validation", validation == null ? null : shareOrPath(validation));
-    put(settings, "data.tokenizer", tokenizer == null ? null : absolute(tokenizer));
+    put(settings, "data.tokenizer", tokenizer == null ? null : nameOrPath(tokenizer));
+    put(settings, "loss.kind", loss == null ? null : quoted(loss));
     put(settings, "workers.count", workers);
     put(settings, "tokens", tokens);
     put(settings, "epochs", epochs);
@@ -191,6 +214,11 @@ final class TrainingOptions {
   /** The absolute path, quoted. */
   static String absolute(Path path) {
     return quoted(path.toAbsolutePath().normalize());
+  }
+
+  /** A name on the Hub as it is, anything else as an absolute path; quoted. */
+  static String nameOrPath(Path given) {
+    return HubName.of(given) == null ? absolute(given) : quoted(given);
   }
 
   /** A number as it is, anything else as an absolute path. */
@@ -256,13 +284,19 @@ final class TrainingOptions {
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */
   RunConfig readWithBase(@Nullable Path recorded) throws IOException {
     RunConfig config = read(recorded);
+    if (recorded != null) {
+      derived.putAll(BaseSettings.keptCommits(recorded, config));
+      config = read(recorded);
+    }
     if (pretrained == null) {
       derived.putAll(base.settings(config));
     } else if (recorded == null) {
       pretrained.checkTokenizer(config);
     }
     if (config.model().init().isEmpty()) {
-      return config;
+      Map<String, String> commit = BaseSettings.recorded(config, recorded != null);
+      derived.putAll(commit); // That of the tokenizer, if it is given by name.
+      return commit.isEmpty() ? config : read(recorded);
     }
     if (recorded != null && (conf != null || model != null)) {
       Map<String, String> kept =
@@ -277,7 +311,15 @@ final class TrainingOptions {
       derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
     }
     derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
+    if (recorded == null) {
+      derived.putAll(LossSettings.of(read(null), pretrained != null && !userSets("inner.rate")));
+    }
     return read(recorded);
+  }
+
+  private boolean userSets(String key) {
+    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
+        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** The file at that path, or the bundled plan with that name. */

@@ -17,6 +17,7 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.device.Device;
 import org.estafette.format.model.AdapterConfig;
@@ -44,6 +45,7 @@ public final class ConfiguredModel {
 
   private final boolean languageModel;
   private final @Nullable FrozenModel frozen;
+  private final ConfiguredLoss loss;
   private final Consumer<String> notices;
   private volatile boolean recompute;
 
@@ -67,6 +69,7 @@ public final class ConfiguredModel {
     }
     InitialModel.checkTokenizer(config);
     try (Model probe = createBase(device, recompute)) {
+      DeviceTrainer.checkExamples(probe, dataset);
       this.languageModel = probe instanceof LanguageModel;
       this.baseLayout = probe.layout();
       this.frozen =
@@ -78,6 +81,8 @@ public final class ConfiguredModel {
               .orElse(null);
       this.layout = frozen == null ? probe.layout() : frozen.layout().adapters();
     }
+    this.loss = new ConfiguredLoss(config, dataset, this::initialParameters, notices);
+    create(device).close(); // A loss that does not suit the model says so before the run starts.
   }
 
   private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
@@ -92,9 +97,13 @@ public final class ConfiguredModel {
         new TextLimits(m.stepBatch(), m.batch(), m.context(), recomputing));
   }
 
-  /** A new model for one trainer. */
+  /** A new model for one trainer, with the run's loss. */
   Model create(Device on) {
-    return create(on, recompute);
+    return loss.applyTo(create(on, recompute), on);
+  }
+
+  ConfiguredLoss loss() {
+    return loss;
   }
 
   private Model create(Device on, boolean recomputing) {
@@ -135,7 +144,7 @@ public final class ConfiguredModel {
   }
 
   private long activations(boolean recomputing) {
-    try (Model probe = create(device, recomputing)) {
+    try (Model probe = loss.applyTo(create(device, recomputing), device)) {
       return probe.memory().elements();
     }
   }
@@ -215,7 +224,7 @@ public final class ConfiguredModel {
       return InitialModel.readAdapter(m, baseLayout, layout);
     }
     Float32Vector parameters = Float32Vector.allocate(layout.length());
-    try (Model model = create(device)) {
+    try (Model model = create(device, recompute)) {
       model.initialize(parameters, config.seed());
     }
     return parameters;

@@ -21,7 +21,14 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.llama.Llama;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.LlamaConfig.Attention;
+import org.estafette.algorithm.model.llama.LlamaVariant;
+import org.estafette.algorithm.model.llama.LlamaVariant.Gate;
+import org.estafette.algorithm.model.llama.LlamaVariant.Norms;
+import org.estafette.algorithm.model.llama.LlamaVariant.Scales;
+import org.estafette.algorithm.model.llama.LongRope;
 import org.estafette.algorithm.model.llama.Rotary;
+import org.estafette.algorithm.model.llama.Rotation;
+import org.estafette.algorithm.model.llama.Yarn;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
@@ -63,6 +70,18 @@ final class ModelCases {
     // Grouped queries; and biases, normed heads, windows and non-contiguous tensors.
     c.llama(64, 64, 96, new Attention(2, 1, 32, false, false, false), LlamaConfig.ALL, 2);
     c.llama(13, 10, 14, new Attention(4, 2, 6, true, true, true), 5, 5);
+    // Between them these have all that other families change.
+    Rotation yarn = new Yarn(100, 4, 16, 2, 0.5, true, 1.1);
+    Scales scales = new Scales(3, 0.7, 0.5, 0.25);
+    c.variant(
+        new LlamaVariant(Norms.BOTH, true, false, Gate.GELU, false, 1, scales),
+        yarn,
+        Rotary.standard());
+    Rotation longRope = new LongRope(100, List.of(1.0, 1.5), List.of(2.0, 5.0), 8, 1.2);
+    c.variant(
+        new LlamaVariant(Norms.AFTER, false, true, Gate.SILU, true, 0.5, Scales.NONE),
+        longRope,
+        Rotation.NONE);
     return c.cases;
   }
 
@@ -80,7 +99,7 @@ final class ModelCases {
       tokens.inputs()[i] = numbers.next(config.vocabulary());
       tokens.targets()[i] = numbers.next(config.vocabulary());
     }
-    add("gpt " + config, (d, b) -> new Gpt(d, config, b), tokens, 0);
+    addDecoder("gpt " + config, (d, b) -> new Gpt(d, config, b), tokens);
   }
 
   private void llama(
@@ -96,16 +115,50 @@ final class ModelCases {
             1e-5,
             attention.bias(),
             !attention.bias());
+    llama("llama " + config + " " + attention, config, batch);
+  }
+
+  private void variant(LlamaVariant variant, Rotation... rotations) {
+    Attention attention = new Attention(2, 1, 8, false, false, true);
+    List<Integer> windows = List.of(5, LlamaConfig.ALL);
+    llama(
+        "llama " + variant,
+        new LlamaConfig(
+            13, 12, 20, attention, windows, List.of(rotations), 1e-5, false, true, variant),
+        1);
+  }
+
+  private void llama(String name, LlamaConfig config, int batch) {
     Batch.Tokens tokens = Batch.Tokens.of(batch, 41);
     for (int i = 0; i < tokens.inputs().length; i++) {
-      tokens.inputs()[i] = numbers.next(vocabulary);
-      tokens.targets()[i] = numbers.next(vocabulary);
+      tokens.inputs()[i] = numbers.next(config.vocabulary());
+      tokens.targets()[i] = numbers.next(config.vocabulary());
     }
-    add(
-        "llama " + config + " " + attention,
-        (d, b) -> new Llama(d, config, TextLimits.of(b, 41)),
-        tokens,
-        0);
+    addDecoder(name, (d, b) -> new Llama(d, config, TextLimits.of(b, 41)), tokens);
+  }
+
+  /** Adds a case with the tokens as a text, and two with them as packed examples. */
+  private void addDecoder(String name, BiFunction<Device, Integer, Model> make, Batch.Tokens text) {
+    add(name, make, text, 0);
+    int[] targets = text.targets().clone();
+    for (int i = 0; i < targets.length; i++) {
+      if (i % text.length() >= text.length() - 2) {
+        targets[i] = Batch.Tokens.PADDING;
+      } else if (i % 23 == 6) {
+        targets[i] = Batch.Tokens.END;
+      } else if (i % 7 < 3) {
+        targets[i] = Batch.Tokens.IGNORED;
+      }
+    }
+    Batch packed = new Batch.Tokens(text.size(), text.length(), text.inputs(), targets);
+    int[] alike = new int[targets.length];
+    for (int i = 0, position = 0; i < alike.length; i++) {
+      alike[i] = text.inputs()[position < 10 ? position : i];
+      position = targets[i] < Batch.Tokens.IGNORED ? 0 : position + 1;
+    }
+    Batch sharing = new Batch.Tokens(text.size(), text.length(), alike, targets);
+    add(name + ", packed with shared beginnings", make, sharing, 0);
+    add(name + ", packed", make, packed, 0);
   }
 
   /** The logits after a prefill, and after two more tokens decoded with the cache. */
