@@ -162,7 +162,7 @@ final class EpochsTest {
   void workersWithoutAServerShouldTakeEqualPartsAndFillUpTheLastRound() throws Exception {
     Ended ended =
         run(UNEQUAL + "epochs=1 strategy=gossip topology.kind=complete local-steps.schedule=by-cost local-steps.count=1");
-    assertThat(ended.counts()).isSubsetOf(1, 2);
+    assertThat(Arrays.stream(ended.counts())).isSubsetOf(1L, 2L);
     assertThat(Arrays.stream(ended.counts()).sum()).isLessThan(Tally.EXAMPLES + 16);
     assertThat(ended.now().tokens()).isEqualTo(ended.now().budgetTokens());
   }
