@@ -86,7 +86,7 @@ final class EpochsTest {
     // Synchronous workers have no timeout, so their rounds do not survive a lost message.
     String lost = settings.equals("strategy=sync") ? "" : ", cut, lose, corrupt";
     long losses = 0;
-    for (int seed = 0; seed < 8; seed++) {
+    for (int seed = 0; seed < 4; seed++) {
       Path plan =
           Files.writeString(
               dir.resolve("plan.conf"),

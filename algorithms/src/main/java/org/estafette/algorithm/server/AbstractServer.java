@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * pushes, and the saved state.
  */
 abstract class AbstractServer implements Server {
+  /** If workers share their steps, the round numbers of successive servers are this far apart. */
+  private static final long ROUNDS_PER_SERVER = 1_000_000;
+
   final ServerPlan plan;
   final FlatVector parameters;
   final OuterOptimizer outer;
@@ -159,6 +162,11 @@ abstract class AbstractServer implements Server {
     } else if (member.incarnation != h.incarnation()) {
       leave(member, effects);
       member.lastSequence = 0;
+    }
+    if (plan.sharesSteps()) {
+      // A worker may still be training a former server's round. If a round of other steps had its
+      // number, the worker would push that work in its place.
+      member.round = Math.max(member.round, (epoch - 1) * ROUNDS_PER_SERVER);
     }
     member.incarnation = h.incarnation();
     knownWorkers.live(member, true);
