@@ -46,7 +46,8 @@ public final class Tally {
             + more.replace("strategy=sync", "strategy=sync outer.aggregation.rule=%s");
     Map<String, String> settings = new LinkedHashMap<>();
     for (String setting :
-        String.format(Locale.ROOT, all, quoted(Data.class), quoted(Counter.class), quoted(Sum.class))
+        String.format(
+                Locale.ROOT, all, quoted(Data.class), quoted(Counter.class), quoted(Sum.class))
             .split(" ")) {
       String[] pair = setting.split("=", 2);
       settings.put(pair[0], pair[1]);
@@ -60,7 +61,9 @@ public final class Tally {
 
   /** How often each example is in these parameters. */
   public static long[] counts(FlatVector parameters, int scale) {
-    return IntStream.range(0, EXAMPLES).mapToLong(i -> Math.round(scale * parameters.get(i))).toArray();
+    return IntStream.range(0, EXAMPLES)
+        .mapToLong(i -> Math.round(scale * parameters.get(i)))
+        .toArray();
   }
 
   /** Examples of 2 to 12 tokens, all of which are the example's number. */
@@ -68,7 +71,9 @@ public final class Tally {
     @Override
     public Dataset open(DatasetRequest request) {
       List<Example> all =
-          IntStream.range(0, request.integer("examples", EXAMPLES)).mapToObj(Data::example).toList();
+          IntStream.range(0, request.integer("examples", EXAMPLES))
+              .mapToObj(Data::example)
+              .toList();
       return new ExampleDataset(
           new Examples(all, all.subList(0, 4), false), new ByteTokenizer(), request);
     }

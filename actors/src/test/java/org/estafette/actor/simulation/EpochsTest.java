@@ -43,7 +43,8 @@ final class EpochsTest {
     return TrainingParts.openNew(config, ConfigSource.SAME, ReadProgress.NONE, notice -> {});
   }
 
-  private record Ended(long[] counts, RunMonitor.Snapshot now, double seconds, List<Metric> metrics) {}
+  private record Ended(
+      long[] counts, RunMonitor.Snapshot now, double seconds, List<Metric> metrics) {}
 
   private static Ended run(String settings) throws Exception {
     try (TrainingParts parts = open(settings)) {
@@ -52,9 +53,7 @@ final class EpochsTest {
       try (SimulatedRun run = new SimulatedRun(parts, monitor)) {
         run.start();
         run.run(() -> run.now() > 600, at -> {});
-        assertThat(run.finished())
-            .as("finished: %s", settings)
-            .isTrue();
+        assertThat(run.finished()).as("finished: %s", settings).isTrue();
         // Without a server, the model is the workers' mean.
         int scale = parts.config().withoutServer() ? parts.config().workers().count() : 1;
         FlatVector model = run.model().vectors().get(ServerState.PARAMETERS);
@@ -74,7 +73,8 @@ final class EpochsTest {
         "strategy=sync",
         "strategy=sync local-steps.schedule=by-cost data.order=short-first data.pack-tokens=8"
       })
-  void everyExampleShouldEnterTheModelOncePerEpochWhateverTheSpeeds(String settings) throws Exception {
+  void everyExampleShouldEnterTheModelOncePerEpochWhateverTheSpeeds(String settings)
+      throws Exception {
     Ended ended = run(UNEQUAL + "epochs=2 " + settings);
     assertThat(ended.counts()).containsOnly(2);
     assertThat(ended.now().tokens()).isEqualTo(ended.now().budgetTokens());
@@ -106,12 +106,18 @@ final class EpochsTest {
                   }
                   """,
                   seed,
-                  8 + seed, lost));
+                  8 + seed,
+                  lost));
       Ended ended =
           run(
               UNEQUAL
-                  + "seed=" + seed + " epochs=3 workers.step-seconds=0.5 workers.timeout=2s checkpoint.every=3s"
-                  + " faults.enabled=true faults.plan=\"" + plan + "\" " + settings);
+                  + "seed="
+                  + seed
+                  + " epochs=3 workers.step-seconds=0.5 workers.timeout=2s checkpoint.every=3s"
+                  + " faults.enabled=true faults.plan=\""
+                  + plan
+                  + "\" "
+                  + settings);
       assertThat(ended.counts()).as("seed %d", seed).containsOnly(3);
       losses +=
           ended.metrics().stream()
@@ -166,7 +172,10 @@ final class EpochsTest {
   @Test
   void workersWithoutAServerShouldTakeEqualPartsAndFillUpTheLastRound() throws Exception {
     Ended ended =
-        run(UNEQUAL + "epochs=1 strategy=gossip topology.kind=complete local-steps.schedule=by-cost local-steps.count=1");
+        run(
+            UNEQUAL
+                + "epochs=1 strategy=gossip topology.kind=complete local-steps.schedule=by-cost"
+                + " local-steps.count=1");
     assertThat(Arrays.stream(ended.counts())).isSubsetOf(1L, 2L);
     assertThat(Arrays.stream(ended.counts()).sum()).isLessThan(Tally.EXAMPLES + 16);
     assertThat(ended.now().tokens()).isEqualTo(ended.now().budgetTokens());
@@ -216,7 +225,8 @@ final class EpochsTest {
         "epochs=0 | above 0",
         "epochs=1 shards.count=3 | with shards.count",
         "epochs=1 data.partition=dirichlet | with data.partition",
-        "epochs=1 workers.count=4 simulation.regions.count=2 simulation.regions.servers=true | a region trains on",
+        "epochs=1 workers.count=4 simulation.regions.count=2 simulation.regions.servers=true | a"
+            + " region trains on",
         "data.partition=by-source | examples have none",
         "data.kind=mixture model.kind=mlp data.order=short-first | equally long",
         "data.kind=mixture model.kind=mlp data.transform=token-noise | expected text or chats"

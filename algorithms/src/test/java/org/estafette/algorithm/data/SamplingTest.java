@@ -36,17 +36,31 @@ final class SamplingTest {
 
   private static ExampleDataset dataset(boolean paired, DataOrder order, int shards) {
     DatasetRequest request =
-        new DatasetRequest(Map.of(), shards, CONTEXT, 7, new Partition.Iid(), OptionValues.none(), ReadProgress.NONE, notice -> {}, false, "runs", new Sampling(order, 16));
-    return new ExampleDataset(new Examples(examples(50), examples(14), paired), new ByteTokenizer(), request);
+        new DatasetRequest(
+            Map.of(),
+            shards,
+            CONTEXT,
+            7,
+            new Partition.Iid(),
+            OptionValues.none(),
+            ReadProgress.NONE,
+            notice -> {},
+            false,
+            "runs",
+            new Sampling(order, 16));
+    return new ExampleDataset(
+        new Examples(examples(50), examples(14), paired), new ByteTokenizer(), request);
   }
 
   /** The examples in each sequence of a batch. */
   private static List<List<Integer>> sequences(Batch batch) {
     Batch.Tokens tokens = (Batch.Tokens) batch;
     return IntStream.range(0, tokens.size())
-        .mapToObj(row -> IntStream.range(row * CONTEXT, (row + 1) * CONTEXT)
-            .filter(i -> tokens.targets()[i] == Batch.Tokens.END)
-            .mapToObj(i -> tokens.inputs()[i]).toList())
+        .mapToObj(row ->
+            IntStream.range(row * CONTEXT, (row + 1) * CONTEXT)
+                .filter(i -> tokens.targets()[i] == Batch.Tokens.END)
+                .mapToObj(i -> tokens.inputs()[i])
+                .toList())
         .toList();
   }
 
@@ -73,9 +87,12 @@ final class SamplingTest {
   void everyEpochShouldHaveEveryExampleOnceInANewOrder() {
     ExampleDataset data = dataset(false, new ShuffledOrder(), 2);
     List<Integer> third = flat(epoch(data, 0, 2));
-    assertThat(flat(epoch(data, 0, 0))).containsExactlyInAnyOrderElementsOf(third).isNotEqualTo(third);
+    assertThat(flat(epoch(data, 0, 0)))
+        .containsExactlyInAnyOrderElementsOf(third)
+        .isNotEqualTo(third);
     assertThat(flat(epoch(data, 0, 2))).isEqualTo(third);
-    assertThat(flat(List.of(third, flat(epoch(data, 1, 2))))).containsExactlyInAnyOrderElementsOf(upTo(50));
+    assertThat(flat(List.of(third, flat(epoch(data, 1, 2)))))
+        .containsExactlyInAnyOrderElementsOf(upTo(50));
   }
 
   @Test
@@ -84,7 +101,8 @@ final class SamplingTest {
     assertThat(epoch(dataset(false, new ShuffledOrder(), 1), 0, 0))
         .contains(List.of(5))
         .anyMatch(pack -> pack.size() > 1)
-        .allMatch(pack -> pack.size() == 1 || pack.stream().mapToInt(i -> all.get(i).length()).sum() <= 16);
+        .allMatch(pack ->
+            pack.size() == 1 || pack.stream().mapToInt(i -> all.get(i).length()).sum() <= 16);
   }
 
   @Test
@@ -115,7 +133,9 @@ final class SamplingTest {
     assertThat(flat(epoch(dataset(false, new StoredOrder(), 1), 0, 1))).isEqualTo(upTo(50));
     List<Example> all = examples(50);
     ExampleDataset data = dataset(false, new ShortFirstOrder(), 1);
-    assertThat(flat(epoch(data, 0, 0))).hasSize(50).isSortedAccordingTo(Comparator.comparingInt(i -> all.get(i).length()));
+    assertThat(flat(epoch(data, 0, 0)))
+        .hasSize(50)
+        .isSortedAccordingTo(Comparator.comparingInt(i -> all.get(i).length()));
     assertThat(epoch(data, 0, 1)).isEqualTo(epoch(dataset(false, new ShuffledOrder(), 1), 0, 1));
   }
 
