@@ -74,6 +74,9 @@ final class ToyMethodsTest {
     "topology.reach=1, strategy=gossip topology.kind=wide-chain",
     "data.partition=stripes, strategy=async",
     "data.stripe=7, data.partition=stripes",
+    "data.order=backwards, strategy=async",
+    "data.transform=harder-noise, strategy=async",
+    "data.transform=harder-noise, strategy=gossip",
     "shards.choice=any, strategy=async"
   })
   void shouldLearnAndChangeTheResult(String toy, String baseline) throws Exception {
@@ -94,7 +97,10 @@ final class ToyMethodsTest {
         + " loss.kind=squared-weights loss.penalty=0.01",
     "loss.kind=cross-entropy, loss.kind=auto",
     "shards.choice=org.estafette.toy.AnyShard, shards.choice=any",
+    "data.transform=org.estafette.toy.HarderNoise data.transform-options.noise-scale=0.3,"
+        + " data.transform=harder-noise data.noise-scale=0.3",
     // Classes without a provider.
+    "data.order=org.estafette.algorithm.data.StoredOrder, data.order=stored",
     "data.partition=org.estafette.algorithm.data.Partition$BySource, data.partition=by-source",
     "shards.choice=org.estafette.algorithm.pace.ShardChoice$LeastVisited,"
         + " shards.choice=least-visited",

@@ -11,12 +11,12 @@ import org.estafette.algorithm.data.ExampleDataset;
 /** The defaults that {@code --lora} and chats add to those of {@code --model}. */
 final class FineTuneDefaults {
   /**
-   * The adapters' learning rate times the model's width. That is 1e-3 for a width of 576, where it
-   * was measured, and about the customary 2e-4 for the widths of models with billions of weights.
+   * The adapters' learning rate times the model's width. That is 5e-4 for a width of 576, where it
+   * was measured with an alpha of 64; wider models need less.
    */
-  private static final double RATE = 0.6;
+  private static final double RATE = 0.3;
 
-  private static final double MAX_RATE = 0.005;
+  private static final double MAX_RATE = 0.003;
 
   /** Tokens of a step in a run of about {@link #SHORT_RUN} tokens or fewer. */
   private static final int SMALLEST_STEP = 256;
@@ -31,7 +31,7 @@ final class FineTuneDefaults {
     return Map.of(
         "model.fine-tuning", "true",
         "model.lora.rank", "16",
-        "model.lora.alpha", "32",
+        "model.lora.alpha", "64",
         "model.lora.targets", "all",
         "inner.rate", twoDigits(Math.min(MAX_RATE, RATE / width)));
   }

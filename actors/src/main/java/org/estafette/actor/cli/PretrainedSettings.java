@@ -70,24 +70,6 @@ record PretrainedSettings(
     return new PretrainedSettings(folder, settings, defaults);
   }
 
-  /**
-   * The default for the context once the data is known, if that differs.
-   *
-   * @param first the configuration with which it was opened
-   */
-  Map<String, String> context(RunConfig first, Dataset data) {
-    if (data instanceof ExampleDataset packed && first.model().context() > CONTEXT) {
-      // A context beyond the usual one takes memory, so it ends with the longest example.
-      Examples examples = packed.examples();
-      int longest =
-          Stream.concat(examples.training().stream(), examples.validation().stream())
-              .mapToInt(Example::length)
-              .reduce(CONTEXT, Math::max);
-      return Map.of("model.context", String.valueOf(longest));
-    }
-    return Map.of();
-  }
-
   /** An adapter's copy of its base's tokenizer is not used, so that nodes need only the base. */
   private static String tokenizer(ModelFolder folder) throws IOException {
     StoredAdapter adapter = folder.adapters();

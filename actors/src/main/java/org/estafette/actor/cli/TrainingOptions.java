@@ -286,18 +286,12 @@ final class TrainingOptions {
   RunConfig readWithData(RunConfig first, Dataset dataset, Map<String, String> settled) {
     if (pretrained != null) {
       long length = Long.parseLong(settled.getOrDefault("tokens", String.valueOf(first.tokens())));
-      defaults.putAll(pretrained.context(first, dataset));
       defaults.putAll(FineTuneDefaults.of(first, dataset, length));
     }
     derived.putAll(settled);
     boolean usualRate = pretrained != null && !userSets("inner.rate");
     derived.putAll(LossSettings.of(read(null), dataset, usualRate));
     return read(null);
-  }
-
-  private boolean userSets(String key) {
-    return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
-        || (conf != null && ConfigReader.sets(conf, key));
   }
 
   /** As {@link #read}, with the settings that tie the run to the model it starts from. */
