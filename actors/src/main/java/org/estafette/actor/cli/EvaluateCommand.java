@@ -48,7 +48,8 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
+      description =
+          "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -153,7 +154,12 @@ final class EvaluateCommand implements Callable<Integer> {
   private int evaluateFolder() throws Exception {
     if (data == null) {
       throw new ConfigException(
-          "evaluate " + path + (Files.exists(path) ? "" : ": there is no such folder, so it is taken for a name on the Hub") + " (expected --data with a text to evaluate on)");
+          "evaluate "
+              + path
+              + (Files.exists(path)
+                  ? ""
+                  : ": there is no such folder, so it is taken for a name on the Hub")
+              + " (expected --data with a text to evaluate on)");
     }
     if (gradients) {
       throw new ConfigException(

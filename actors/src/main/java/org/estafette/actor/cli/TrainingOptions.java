@@ -44,7 +44,9 @@ final class TrainingOptions {
   @Option(
       names = "--model",
       paramLabel = "MODEL",
-      description = "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model or adapter, or a checkpoint.")
+      description =
+          "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model"
+              + " or adapter, or a checkpoint.")
   @Nullable Path model;
 
   @Mixin BaseOption base = new BaseOption();
@@ -52,7 +54,8 @@ final class TrainingOptions {
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
+      description =
+          "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
   @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")

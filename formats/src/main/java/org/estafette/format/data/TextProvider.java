@@ -77,8 +77,8 @@ public final class TextProvider implements DatasetProvider {
       Option.text(
           "tokenizer",
           "",
-          "A tokenizer.json, or the folder or name of a model that has one; without it each byte is a"
-              + " token.");
+          "A tokenizer.json, or the folder or name of a model that has one; without it each byte is"
+              + " a token.");
   private static final Option<String> CACHE =
       Option.text("cache", "", "Folder for tokenized text; \"\": `tokens` in run.folder.");
   private static final Option<Integer> RULES =

@@ -42,6 +42,9 @@ public final class HubModel {
 
   private static void fetchFrom(Snapshot snapshot) throws IOException {
     List<String> weights = supportedWeights(snapshot);
+    if (snapshot.has(AdapterConfig.NAME)) {
+      snapshot.fetchPresent(List.of(FileDigests.NAME));
+    }
     HubTokenizer.fetchPresent(snapshot);
     snapshot.fetch(weights);
   }
