@@ -1,7 +1,8 @@
 /**
  * Compute kernels for the CPU on memory at absolute addresses: fused optimizer steps, reductions,
  * neural-network layers and matrix products. Each interface has a scalar reference and a fast
- * implementation; tests compare the two.
+ * implementation; tests compare the two. {@link org.estafette.kernel.Flock} is here because only
+ * the native packages may call C.
  *
  * <p>Must not depend on other packages of Estafette.
  */
