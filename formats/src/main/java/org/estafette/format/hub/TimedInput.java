@@ -33,7 +33,7 @@ final class TimedInput extends InputStream {
     CompletableFuture<Boolean> stalled =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
-    var unused = stalled.thenAccept(this::endIf);
+    var _ = stalled.thenAccept(this::endIf);
     IOException failure = null;
     int count = -1;
     try {
