@@ -28,6 +28,9 @@ final class DownloadProgress {
   void notice(String text) {
     clear();
     out.println("  " + text);
+    // A transfer begins after a notice, and the time before it is no part of its speed.
+    printedAt = System.nanoTime();
+    received = 0;
   }
 
   /** Some bytes have arrived, and the file now has {@code done}. */
