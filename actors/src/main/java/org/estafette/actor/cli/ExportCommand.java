@@ -1,13 +1,18 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.estafette.actor.checkpoint.GgufExport;
 import org.estafette.actor.checkpoint.ModelExport;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.format.gguf.GgufModel;
+import org.estafette.format.gguf.GgufType;
 import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
@@ -19,17 +24,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code checkpoint export}: writes a folder that other programs can load. */
+/** {@code checkpoint export}: writes a folder or a GGUF file that other programs can load. */
 @Command(
     name = "export",
     description =
-        "Writes a language model as a folder that transformers, llama.cpp's converter and others"
-            + " load. Adapters are merged into the model.",
+        "Writes a language model as a folder for transformers, or as a GGUF file for llama.cpp and"
+            + " Ollama. Adapters are merged into the model.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
-      "Example:",
+      "Examples:",
       "  estafette checkpoint export runs/run-20261120-190000 my-model --dtype bfloat16",
+      "  estafette checkpoint export runs/run-20261120-190000 my-model.gguf --dtype q8_0",
     })
 final class ExportCommand implements Callable<Integer> {
   @Parameters(
@@ -38,7 +44,7 @@ final class ExportCommand implements Callable<Integer> {
       description = "A checkpoint, a run folder for its newest, or a model's folder.")
   Path path = Path.of("");
 
-  @Parameters(index = "1", paramLabel = "DIR", description = "The new folder.")
+  @Parameters(index = "1", paramLabel = "TARGET", description = "The new folder, or a file that ends in .gguf.")
   Path target = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -47,15 +53,43 @@ final class ExportCommand implements Callable<Integer> {
       names = "--dtype",
       paramLabel = "T",
       description =
-          "float32, float16 or bfloat16. Default: the original model's type, float32 for a new"
+          "f32, f16 or bf16 (or float32, float16, bfloat16), and for GGUF also q8_0 or q4_0."
+              + " Default: f16 for GGUF; for a folder the original model's type, f32 for a new"
               + " one.")
   @Nullable String dtype;
 
   @Override
   public Integer call() throws Exception {
+    if (target.toString().toLowerCase(Locale.ROOT).endsWith(".gguf")) {
+      writeGguf();
+    } else {
+      writeFolder();
+    }
+    return ExitStatus.OK.code();
+  }
+
+  private void writeGguf() throws IOException {
+    GgufType type = dtype == null ? GgufType.F16 : ggufType(dtype);
+    GgufExport export = new GgufExport(target);
+    String name = target.getFileName().toString().replaceFirst("\\.[^.]*$", "");
+    GgufModel model = GgufModel.of(StoredModel.open(path, base.folder), name, type);
+    model.cautions().forEach(caution -> System.err.println("  caution   " + caution));
+    Path modelfile = export.write(model);
+    if (!modelfile.endsWith(GgufExport.MODELFILE)) {
+      System.err.println(
+          "  caution   "
+              + target.resolveSibling(GgufExport.MODELFILE)
+              + " has other content and was left as it is");
+    }
+    System.out.printf(
+        Locale.ROOT, "  model     %s, %s, %,.1f MB%n", target, type, Files.size(target) / 1e6);
+    System.out.println("  ollama    " + modelfile);
+  }
+
+  private void writeFolder() throws IOException {
     ModelFolder folder = StoredModel.open(path, base.folder);
     ModelArchitecture form = folder.form();
-    String type = dtype == null ? originalDtype(folder) : dtype;
+    String type = dtype == null ? originalDtype(folder) : fullName(dtype);
     Dtype written = dtype(type); // Fail before reading the weights, which can take minutes.
     Map<String, Object> config = form.content(type);
     Map<String, byte[]> tokenizer = Map.of();
@@ -73,7 +107,6 @@ final class ExportCommand implements Callable<Integer> {
             GenerationConfig.complete(tokenizer, config))
         .write(target, written);
     System.out.println("  model     " + target + ", " + type);
-    return ExitStatus.OK.code();
   }
 
   private static String originalDtype(ModelFolder folder) {
@@ -89,13 +122,31 @@ final class ExportCommand implements Callable<Integer> {
     return type.equals("float16") || type.equals("bfloat16") ? type : "float32";
   }
 
+  /** The name of a type in transformers, which may be given as in llama.cpp. */
+  private static String fullName(String type) {
+    return type.toLowerCase(Locale.ROOT).replaceFirst("^(b?)f(16|32)$", "$1float$2");
+  }
+
+  private static GgufType ggufType(String name) {
+    for (GgufType type : GgufType.values()) {
+      if (fullName(type.toString()).equals(fullName(name))) {
+        return type;
+      }
+    }
+    throw new ConfigException(
+        "--dtype "
+            + name
+            + " (expected f32, f16, bf16, q8_0 or q4_0); llama-quantize makes the other types from"
+            + " a file in f16");
+  }
+
   private static Dtype dtype(String name) {
     return switch (name) {
       case "float32" -> Dtype.F32;
       case "float16" -> Dtype.F16;
       case "bfloat16" -> Dtype.BF16;
       default ->
-          throw new ConfigException("--dtype " + name + " (expected float32, float16 or bfloat16)");
+          throw new ConfigException("--dtype " + name + " (expected float32, float16 or bfloat16); only a file that ends in .gguf can be quantized");
     };
   }
 }

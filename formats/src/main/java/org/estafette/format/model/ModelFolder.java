@@ -206,6 +206,22 @@ public record ModelFolder(Path path, ModelArchitecture form, @Nullable StoredAda
     }
   }
 
+  /**
+   * Reads one tensor with its adapter merged, for models that need not be in memory as a whole.
+   *
+   * @param tensor of the architecture's layout
+   * @param values receives it from index 0 on
+   */
+  public void readTensor(TensorSpec tensor, Float32Vector values) throws IOException {
+    int[] shape = tensor.shape().stream().mapToInt(Integer::intValue).toArray();
+    Layout alone = Layout.builder().add(tensor.name(), shape).build();
+    if (adapters == null) {
+      readInto(alone, values, Set.of());
+    } else {
+      adapters.readMergedTensor(alone, values);
+    }
+  }
+
   /** Where the tokenizer is, if there is one: an adapter without its own uses that of its base. */
   public Path tokenizerFolder() {
     return adapters == null || vocabularyFile(path) != null

@@ -201,6 +201,29 @@ public final class StoredAdapter {
     }
   }
 
+  /** As {@link #readMerged}, for a layout with just one of the model's tensors. */
+  void readMergedTensor(Layout alone, Float32Vector values) throws IOException {
+    TensorSpec tensor = alone.tensors().getFirst();
+    LoraLayout part =
+        new LoraLayout(
+            alone,
+            layout.lowRank().stream().filter(l -> l.matrix().equals(tensor.name())).toList(),
+            layout.inFull().stream().filter(tensor.name()::equals).toList());
+    String own = frozen.get(tensor.name());
+    if (own != null) {
+      try (WeightFiles weights = WeightFiles.open(path)) {
+        weights.read(own, tensor, values);
+      }
+    } else if (part.inFull().isEmpty()) {
+      base.readTensor(tensor, values);
+    }
+    if (part.adapters().length() > 0) {
+      try (Device cpu = Devices.open("cpu")) {
+        Adapters.merge(cpu, part, parameters(part.adapters()), values);
+      }
+    }
+  }
+
   /**
    * Refuses an adapter that is not described by its base and its trained tensors alone, since
    * checkpoints hold nothing else.

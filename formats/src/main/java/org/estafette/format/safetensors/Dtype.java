@@ -53,7 +53,7 @@ public enum Dtype {
   }
 
   /** The bits of a number in bfloat16, rounded to nearest even; NaN stays NaN. */
-  static short bfloat16(float value) {
+  public static short bfloat16(float value) {
     int bits = Float.floatToRawIntBits(value);
     return (short)
         ((Float.isNaN(value) ? bits | 0x400000 : bits + 0x7fff + (bits >>> 16 & 1)) >>> 16);

@@ -1,0 +1,204 @@
+package org.estafette.format.gguf;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.format.gguf.Vocabulary.Kind;
+import org.estafette.format.tokenizer.TokenizerDefinition;
+
+/** A tokenizer in the metadata of a GGUF file, with its chat template and stop tokens. */
+final class GgufTokenizer {
+  /** The keys of the tokens at which llama.cpp stops. */
+  private static final List<String> STOP_KEYS = List.of("eos", "eot", "eom");
+
+  /**
+   * If a model's name contains this, llama.cpp drops the white space after all added tokens but
+   * {@link #UNSTRIPPED}. A file has no other way to ask for that.
+   */
+  private static final String STRIPPING_NAME = "Phi-3";
+
+  private static final Set<String> UNSTRIPPED = Set.of("<unk>", "<s>", "<|endoftext|>");
+
+  private final Map<String, Object> metadata = new LinkedHashMap<>();
+  private final TokenizerDefinition definition;
+  private final Vocabulary vocabulary;
+  private final Optional<ChatFormat> chat;
+  private final List<Integer> stops;
+  private final Consumer<String> cautions;
+
+  /**
+   * @param rows of the model's token table
+   * @param ends the model's own stop tokens, beside those of the tokenizer
+   * @param cautions is told of unusual texts for which llama.cpp finds other tokens
+   * @throws IllegalArgumentException if it would do so for ordinary text
+   */
+  GgufTokenizer(Tokenizer tokenizer, int rows, Set<Integer> ends, Consumer<String> cautions) {
+    this.cautions = cautions;
+    this.definition = TokenizerDefinition.of(tokenizer);
+    JsonNode pipeline = definition.pipeline();
+    checkPlainBpe(pipeline.path("model"));
+    this.vocabulary = new Vocabulary(pipeline, rows);
+    if (ByteLevelBpe.is(pipeline)) {
+      ByteLevelBpe.describe(pipeline, vocabulary, metadata, cautions);
+    } else {
+      SentencePieceBpe.describe(pipeline, vocabulary, metadata, cautions);
+    }
+    vocabulary.describe(metadata);
+    this.chat = ChatFormat.of(tokenizer);
+    this.stops = stops(tokenizer, ends);
+    describeStops();
+    describeBeginning(tokenizer.beginning());
+    describeMatching();
+    describeTemplate();
+  }
+
+  private static void checkPlainBpe(JsonNode model) {
+    if (!model.has("merges")) {
+      throw Steps.unknown("model", model.path("type").asText("without merges"), "BPE");
+    }
+    for (String affix : List.of("continuing_subword_prefix", "end_of_word_suffix")) {
+      if (!model.path(affix).asText("").isEmpty()) {
+        throw Steps.unknown("setting", affix + "=" + model.path(affix), "none");
+      }
+    }
+  }
+
+  /** The EOS token, the token that ends an answer in the template, and then the others. */
+  private List<Integer> stops(Tokenizer tokenizer, Set<Integer> ends) {
+    Set<Integer> all = new LinkedHashSet<>();
+    tokenizer.end().ifPresent(all::add);
+    chat.ifPresent(format -> {
+      int[] next = tokenizer.encode(format.afterAnswer().strip());
+      if (next.length > 0 && tokenizer.stops().contains(next[0])) {
+        all.add(next[0]);
+      }
+    });
+    all.addAll(new TreeSet<>(tokenizer.stops()));
+    all.addAll(new TreeSet<>(ends));
+    all.removeIf(id -> id < 0 || id >= vocabulary.size());
+    if (all.isEmpty()) {
+      throw new IllegalArgumentException(
+          "the tokenizer has no EOS token, so llama.cpp would stop at an ordinary one (expected"
+              + " eos_token in tokenizer_config.json)");
+    }
+    return List.copyOf(all);
+  }
+
+  private void describeStops() {
+    for (int i = 0; i < Math.min(stops.size(), STOP_KEYS.size()); i++) {
+      putId(STOP_KEYS.get(i), stops.get(i));
+    }
+    if (stops.size() > STOP_KEYS.size()) {
+      cautions.accept(
+          "GGUF holds three stop tokens, so llama.cpp may not stop at the tokens "
+              + stops.subList(STOP_KEYS.size(), stops.size()));
+    }
+  }
+
+  private void describeBeginning(int[] beginning) {
+    if (beginning.length > 1) {
+      throw new IllegalArgumentException(
+          "the tokenizer puts "
+              + beginning.length
+              + " tokens before a text, and llama.cpp cannot (expected at most one)");
+    }
+    // Without a BOS token llama.cpp would take an ordinary one.
+    putId("bos", beginning.length > 0 ? beginning[0] : role("bos_token").orElse(stops.getFirst()));
+    role("unk_token").ifPresent(id -> putId("unknown", id));
+    role("pad_token").ifPresent(id -> putId("padding", id));
+    metadata.put("tokenizer.ggml.add_bos_token", beginning.length > 0);
+    metadata.put("tokenizer.ggml.add_eos_token", false);
+    if (chat.isPresent() && !chat.get().beforeQuestion().startsWith(beginning())) {
+      cautions.accept(
+          "llama.cpp puts the BOS token before a chat too, although the chat template has none");
+    }
+  }
+
+  /** Added tokens may swallow the white space beside them, or match only whole words. */
+  private void describeMatching() {
+    List<JsonNode> added = new ArrayList<>();
+    definition.pipeline().path("added_tokens").forEach(added::add);
+    boolean strips =
+        vocabulary.id("</s>").isPresent()
+            && UNSTRIPPED.stream().allMatch(text -> vocabulary.id(text).isPresent())
+            && added.stream().anyMatch(token -> token.path("rstrip").asBoolean());
+    if (strips) {
+      metadata.put("general.name", STRIPPING_NAME);
+    }
+    List<String> different = new ArrayList<>();
+    for (JsonNode token : added) {
+      String text = token.path("content").asText();
+      if (vocabulary.id(text).isEmpty()) {
+        cautions.accept("the model has no row for " + token.path("content") + "; it is left out");
+      } else if (token.path("rstrip").asBoolean() != (strips && !UNSTRIPPED.contains(text))
+          || token.path("lstrip").asBoolean()
+          || token.path("single_word").asBoolean()) {
+        different.add(token.path("content").toString());
+      }
+    }
+    if (!different.isEmpty()) {
+      cautions.accept(
+          "llama.cpp does not follow lstrip, rstrip and single_word, so the text beside "
+              + String.join(", ", different.subList(0, Math.min(3, different.size())))
+              + (different.size() > 3 ? " and " + (different.size() - 3) + " more" : "")
+              + " may get other tokens there");
+    }
+  }
+
+  private void describeTemplate() {
+    String template = definition.chatTemplate();
+    if (template == null) {
+      return;
+    }
+    if (template.indexOf(0) >= 0) {
+      throw new IllegalArgumentException(
+          "the chat template contains a zero byte, at which llama.cpp would cut it short");
+    }
+    // In llama.cpp bos_token always has a text.
+    boolean undefined = template.contains("bos_token") && role("bos_token").isEmpty();
+    metadata.put("tokenizer.chat_template", (undefined ? "{% set bos_token = '' %}" : "") + template);
+  }
+
+  private OptionalInt role(String name) {
+    String text = definition.special().get(name);
+    return text == null ? OptionalInt.empty() : vocabulary.id(text);
+  }
+
+  private void putId(String role, int id) {
+    metadata.put("tokenizer.ggml." + role + "_token_id", id);
+  }
+
+  Map<String, Object> metadata() {
+    return metadata;
+  }
+
+  /** Empty if there is no chat template, or it has no such simple form. */
+  Optional<ChatFormat> chat() {
+    return chat;
+  }
+
+  /** The text of the token that llama.cpp puts before every prompt; empty if it puts none. */
+  String beginning() {
+    return Boolean.TRUE.equals(metadata.get("tokenizer.ggml.add_bos_token"))
+            && metadata.get("tokenizer.ggml.bos_token_id") instanceof Integer id
+        ? vocabulary.text(id)
+        : "";
+  }
+
+  /** The stop tokens that stand for their own text, unlike bytes and the pieces of words. */
+  List<String> stopTexts() {
+    return stops.stream()
+        .filter(id -> Set.of(Kind.CONTROL, Kind.USER_DEFINED).contains(vocabulary.kind(id)))
+        .map(vocabulary::text)
+        .toList();
+  }
+}

@@ -1,0 +1,44 @@
+package org.estafette.format.gguf;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The steps of a stage in a tokenizer.json, which has none, one or a sequence of them. */
+final class Steps {
+  private Steps() {}
+
+  static List<JsonNode> normalizers(JsonNode pipeline) {
+    return flat(pipeline.path("normalizer"), "normalizers");
+  }
+
+  static List<JsonNode> preTokenizers(JsonNode pipeline) {
+    return flat(pipeline.path("pre_tokenizer"), "pretokenizers");
+  }
+
+  private static List<JsonNode> flat(JsonNode step, String parts) {
+    if (!type(step).equals("Sequence")) {
+      return step.isObject() ? List.of(step) : List.of();
+    }
+    List<JsonNode> all = new ArrayList<>();
+    step.path(parts).forEach(part -> all.addAll(flat(part, parts)));
+    return all;
+  }
+
+  static String type(JsonNode step) {
+    return step.path("type").asText();
+  }
+
+  /** The refusal of a step that llama.cpp cannot take. */
+  static IllegalArgumentException unknown(String stage, Object seen, String expected) {
+    String text = seen.toString();
+    return new IllegalArgumentException(
+        "tokenizer.json has the "
+            + stage
+            + " "
+            + (text.length() > 500 ? text.substring(0, 500) + "…" : text)
+            + ", so llama.cpp would find other tokens (expected "
+            + expected
+            + ")");
+  }
+}
