@@ -46,7 +46,8 @@ class WeightQuantizerTest {
 
   @Test
   void weightsShouldComeBackWithinHalfAStep() {
-    assertThat(restored(WeightQuantizer.Q8_0, weights())).containsExactly(weights(), within(0.063f));
+    assertThat(restored(WeightQuantizer.Q8_0, weights()))
+        .containsExactly(weights(), within(0.063f));
     assertThat(restored(WeightQuantizer.Q4_0, weights())).containsExactly(weights(), within(1f));
   }
 

@@ -44,7 +44,10 @@ final class ExportCommand implements Callable<Integer> {
       description = "A checkpoint, a run folder for its newest, or a model's folder.")
   Path path = Path.of("");
 
-  @Parameters(index = "1", paramLabel = "TARGET", description = "The new folder, or a file that ends in .gguf.")
+  @Parameters(
+      index = "1",
+      paramLabel = "TARGET",
+      description = "The new folder, or a file that ends in .gguf.")
   Path target = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -71,8 +74,7 @@ final class ExportCommand implements Callable<Integer> {
   private void writeGguf() throws IOException {
     GgufType type = dtype == null ? GgufType.F16 : ggufType(dtype);
     GgufExport export = new GgufExport(target);
-    String name = target.getFileName().toString().replaceFirst("\\.[^.]*$", "");
-    GgufModel model = GgufModel.of(StoredModel.open(path, base.folder), name, type);
+    GgufModel model = GgufModel.of(StoredModel.open(path, base.folder), type);
     model.cautions().forEach(caution -> System.err.println("  caution   " + caution));
     Path modelfile = export.write(model);
     if (!modelfile.endsWith(GgufExport.MODELFILE)) {
@@ -146,7 +148,11 @@ final class ExportCommand implements Callable<Integer> {
       case "float16" -> Dtype.F16;
       case "bfloat16" -> Dtype.BF16;
       default ->
-          throw new ConfigException("--dtype " + name + " (expected float32, float16 or bfloat16); only a file that ends in .gguf can be quantized");
+          throw new ConfigException(
+              "--dtype "
+                  + name
+                  + " (expected float32, float16 or bfloat16); only a file that ends in .gguf can"
+                  + " be quantized");
     };
   }
 }

@@ -37,11 +37,10 @@ final class GgufTokenizer {
 
   /**
    * @param rows of the model's token table
-   * @param ends the model's own stop tokens, beside those of the tokenizer
    * @param cautions is told of unusual texts for which llama.cpp finds other tokens
    * @throws IllegalArgumentException if it would do so for ordinary text
    */
-  GgufTokenizer(Tokenizer tokenizer, int rows, Set<Integer> ends, Consumer<String> cautions) {
+  GgufTokenizer(Tokenizer tokenizer, int rows, Consumer<String> cautions) {
     this.cautions = cautions;
     this.definition = TokenizerDefinition.of(tokenizer);
     JsonNode pipeline = definition.pipeline();
@@ -54,7 +53,7 @@ final class GgufTokenizer {
     }
     vocabulary.describe(metadata);
     this.chat = ChatFormat.of(tokenizer);
-    this.stops = stops(tokenizer, ends);
+    this.stops = stops(tokenizer);
     describeStops();
     describeBeginning(tokenizer.beginning());
     describeMatching();
@@ -73,7 +72,7 @@ final class GgufTokenizer {
   }
 
   /** The EOS token, the token that ends an answer in the template, and then the others. */
-  private List<Integer> stops(Tokenizer tokenizer, Set<Integer> ends) {
+  private List<Integer> stops(Tokenizer tokenizer) {
     Set<Integer> all = new LinkedHashSet<>();
     tokenizer.end().ifPresent(all::add);
     chat.ifPresent(format -> {
@@ -83,7 +82,6 @@ final class GgufTokenizer {
       }
     });
     all.addAll(new TreeSet<>(tokenizer.stops()));
-    all.addAll(new TreeSet<>(ends));
     all.removeIf(id -> id < 0 || id >= vocabulary.size());
     if (all.isEmpty()) {
       throw new IllegalArgumentException(
@@ -165,7 +163,8 @@ final class GgufTokenizer {
     }
     // In llama.cpp bos_token always has a text.
     boolean undefined = template.contains("bos_token") && role("bos_token").isEmpty();
-    metadata.put("tokenizer.chat_template", (undefined ? "{% set bos_token = '' %}" : "") + template);
+    metadata.put(
+        "tokenizer.chat_template", (undefined ? "{% set bos_token = '' %}" : "") + template);
   }
 
   private OptionalInt role(String name) {

@@ -2,6 +2,7 @@ package org.estafette.format.gguf;
 
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.estafette.format.ModelFileException;
 
 /** Writes the file from which {@code ollama create} makes a model. */
 final class Modelfile {
@@ -15,12 +16,12 @@ final class Modelfile {
 
   /**
    * @param model the name of the GGUF file beside it
-   * @throws IllegalArgumentException if a Modelfile cannot hold that name
+   * @throws ModelFileException if a Modelfile cannot hold that name
    */
-  static String text(String model, GgufTokenizer tokenizer) {
+  static String text(String model, GgufTokenizer tokenizer) throws ModelFileException {
     if (UNQUOTABLE.matcher(model).find()) {
-      throw new IllegalArgumentException(
-          "a Modelfile cannot name this file (expected a name without quotes or line ends)");
+      throw new ModelFileException(
+          "a Modelfile cannot name " + model + " (expected a name without quotes or line ends)");
     }
     StringBuilder text = new StringBuilder();
     String path = "./" + model;

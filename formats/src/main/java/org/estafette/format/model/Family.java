@@ -1,6 +1,7 @@
 package org.estafette.format.model;
 
 import java.util.Map;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 
 /**
  * A family of models like Llama, described by how it differs from Llama. An implementation is found
@@ -23,4 +24,13 @@ interface Family {
    * @throws IllegalArgumentException if a value is not supported; the message names the key
    */
   void describe(ConfigJson c, LlamaDescription model);
+
+  /**
+   * The architecture of llama.cpp that computes such a model.
+   *
+   * @throws IllegalArgumentException if there is none
+   */
+  default GgufArchitecture gguf(LlamaConfig config) {
+    throw new IllegalArgumentException("no architecture of llama.cpp is known for " + type());
+  }
 }

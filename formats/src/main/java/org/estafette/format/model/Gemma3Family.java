@@ -7,9 +7,11 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.LlamaVariant.Norms;
 import org.estafette.algorithm.model.llama.LlamaVariant.Scales;
 import org.estafette.algorithm.model.llama.Rotation;
+import org.estafette.format.model.GgufArchitecture.Trait;
 
 /**
  * Gemma 3 (Gemma Team, 2025): zero-centered norms on both sides of each branch, a GELU gate, and
@@ -65,5 +67,15 @@ public final class Gemma3Family implements Family {
         new RotationReader(c, ropes.section(FULL).with(c.section("rope_scaling")))
             .read("rope_theta", model.headWidth);
     model.rotations = layer -> sliding.test(layer) ? local : global;
+  }
+
+  @Override
+  public GgufArchitecture gguf(LlamaConfig config) {
+    // llama.cpp has no key for the scale of scores, and knows the 27B model's by its 62 blocks.
+    LlamaConfig.Attention a = config.attention();
+    int assumed = config.layers() == 62 ? config.width() / a.heads() : a.headWidth();
+    return new GgufArchitecture("gemma3", Trait.GELU, Trait.WINDOWS, Trait.ANY_HEAD_WIDTH)
+        .withQueryFactor(
+            config.variant().scales().scores() * Math.sqrt((double) assumed / a.headWidth()));
   }
 }

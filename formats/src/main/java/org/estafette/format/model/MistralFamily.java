@@ -2,6 +2,7 @@ package org.estafette.format.model;
 
 import com.google.auto.service.AutoService;
 import java.util.Map;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 
 /** Mistral (Jiang et al., 2023): sliding windows. */
 @AutoService(Family.class)
@@ -27,5 +28,10 @@ public final class MistralFamily implements Family {
   @Override
   public void describe(ConfigJson c, LlamaDescription model) {
     model.readWindows(layer -> true);
+  }
+
+  @Override
+  public GgufArchitecture gguf(LlamaConfig config) {
+    return new LlamaFamily().gguf(config);
   }
 }

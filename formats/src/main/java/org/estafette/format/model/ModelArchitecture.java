@@ -77,6 +77,21 @@ public final class ModelArchitecture {
     return config.layout();
   }
 
+  /** The sizes and the structure. */
+  public DecoderConfig config() {
+    return config;
+  }
+
+  /**
+   * How llama.cpp computes a model like Llama.
+   *
+   * @throws IllegalArgumentException if it is another kind of model, or llama.cpp lacks its family
+   */
+  public GgufArchitecture gguf() {
+    LlamaReader reader = LlamaReader.of(new ConfigJson(json));
+    return reader.family().gguf(reader.read());
+  }
+
   /** The vocabulary size. */
   public int vocabulary() {
     return config.vocabulary();

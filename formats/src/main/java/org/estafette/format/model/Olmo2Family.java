@@ -2,7 +2,9 @@ package org.estafette.format.model;
 
 import com.google.auto.service.AutoService;
 import java.util.Map;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.LlamaVariant.Norms;
+import org.estafette.format.model.GgufArchitecture.Trait;
 
 /** OLMo 2 (Team OLMo, 2024): norms after the branches, and across all queries and all keys. */
 @AutoService(Family.class)
@@ -23,5 +25,10 @@ public final class Olmo2Family implements Family {
     model.norms = Norms.AFTER;
     model.normedHeads = true;
     model.acrossHeads = true;
+  }
+
+  @Override
+  public GgufArchitecture gguf(LlamaConfig config) {
+    return new GgufArchitecture("olmo2", Trait.OWN_OUTPUT);
   }
 }

@@ -2,8 +2,10 @@ package org.estafette.format.model;
 
 import com.google.auto.service.AutoService;
 import java.util.Map;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.Rotary;
 import org.estafette.algorithm.model.llama.Rotation;
+import org.estafette.format.model.GgufArchitecture.Trait;
 
 /**
  * Phi-3, Phi-3.5 and Phi-4 (Abdin et al., 2024): fused matrices, and heads that may be rotated in
@@ -46,5 +48,10 @@ public final class Phi3Family implements Family {
             ? new Rotary(base, new Rotary.None())
             : rope.longRope(base, (int) (model.headWidth * model.rotatedShare));
     model.rotations = layer -> rotation;
+  }
+
+  @Override
+  public GgufArchitecture gguf(LlamaConfig config) {
+    return new GgufArchitecture("phi3", Trait.FREQUENCY_DIVISORS);
   }
 }

@@ -2,6 +2,8 @@ package org.estafette.format.model;
 
 import com.google.auto.service.AutoService;
 import java.util.Map;
+import org.estafette.algorithm.model.llama.LlamaConfig;
+import org.estafette.format.model.GgufArchitecture.Trait;
 
 /** Qwen2 and Qwen2.5 (Yang et al., 2024): biases for queries, keys and values. */
 @AutoService(Family.class)
@@ -32,5 +34,10 @@ public final class Qwen2Family implements Family {
     if (c.flag("use_sliding_window", false)) {
       model.readWindows(layer -> layer >= (int) c.number("max_window_layers", 28));
     }
+  }
+
+  @Override
+  public GgufArchitecture gguf(LlamaConfig config) {
+    return new GgufArchitecture("qwen2", Trait.BIASES);
   }
 }

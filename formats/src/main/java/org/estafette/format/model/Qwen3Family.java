@@ -2,6 +2,8 @@ package org.estafette.format.model;
 
 import com.google.auto.service.AutoService;
 import java.util.Map;
+import org.estafette.algorithm.model.llama.LlamaConfig;
+import org.estafette.format.model.GgufArchitecture.Trait;
 
 /** Qwen3 (Yang et al., 2025): each query and key is normed. */
 @AutoService(Family.class)
@@ -35,5 +37,10 @@ public final class Qwen3Family implements Family {
     if (c.flag("use_sliding_window", false)) {
       model.readWindows(layer -> layer >= (int) c.number("max_window_layers", 28));
     }
+  }
+
+  @Override
+  public GgufArchitecture gguf(LlamaConfig config) {
+    return new GgufArchitecture("qwen3", Trait.ANY_HEAD_WIDTH);
   }
 }

@@ -4,7 +4,9 @@ import com.google.auto.service.AutoService;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.Rotation;
+import org.estafette.format.model.GgufArchitecture.Trait;
 
 /** SmolLM3 (Hugging Face, 2025): every fourth block does not rotate. */
 @AutoService(Family.class)
@@ -43,6 +45,14 @@ public final class SmolLm3Family implements Family {
     Rotation rotation = model.usualRotation();
     model.rotations = layer -> rotates.test(layer) ? rotation : Rotation.NONE;
     model.readWindows(layer -> c.flag("use_sliding_window", false) && !rotates.test(layer));
+  }
+
+  @Override
+  public GgufArchitecture gguf(LlamaConfig config) {
+    return config.rotations().contains(Rotation.NONE)
+        ? new GgufArchitecture(
+            "smollm3", Trait.ADJACENT_PAIRS, Trait.ANY_HEAD_WIDTH, Trait.FOURTH_UNROTATED)
+        : new LlamaFamily().gguf(config);
   }
 
   /** Despite its name, no_rope_layers has a 1 for each block that rotates. */

@@ -66,10 +66,12 @@ class LlamaCppTest {
         "'model_type': 'gemma3_text', 'head_dim': 16, 'sliding_window': 8,"
             + " 'layer_types': ['sliding_attention', 'full_attention']",
         "'model_type': 'smollm3', 'num_hidden_layers': 4",
-        "'model_type': 'phi3'",
+        "'model_type': 'phi3', 'partial_rotary_factor': 0.5, 'original_max_position_embeddings':"
+            + " 64, 'rope_scaling': {'type': 'longrope', 'short_factor': [1, 2, 3, 4],"
+            + " 'long_factor': [5, 6, 7, 8]}",
         "'model_type': 'granite', 'embedding_multiplier': 3, 'residual_multiplier': 0.4,"
             + " 'attention_multiplier': 0.1, 'logits_scaling': 2",
-        "'model_type': 'olmo2'",
+        "'model_type': 'olmo2', 'tie_word_embeddings': true",
       })
   void everyFamilyShouldHaveOurLogProbabilities(String config) throws Exception {
     assertThat(difference(Samples.model(dir, config), GgufType.F16)).isLessThan(0.02);
@@ -254,7 +256,8 @@ class LlamaCppTest {
       device.upload(parameters, arena.all());
       model.logits(tokens, 0, tokens.length, arena.all(), cache, logits);
     }
-    double total = Math.log(IntStream.range(0, logits.length).mapToDouble(v -> Math.exp(logits[v])).sum());
+    double total =
+        Math.log(IntStream.range(0, logits.length).mapToDouble(v -> Math.exp(logits[v])).sum());
     return IntStream.range(0, logits.length).mapToDouble(v -> logits[v] - total).toArray();
   }
 }

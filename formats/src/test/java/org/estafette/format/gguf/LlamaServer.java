@@ -45,9 +45,7 @@ final class LlamaServer implements AutoCloseable {
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains("is listening on")) {
-        assertThat(process.isAlive())
-            .as(() -> "llama-server has ended:\n" + text(log))
-            .isTrue();
+        assertThat(process.isAlive()).as(() -> "llama-server has ended:\n" + text(log)).isTrue();
         Thread.sleep(20);
       }
     } catch (IOException | InterruptedException e) {
@@ -101,12 +99,18 @@ final class LlamaServer implements AutoCloseable {
     return post(
         "completion",
         Map.of(
-            "prompt", prompt,
-            "n_predict", length,
-            "n_probs", probabilities,
-            "temperature", 0,
-            "cache_prompt", false,
-            "logit_bias", List.of(List.of(forced, 1000))));
+            "prompt",
+            prompt,
+            "n_predict",
+            length,
+            "n_probs",
+            probabilities,
+            "temperature",
+            0,
+            "cache_prompt",
+            false,
+            "logit_bias",
+            List.of(List.of(forced, 1000))));
   }
 
   private JsonNode post(String path, Map<String, Object> body)

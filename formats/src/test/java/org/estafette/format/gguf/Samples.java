@@ -80,7 +80,8 @@ final class Samples {
 
   /** The files of one of the tokenizers for tests. */
   static Map<String, byte[]> tokenizer(String name) throws IOException {
-    Path all = Path.of(System.getProperty("estafette.root"), "formats/src/test/resources/tokenizers");
+    Path all =
+        Path.of(System.getProperty("estafette.root"), "formats/src/test/resources/tokenizers");
     return TokenizerFolder.open(all.resolve(name)).files();
   }
 
@@ -101,7 +102,7 @@ final class Samples {
   }
 
   static GgufModel open(Path folder, GgufType type) throws IOException {
-    return GgufModel.of(ModelFolder.open(folder), "sample", type);
+    return GgufModel.of(ModelFolder.open(folder), type);
   }
 
   /** Writes a GGUF file into the model's folder. */

@@ -1,0 +1,136 @@
+package org.estafette.format.gguf;
+
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.estafette.format.gguf.GgufWriter.Rows;
+import org.estafette.format.gguf.GgufWriter.Tensor;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.kernel.WeightQuantizer;
+import org.estafette.memory.Float32Vector;
+import org.estafette.memory.TensorSpec;
+
+/** Gathers a model's metadata and tensors for a GGUF file, and chooses the type of each tensor. */
+final class Contents {
+  static final String TABLE = "token_embd.weight";
+  static final String OUTPUT = "output.weight";
+  static final String POSITIONS = "position_embd.weight";
+
+  private final Map<String, Object> metadata = new LinkedHashMap<>();
+  private final List<Tensor> tensors = new ArrayList<>();
+  private final ModelFolder folder;
+  private final String architecture;
+  private final GgufType type;
+  private final boolean tied;
+
+  /** Holds one tensor at a time. */
+  private Float32Vector loaded = Float32Vector.allocate(0);
+
+  private long largest;
+
+  /**
+   * @param type of the matrices
+   * @param tied whether the token table is also the output matrix
+   */
+  Contents(ModelFolder folder, String architecture, GgufType type, boolean tied) {
+    this.folder = folder;
+    this.architecture = architecture;
+    this.type = type;
+    this.tied = tied;
+    metadata.put("general.architecture", architecture);
+    metadata.put("general.file_type", type.fileCode());
+    metadata.put("general.quantization_version", 2);
+  }
+
+  /** Sets a key of the architecture. */
+  void put(String key, Object value) {
+    metadata.put(architecture + "." + key, value);
+  }
+
+  /** Adds a tensor of the model, with a change to its rows. */
+  void add(String name, TensorSpec spec, UnaryOperator<Rows> change) {
+    add(name, spec, spec.shape(), () -> change.apply(rows(load(spec))));
+  }
+
+  /** Adds a matrix that the model stores as inputs × outputs. */
+  void addTransposed(String name, TensorSpec spec) {
+    add(name, spec, spec.shape().reversed(), () -> columns(load(spec), spec.shape().getLast()));
+  }
+
+  /** Adds a vector that is not among the model's tensors. */
+  void addConstant(String name, float[] values) {
+    Rows only = (row, into) -> System.arraycopy(values, 0, into, 0, values.length);
+    tensors.add(new Tensor(name, List.of(values.length), GgufType.F32, () -> only));
+  }
+
+  private void add(String name, TensorSpec spec, List<Integer> shape, GgufWriter.Source source) {
+    largest = Math.max(largest, spec.size());
+    tensors.add(new Tensor(name, shape, typeOf(name, shape), source));
+  }
+
+  private GgufType typeOf(String name, List<Integer> shape) {
+    if (shape.size() == 1 || name.equals(POSITIONS)) {
+      return GgufType.F32;
+    }
+    if (!type.fits(shape.getLast())) {
+      return GgufType.F16;
+    }
+    // Its errors go straight into the logits, so llama-quantize gives it more bits too.
+    boolean isOutput = name.equals(OUTPUT) || (tied && name.equals(TABLE));
+    return isOutput && type == GgufType.Q4_0 ? GgufType.Q8_0 : type;
+  }
+
+  private MemorySegment load(TensorSpec spec) throws IOException {
+    if (loaded.length() < largest) {
+      loaded = Float32Vector.allocate(largest);
+    }
+    folder.readTensor(spec, loaded);
+    return loaded.segment();
+  }
+
+  private static Rows rows(MemorySegment values) {
+    return (row, into) ->
+        MemorySegment.copy(
+            values, ValueLayout.JAVA_FLOAT, 4L * row * into.length, into, 0, into.length);
+  }
+
+  private static Rows columns(MemorySegment values, int width) {
+    return (column, into) -> {
+      for (int i = 0; i < into.length; i++) {
+        into[i] = values.getAtIndex(ValueLayout.JAVA_FLOAT, (long) i * width + column);
+      }
+    };
+  }
+
+  /** Names the matrices that cannot have the type that was asked for. */
+  void reportUnquantized(Consumer<String> cautions) {
+    List<Tensor> left =
+        tensors.stream().filter(t -> t.type() == GgufType.F16 && t.type() != type).toList();
+    if (!left.isEmpty()) {
+      cautions.accept(
+          String.format(
+              Locale.ROOT,
+              "%s needs rows of a multiple of %d numbers, so %s, with %d, is in f16%s",
+              type,
+              WeightQuantizer.BLOCK,
+              left.getFirst().name(),
+              left.getFirst().columns(),
+              left.size() == 1 ? "" : ", like " + (left.size() - 1) + " more"));
+    }
+  }
+
+  Map<String, Object> metadata() {
+    return metadata;
+  }
+
+  List<Tensor> tensors() {
+    return tensors;
+  }
+}
