@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class CheckpointStore {
   private static final Pattern FOLDER = Pattern.compile("version-(\\d{8,18})");
   private static final String WRITING = ".writing-";
+  private static final String REPLACED = "replaced";
   private static final String DELETING = ".deleting-";
   private static final AtomicLong WRITTEN = new AtomicLong();
 
@@ -169,7 +170,8 @@ public final class CheckpointStore {
       verified.remove(path);
       corrupt.add(verification);
     }
-    return new Search(null, corrupt);
+    Path replaced = folder.resolve(REPLACED);
+    return new Search(Files.isDirectory(replaced) && verify(replaced).ok() ? open(replaced) : null, corrupt);
   }
 
   /**
@@ -194,13 +196,31 @@ public final class CheckpointStore {
    * @throws IOException if writing fails; existing checkpoints are unchanged
    */
   public synchronized Path write(Checkpoint checkpoint) throws IOException {
+    Path target = publish(checkpoint, false);
+    deleteOld(target, keep);
+    return target;
+  }
+
+  /**
+   * As {@link #write}, but then deletes all other intact checkpoints, whatever their versions. One
+   * of the same version, which a resumed run may have reached before, is replaced.
+   */
+  public synchronized StoredCheckpoint replaceAll(Checkpoint checkpoint) throws IOException {
+    Path target = publish(checkpoint, true);
+    deleteOld(target, 0);
+    return new StoredCheckpoint(target, Verifier.readManifest(target));
+  }
+
+  private Path publish(Checkpoint checkpoint, boolean replacing) throws IOException {
     requireFinite(checkpoint);
     Path target = folder.resolve(folderName(checkpoint.version()));
-    if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      if (verify(target).ok()) {
-        throw new CheckpointException(
-            target + ": the checkpoint already exists (expected a new version)");
-      }
+    boolean taken = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+    boolean intact = taken && verify(target).ok();
+    if (intact && !replacing) {
+      throw new CheckpointException(
+          target + ": the checkpoint already exists (expected a new version)");
+    }
+    if (taken && !intact) {
       setAside(target, "corrupt-");
     }
     // Unique, so that two processes can write the same version without mixing their files.
@@ -212,6 +232,11 @@ public final class CheckpointStore {
           Manifest.encode(checkpoint.run(), checkpoint.version(), files, checkpoint.attributes());
       disk.write(temporary.resolve(Manifest.NAME), manifest);
       disk.forceFolder(temporary);
+      if (intact) {
+        // Folders cannot be swapped atomically; under this name, the old one is still found.
+        disk.deleteFolder(folder.resolve(REPLACED));
+        disk.rename(target, folder.resolve(REPLACED));
+      }
       disk.rename(temporary, target);
     } catch (IOException e) {
       deletePartial(temporary, e);
@@ -225,7 +250,7 @@ public final class CheckpointStore {
           "the checkpoint was written but failed verification:\n" + verification);
     }
     verified.add(target);
-    deleteOld(target);
+    disk.deleteFolder(folder.resolve(REPLACED));
     return target;
   }
 
@@ -321,10 +346,10 @@ public final class CheckpointStore {
   }
 
   /**
-   * Keeps the newest {@code keep} intact checkpoints. The others are renamed first, so that no
+   * Keeps the newest {@code count} intact checkpoints. The others are renamed first, so that no
    * incomplete one is ever visible.
    */
-  private void deleteOld(Path justWritten) throws IOException {
+  private void deleteOld(Path justWritten, int count) throws IOException {
     try (DirectoryStream<Path> leftovers =
         Files.newDirectoryStream(folder, "{.writing-version-,.deleting-}*")) {
       for (Path leftover : leftovers) {
@@ -346,7 +371,7 @@ public final class CheckpointStore {
         }
         verified.add(path);
       }
-      if (kept < keep || path.equals(justWritten)) {
+      if (kept < count || path.equals(justWritten)) {
         kept++;
         continue;
       }

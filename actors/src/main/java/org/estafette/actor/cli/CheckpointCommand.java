@@ -1,5 +1,9 @@
 package org.estafette.actor.cli;
 
+import org.estafette.actor.record.RunFolder;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,13 +20,14 @@ import org.estafette.format.safetensors.WeightFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code estafette checkpoint}: verifies, shows and exports checkpoints. */
+/** {@code estafette checkpoint}: lists, verifies, shows and exports checkpoints. */
 @Command(
     name = "checkpoint",
     description =
-        "Verifies, shows and exports checkpoints, or asks a running cluster to write one.",
+        "Lists, verifies, shows and exports checkpoints, or asks a running cluster to write one.",
     mixinStandardHelpOptions = true,
     subcommands = {
+      CheckpointCommand.Listing.class,
       CheckpointCommand.Verify.class,
       CheckpointCommand.Show.class,
       ExportCommand.class,
@@ -32,12 +37,66 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Examples:",
+      "  estafette checkpoint list runs/run-20261120-190000",
       "  estafette checkpoint verify runs/run-20261120-190000",
       "  estafette checkpoint show runs/run-20261120-190000",
       "  estafette checkpoint export runs/run-20261120-190000 my-model --dtype bfloat16",
       "  estafette checkpoint now",
     })
 final class CheckpointCommand {
+
+  /** {@code checkpoint list}: the checkpoints of a run, with the last and the best marked. */
+  @Command(
+      name = "list",
+      description = "Lists the checkpoints of a run, and marks the last and the best.",
+      mixinStandardHelpOptions = true,
+      footer = {
+        "",
+        "Example:",
+        "  estafette checkpoint list runs/run-20261120-190000",
+      })
+  static final class Listing implements Callable<Integer> {
+    @Parameters(paramLabel = "RUN", description = "A run folder.")
+    Path path = Path.of("");
+
+    @Override
+    public Integer call() throws IOException {
+      Set<String> marked = new HashSet<>();
+      for (Path checkpoint : all(path)) {
+        try {
+          StoredCheckpoint c = CheckpointStore.open(checkpoint);
+          boolean best = checkpoint.toAbsolutePath().normalize().resolve("..").normalize().endsWith(RunFolder.BEST);
+          String mark = best ? "best" : "last";
+          System.out.printf(
+              Locale.ROOT,
+              "%-7s %,15d tokens  %s%n",
+              marked.add(mark) ? mark : "",
+              c.attributes().get("tokens") instanceof Number n ? n.longValue() : 0,
+              checkpoint);
+        } catch (CheckpointException e) {
+          System.out.printf(Locale.ROOT, "%-31s %s%n", "corrupt", checkpoint);
+        }
+      }
+      return ExitStatus.OK.code();
+    }
+  }
+
+  /** The checkpoints that a path refers to: the newest first, and then the best. */
+  private static List<Path> all(Path path) throws IOException {
+    if (Files.isRegularFile(path.resolve("manifest.json"))
+        || path.getFileName() != null && path.getFileName().toString().startsWith("version-")) {
+      return List.of(path);
+    }
+    List<Path> found = new ArrayList<>(CheckpointLocator.store(path).list());
+    Path best = new RunFolder(path).best();
+    if (Files.isDirectory(best)) {
+      found.addAll(CheckpointLocator.store(best).list());
+    }
+    if (found.isEmpty()) {
+      throw new CheckpointException(path + " has no checkpoints");
+    }
+    return found;
+  }
 
   /** {@code checkpoint verify}: checks every byte against the manifest. */
   @Command(
@@ -66,18 +125,6 @@ final class CheckpointCommand {
         corrupt += v.ok() ? 0 : 1;
       }
       return corrupt == 0 ? ExitStatus.OK.code() : ExitStatus.CHECKPOINT.code();
-    }
-
-    private static List<Path> all(Path path) throws IOException {
-      if (Files.isRegularFile(path.resolve("manifest.json"))
-          || path.getFileName() != null && path.getFileName().toString().startsWith("version-")) {
-        return List.of(path);
-      }
-      List<Path> found = CheckpointLocator.store(path).list();
-      if (found.isEmpty()) {
-        throw new CheckpointException(path + " has no checkpoints");
-      }
-      return found;
     }
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import org.estafette.actor.record.RunFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +38,12 @@ final class CheckpointLocator {
   static CheckpointStore store(Path path) throws IOException {
     Path store =
         Files.isDirectory(path.resolve("checkpoints")) ? path.resolve("checkpoints") : path;
+    if (!Files.isDirectory(store) && path.endsWith(RunFolder.BEST)) {
+      throw new CheckpointException(
+          path
+              + " does not exist (expected the best checkpoint, which only a fine-tune keeps, from"
+              + " its first validation on); name the run folder for its last checkpoint");
+    }
     if (!Files.isDirectory(store)) {
       throw new CheckpointException(
           path

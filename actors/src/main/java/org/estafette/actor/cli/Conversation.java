@@ -12,7 +12,12 @@ import org.estafette.algorithm.tokenizer.Tokenizer;
 /** A chat with a model, formatted by its chat template. */
 final class Conversation {
   private final Tokenizer tokenizer;
+  private final int room;
+  private final PrintStream notices;
   private final List<ChatMessage> messages = new ArrayList<>();
+
+  /** Messages that are never forgotten: the system message, if there is one. */
+  private final int kept;
 
   /** Continues a text and prints it; returns what it has printed. */
   @FunctionalInterface
@@ -21,26 +26,51 @@ final class Conversation {
   }
 
   /**
+   * @param system the system message; empty for the template's own
+   * @param room tokens of a prompt, beyond which the oldest turns are forgotten
    * @throws ConfigException if the model has no chat template
    */
-  Conversation(Tokenizer tokenizer) {
+  Conversation(Tokenizer tokenizer, String system, int room, PrintStream notices) {
     this.tokenizer = tokenizer;
+    this.room = room;
+    this.notices = notices;
     if (tokenizer.chat(List.of(new ChatMessage("user", "?"))).isEmpty()) {
       throw new ConfigException(
           "--chat: the model's folder has no chat template, so it is not a chat model (expected a"
               + " chat_template; omit --chat to continue a text)");
     }
+    if (!system.isEmpty()) {
+      messages.add(new ChatMessage("system", system));
+    }
+    this.kept = messages.size();
   }
 
   /** Answers one message. */
   void send(String message, Answer answer) {
     messages.add(new ChatMessage("user", message));
-    String input = tokenizer.chat(messages).orElseThrow();
-    messages.add(new ChatMessage("assistant", answer.to(tokenizer.encode(input))));
+    int[] prompt = prompt();
+    // Cutting tokens off would lose the system message, and begin in the middle of a turn.
+    while (prompt.length > room && messages.size() > kept + 1) {
+      messages.subList(kept, kept + 2).clear();
+      notices.println("  note      the context is full: the oldest question and answer are forgotten");
+      prompt = prompt();
+    }
+    messages.add(new ChatMessage("assistant", answer.to(prompt)));
   }
 
-  /** Answers every line until there are no more. */
-  void run(BufferedReader in, PrintStream out, Answer answer) throws IOException {
+  private int[] prompt() {
+    return tokenizer.encode(tokenizer.chat(messages).orElseThrow());
+  }
+
+  /**
+   * Answers every line until there are no more.
+   *
+   * @param typed whether somebody types the lines
+   */
+  void run(BufferedReader in, PrintStream out, boolean typed, Answer answer) throws IOException {
+    if (typed) {
+      notices.println("Type a message and press Enter. Ctrl+D ends the chat.");
+    }
     while (true) {
       out.print("> ");
       out.flush();
@@ -49,8 +79,9 @@ final class Conversation {
         out.println();
         return;
       }
-      if (!line.isBlank()) {
-        send(line, answer);
+      String message = line.startsWith("\uFEFF") ? line.substring(1) : line;
+      if (!message.isBlank()) {
+        send(message, answer);
       }
     }
   }

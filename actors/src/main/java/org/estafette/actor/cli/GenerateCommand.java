@@ -1,5 +1,8 @@
 package org.estafette.actor.cli;
 
+import org.estafette.algorithm.tokenizer.ChatTurns;
+import org.estafette.actor.config.ConfigException;
+import java.io.Console;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -37,6 +40,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  estafette generate runs/run-20261120-190000 --prompt \"public class \"",
       "  estafette generate runs/run-20261120-190000 --tokens 500 --temperature 0.5",
+      "  estafette generate runs/run-20261120-190000/best --chat",
       "  estafette generate models/SmolLM2-135M-Instruct --chat",
     })
 final class GenerateCommand implements Callable<Integer> {
@@ -61,6 +65,12 @@ final class GenerateCommand implements Callable<Integer> {
 
   @Option(names = "--chat", description = "Answer the prompt, or each input line if there is none.")
   boolean chat;
+
+  @Option(
+      names = "--system",
+      paramLabel = "TEXT",
+      description = "System message for --chat. Default: that of the chat template, if any.")
+  String system = "";
 
   @Option(
       names = "--tokens",
@@ -98,9 +108,14 @@ final class GenerateCommand implements Callable<Integer> {
     TrainingOptions.atLeast(0, "--tokens", tokens);
     TrainingOptions.atLeast(0, "--temperature", temperature);
     TrainingOptions.atLeast(0, "--top-k", topK);
+    if (!chat && !system.isEmpty()) {
+      throw new ConfigException("--system without --chat (expected both, or neither)");
+    }
     ModelFolder folder = StoredModel.open(path, base.folder);
     Tokenizer tokenizer = folder.tokenizer();
-    Conversation conversation = chat ? new Conversation(tokenizer) : null;
+    int context = Math.min(CHAT_CONTEXT, folder.form().positions());
+    int room = context - Math.min(tokens, context / 4);
+    Conversation conversation = chat ? new Conversation(tokenizer, system, room, System.err) : null;
     boolean bytes = tokenizer instanceof ByteTokenizer;
     String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
@@ -119,7 +134,7 @@ final class GenerateCommand implements Callable<Integer> {
       opened.upload(parameters, weights);
       Generator generator = new Generator(model, weights);
       // A byte-level model continues past the end of a document.
-      Set<Integer> stops = bytes ? Set.of() : tokenizer.stops();
+      Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
       if (conversation == null) {
         out.print(start);
         complete(generator, tokenizer, text, stops, out);
@@ -137,12 +152,14 @@ final class GenerateCommand implements Callable<Integer> {
     return text.length == 0 ? tokenizer.end().stream().toArray() : text;
   }
 
+  @SuppressWarnings("SystemConsoleNull") // null is possible if jdk.console names another provider
   private void talk(Conversation conversation, Conversation.Answer answer, PrintStream out)
       throws IOException {
     if (prompt.isEmpty()) {
       BufferedReader in =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-      conversation.run(in, out, answer);
+      Console console = System.console();
+ conversation.run(in, out, console != null && console.isTerminal(), answer);
     } else {
       conversation.send(prompt, answer);
     }
@@ -162,6 +179,7 @@ final class GenerateCommand implements Callable<Integer> {
         token -> print(stream.next(token), generated, out));
     print(stream.end(), generated, out);
     out.println();
+    out.flush();
     return generated.toString();
   }
 

@@ -17,15 +17,18 @@ import org.jspecify.annotations.Nullable;
 final class ProgressPrinter {
   private ProgressPrinter() {}
 
-  static void showFault(ProgressDisplay display, Metric metric) {
+  /** Prints the events that a simulated run shows too: faults, and long validations. */
+  static void showSimulated(ProgressDisplay display, Metric metric) {
     if (metric instanceof Metric.FaultRecord f) {
       display.message(
           String.format(Locale.ROOT, "  fault %d %s: %s", f.id(), f.phase(), f.reason()));
-    }
+    } else if (metric instanceof Metric.RunEvent e && e.kind() == Metric.RunKind.NOTE && e.text().startsWith(Metric.VALIDATING)) {
+ display.message("  " + e.text());
+ }
   }
 
   static void show(ProgressDisplay display, Metric metric) {
-    showFault(display, metric);
+    showSimulated(display, metric);
     if (metric instanceof Metric.WorkerEvent e && e.kind() != Metric.Kind.JOINED) {
       display.message("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
     } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
@@ -71,6 +74,7 @@ final class ProgressPrinter {
   static RunResult await(
       CompletableFuture<RunResult> result, ProgressDisplay display, RunMonitor monitor, long began)
       throws Exception {
+    monitor.activity().showOn(display::activity);
     LastShownValidation shown = new LastShownValidation();
     while (true) {
       try {

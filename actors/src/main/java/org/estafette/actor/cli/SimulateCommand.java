@@ -73,9 +73,9 @@ final class SimulateCommand implements Callable<Integer> {
                 folder,
                 parts,
                 checkpoints,
-                metric -> ProgressPrinter.showFault(display, metric),
+                metric -> ProgressPrinter.showSimulated(display, metric),
                 display::message);
-        SimulatedRun run = new SimulatedRun(parts, record.monitor())) {
+        SimulatedRun run = new SimulatedRun(parts, record.monitor(), checkpoints)) {
       RunMonitor monitor = record.monitor();
       if (options.resume) {
         if (config.withoutServer()) {
@@ -95,6 +95,7 @@ final class SimulateCommand implements Callable<Integer> {
       }
       ProgressPrinter.header(display, parts.overview());
       display.message("  run       " + folder.path() + " (seconds are virtual)");
+      monitor.activity().showOn(display::activity);
       var shown = new ProgressPrinter.LastShownValidation();
       long[] savedAt = {System.nanoTime()};
       run.run(

@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import org.estafette.actor.record.FineTuneResult;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,19 +52,37 @@ final class SummaryPrinter {
           s.wasted().steps(),
           s.wasted().tokens());
     }
+    FineTuneResult fineTune = s.fineTune();
+    if (fineTune != null) {
+      FineTunePrinter.print(out, fineTune);
+    }
     out.println("  report    " + folder.report());
-    if (checkpoint != null) {
-      out.println("  model     " + checkpoint);
-      if (ModelFolder.is(checkpoint)) {
-        out.println(
-            "  sample    "
-                + command()
-                + " generate "
-                + checkpoint
-                + " --prompt \""
-                + prompt(config)
-                + "\"");
-      }
+    if (checkpoint == null) {
+      return;
+    }
+    out.println("  model     " + checkpoint);
+    FineTuneResult.Best best = fineTune == null ? null : fineTune.best();
+    if (best != null) {
+      out.printf(
+          Locale.ROOT,
+          "  best      %s (validation loss %.3f, after %,d tokens)%n",
+          folder.best(),
+          best.loss(),
+          best.tokens());
+    }
+    if (ModelFolder.is(checkpoint)) {
+      Path model = fineTune != null && fineTune.overfitted() ? folder.best() : checkpoint;
+      nextCommands(out, config, model, fineTune != null && fineTune.chat());
+    }
+  }
+
+  private static void nextCommands(PrintStream out, RunConfig config, Path model, boolean chat) {
+    String path = quoted(model.toString());
+    if (chat) {
+      out.println("  chat      " + command() + " generate " + path + " --chat");
+      out.println("  export    " + command() + " checkpoint export " + path + " my-model.gguf --dtype q8_0");
+    } else {
+      out.println("  sample    " + command() + " generate " + path + " --prompt \"" + prompt(config) + "\"");
     }
   }
 
@@ -156,8 +175,11 @@ final class SummaryPrinter {
 
   /** How the launcher was called. */
   private static String command() {
-    String given = System.getProperty("estafette.command", "./estafette");
-    return given.contains(" ") ? "\"" + given + "\"" : given;
+    return quoted(System.getProperty("estafette.command", "./estafette"));
+  }
+
+  private static String quoted(String word) {
+    return word.contains(" ") ? "\"" + word + "\"" : word;
   }
 
   private static String prompt(RunConfig config) {

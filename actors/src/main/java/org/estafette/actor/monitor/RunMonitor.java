@@ -1,5 +1,7 @@
 package org.estafette.actor.monitor;
 
+import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.record.FineTuneResult;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -77,6 +79,9 @@ public final class RunMonitor {
   private double trainedBefore;
   private double beganAt = Double.NaN;
   private long tokensBefore;
+  private boolean awaitsUntrained;
+  private volatile @Nullable FineTuneResult fineTune;
+  private final Activity activity = new Activity();
   private volatile Snapshot snapshot;
 
   /**
@@ -146,11 +151,11 @@ public final class RunMonitor {
      * @param validated whether the validation is new
      */
     public Metric.ProgressPoint point(double at, boolean validated) {
-      return point(at, validated, tokensPerSecond(), null);
+      return point(at, validated, tokensPerSecond(), null, null);
     }
 
     private Metric.ProgressPoint point(
-        double at, boolean validated, double rate, @Nullable String sample) {
+        double at, boolean validated, double rate, @Nullable String sample, @Nullable HeldOutQuestion question) {
       return new Metric.ProgressPoint(
           at,
           tokens,
@@ -166,7 +171,7 @@ public final class RunMonitor {
           exchanges,
           telemetry,
           sample,
-          epsilon);
+          epsilon, question);
     }
   }
 
@@ -425,20 +430,72 @@ public final class RunMonitor {
    * @param sample text that the model wrote; null if there is none
    */
   public void validated(double at, Score score, @Nullable String sample) {
-    validation = score;
-    point(at, true, sample);
+    validated(at, new Validation(score, sample));
+  }
+
+  /** The parameters have been validated. */
+  public void validated(double at, Validation result) {
+    validation = result.score();
+    fineTune = result.fineTune();
+    point(at, result);
     snapshot = takeSnapshot(at);
   }
 
-  private void point(double at) {
-    point(at, false, null);
+  /**
+   * Writes no progress points until {@link #untrained}, if the run is at its beginning. Readers
+   * would take a point at 0 tokens that follows others for a resume.
+   */
+  public void awaitUntrained() {
+    awaitsUntrained = tokens == 0;
   }
 
-  /** Writes a progress line, with the latest validation only if {@code validated}. */
-  private void point(double at, boolean validated, @Nullable String sample) {
+  /**
+   * The model that the run began with has been validated; only the first call adds a point.
+   *
+   * @param result null if that has failed
+   */
+  public void untrained(double at, @Nullable Validation result) {
+    boolean first = awaitsUntrained;
+    awaitsUntrained = false;
+    if (result == null) {
+      return;
+    }
+    fineTune = result.fineTune();
+    if (first) {
+      validation = result.score();
+      snapshot = takeSnapshot(at);
+      write(
+          new Metric.ProgressPoint(
+              at, 0, 0, Double.NaN, loss(validation), accuracy(validation), 0, 0, participants.live(),
+              Pushes.NONE, Staleness.NONE, exchanges.exchanges(), null, result.sample(), null, result.question()));
+    }
+  }
+
+  /** What a fine-tune has achieved so far; null for other runs, and before a validation. */
+  public @Nullable FineTuneResult fineTune() {
+    return fineTune;
+  }
+
+  /** What the run does besides training. */
+  public Activity activity() {
+    return activity;
+  }
+
+  private void point(double at) {
+    if (!awaitsUntrained) {
+      point(at, null);
+    }
+  }
+
+  /** Writes a progress line, with a validation if there is a new one. */
+  private void point(double at, @Nullable Validation result) {
     double rate = throughput.point(at, tokens);
     nextPoint = tokens + Math.max(1, budgetTokens / POINTS);
-    write(takeSnapshot(at).point(at, validated, rate, sample));
+    Snapshot now = takeSnapshot(at);
+    write(
+        result == null
+            ? now.point(at, false, rate, null, null)
+            : now.point(at, true, rate, result.sample(), result.question()));
   }
 
   private static @Nullable Double loss(@Nullable Score score) {

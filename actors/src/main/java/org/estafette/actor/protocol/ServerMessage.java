@@ -1,5 +1,6 @@
 package org.estafette.actor.protocol;
 
+import org.estafette.actor.monitor.Validation;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
@@ -258,14 +259,14 @@ public sealed interface ServerMessage {
   record Gone(PeerId worker, int incarnation) implements ServerMessage {}
 
   /**
-   * A validation has finished.
+   * A validation has a result, or has failed.
    *
-   * @param version of the model
-   * @param score null if it failed
-   * @param sample generated text; null if there is none
+   * @param version of the model; 0 for the one that a fine-tune began with
+   * @param result null if it failed, or if nobody has validation data
    * @param failure why it failed; empty if it did not
+   * @param over whether the validation has ended; otherwise another result follows
    */
-  record Validated(long version, @Nullable Score score, @Nullable String sample, String failure)
+  record Validated(long version, @Nullable Validation result, String failure, boolean over)
       implements ServerMessage {}
 
   /**

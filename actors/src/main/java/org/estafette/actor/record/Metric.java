@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 })
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public sealed interface Metric {
+  /** The first word of the notes that announce a long validation. */
+  String VALIDATING = "validating";
+
   /** Seconds since the run began. */
   double seconds();
 
@@ -44,6 +47,7 @@ public sealed interface Metric {
    * @param sample text that the model wrote when it was validated at this point; null if there is
    *     none
    * @param epsilon privacy budget spent so far; null without differential privacy
+   * @param question that the sample answers; null if it answers none
    */
   record ProgressPoint(
       double seconds,
@@ -60,8 +64,14 @@ public sealed interface Metric {
       @Nullable Exchanges exchanges,
       @Nullable Telemetry telemetry,
       @Nullable String sample,
-      @Nullable Double epsilon)
+      @Nullable Double epsilon,
+      @Nullable HeldOutQuestion question)
       implements Metric {
+    /** Without a question. */
+    public ProgressPoint(double seconds, long tokens, long localSteps, double trainLoss, @Nullable Double validationLoss, @Nullable Double validationAccuracy, double tokensPerSecond, long version, int workers, Pushes pushes, Staleness staleness, @Nullable Exchanges exchanges, @Nullable Telemetry telemetry, @Nullable String sample, @Nullable Double epsilon) {
+      this(seconds, tokens, localSteps, trainLoss, validationLoss, validationAccuracy, tokensPerSecond, version, workers, pushes, staleness, exchanges, telemetry, sample, epsilon, null);
+    }
+
 
     /** For a run with a server. */
     public ProgressPoint(
@@ -111,7 +121,8 @@ public sealed interface Metric {
           exchanges,
           telemetry,
           other.sample,
-          epsilon);
+          epsilon,
+ other.question);
     }
   }
 

@@ -155,6 +155,9 @@ public final class Report {
   }
 
   private void charts(Html page) {
+    if (runs.size() == 1) {
+      ReportFineTune.write(page, runs.getFirst());
+    }
     boolean measured = runs.stream().anyMatch(run -> run.progress().findAny().isPresent());
     if (measured) {
       String baseline =

@@ -12,14 +12,26 @@ final class ReportSamples {
   static void write(Html page, FolderContents run) {
     List<Metric.ProgressPoint> all = new ArrayList<>();
     for (Metric.ProgressPoint point : MetricsLog.valid(run.progress()::iterator)) {
-      if (point.sample() != null && !point.sample().isBlank()) {
+      if (point.sample() != null && (point.question() != null || !point.sample().isBlank())) {
         all.add(point);
       }
     }
     if (all.isEmpty()) {
       return;
     }
-    page.raw("<section class='card wide'><h2>What the model writes</h2>");
+    HeldOutQuestion question = all.getLast().question();
+    page.raw("<section class='card wide'><h2>")
+        .raw(question == null ? "What the model writes" : "A held-out question")
+        .raw("</h2>");
+    if (question != null) {
+      text(page, question.prompt());
+      page.raw("<p>The expected answer.</p>");
+      text(page, question.expected());
+      if (question.before() != null && all.getLast().tokens() > 0) {
+        page.raw("<p>Before training.</p>");
+        text(page, question.before());
+      }
+    }
     sample(page, all.removeLast());
     if (!all.isEmpty()) {
       page.raw("<details><summary>Earlier</summary>");
@@ -37,9 +49,12 @@ final class ReportSamples {
         .text(NumberFormats.count(point.tokens()))
         .raw(" tokens, at a validation loss of ")
         .text(NumberFormats.loss(point.validationLoss()))
-        .raw(".</p><pre class=sample>")
-        // HTML drops a line break at the beginning.
-        .text("\n" + point.sample())
-        .raw("</pre>");
+        .raw(".</p>");
+    text(page, String.valueOf(point.sample()));
+  }
+
+  private static void text(Html page, String text) {
+    // HTML drops a line break at the beginning.
+    page.raw("<pre class=sample>").text("\n" + text).raw("</pre>");
   }
 }

@@ -172,6 +172,11 @@ final class ReportTiles {
   }
 
   private OptionalDouble bestValidation() {
+    // The curve of a fine-tune may cover less data than its final loss.
+    FineTuneResult fineTune = summary == null ? null : summary.fineTune();
+    if (fineTune != null && fineTune.best() != null) {
+      return OptionalDouble.of(fineTune.best().loss());
+    }
     return run.progress()
         .map(Metric.ProgressPoint::validationLoss)
         .filter(v -> v != null && !v.isNaN())

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * @param path of the folder
  */
 public record RunFolder(Path path) {
+  /** The name of the folder that holds a fine-tune's best checkpoint. */
+  public static final String BEST = "best";
+
   private static final DateTimeFormatter STAMP =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
 
@@ -114,6 +117,11 @@ public record RunFolder(Path path) {
     return path.resolve("checkpoints");
   }
 
+  /** Folder of a fine-tune's best checkpoint. */
+  public Path best() {
+    return path.resolve(BEST);
+  }
+
   /** Folder of the logs. */
   public Path logs() {
     return path.resolve("logs");
@@ -138,7 +146,7 @@ public record RunFolder(Path path) {
   }
 
   /** Writes a temporary file and renames it, so that nobody reads an incomplete one. */
-  static void replace(Path file, String content) throws IOException {
+  public static void replace(Path file, String content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".part");
     Files.writeString(temporary, content);
     try {

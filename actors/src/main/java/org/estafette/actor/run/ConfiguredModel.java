@@ -100,6 +100,21 @@ public final class ConfiguredModel {
     return loss.applyTo(create(on, recompute), on);
   }
 
+  /** The same for validation, which needs no gradient, and so the activations of one block only. */
+  Model createValidated(Device on) {
+    return loss.applyTo(create(on, languageModel || recompute), on);
+  }
+
+  /** Elements of device memory that such a model needs besides its vectors. */
+  long validatedActivations() {
+    return activations(languageModel || recompute);
+  }
+
+  /** The parameters of the model without adapters. */
+  public long baseParameters() {
+    return baseLayout.parameters();
+  }
+
   ConfiguredLoss loss() {
     return loss;
   }

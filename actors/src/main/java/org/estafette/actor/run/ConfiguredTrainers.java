@@ -1,5 +1,9 @@
 package org.estafette.actor.run;
 
+import org.estafette.device.HostMemory;
+import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.TrainerOptions;
+import org.estafette.algorithm.train.Sgd;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
@@ -16,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the trainers of a node: on its devices, or in external processes. */
 public final class ConfiguredTrainers {
+  /** Parameters, their copy, the gradient and the vector for exchanges. */
+  private static final int VALIDATOR_VECTORS = 4;
+
   private final RunConfig config;
   private final Dataset dataset;
   private final ConfiguredModel model;
@@ -49,6 +56,30 @@ public final class ConfiguredTrainers {
   /** A new trainer for evaluation or sampling. */
   public DeviceTrainer newTrainer() {
     return newTrainer(0, null, false);
+  }
+
+  /** A new trainer that only validates and samples, and holds no memory for an optimizer. */
+  public DeviceTrainer newValidator() {
+    Device device = devices.of(0);
+    return new DeviceTrainer(
+        device,
+        model.createValidated(device),
+        dataset,
+        config.model().stepBatch(),
+        TrainerOptions.of(new Sgd(0), LearningRate.constant(1)));
+  }
+
+  /**
+   * How many of these may work at once when no worker trains, the one that exists included: one for
+   * each core, as far as they fit into half of the free memory.
+   */
+  public int validatorsAtOnce() {
+    if (!devices.of(0).name().equals("cpu")) {
+      return 1;
+    }
+    long bytes = (VALIDATOR_VECTORS * model.layout().length() + model.validatedActivations()) * Float.BYTES;
+    return Math.clamp(
+        1 + HostMemory.available() / 2 / bytes, 1, Runtime.getRuntime().availableProcessors());
   }
 
   /** Measures gradients at these parameters, on that many batches of validation data. */

@@ -1,5 +1,7 @@
 package org.estafette.actor.run;
 
+import org.estafette.actor.record.RunFolder;
+import java.nio.file.Files;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,6 +53,7 @@ public final class StateCheckpoints {
   private final PrivacyBudget privacy;
   private final ScriptFiles scriptFiles;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
+  private volatile WriteGuard guard = WriteGuard.NONE;
 
   /** The part of a {@link ServerState} that is not a vector. */
   private record Scalars(
@@ -107,6 +110,34 @@ public final class StateCheckpoints {
         : store.write(builder(state).file(COUNTERS, JSON.writeValueAsBytes(counters)).build());
   }
 
+  /** Whether the run has a privacy budget. */
+  public boolean ofPrivateRun() {
+    return privacy.limited();
+  }
+
+  /**
+   * Replaces the best checkpoint. It holds the model only, so a run cannot resume from it.
+   *
+   * @param files further files, by name
+   */
+  public StoredCheckpoint writeBest(
+      FlatVector parameters, long version, long tokens, Map<String, byte[]> files)
+      throws IOException {
+    Checkpoint.Builder b = Checkpoint.builder(run, version).model(layout, parameters, model.names());
+    describeModel(b);
+    files.forEach(b::file);
+    b.attribute("tokens", tokens).attribute("vectors", List.of(ServerState.PARAMETERS));
+    CheckpointStore best = new CheckpointStore(folder().resolveSibling(RunFolder.BEST), 1);
+    best.guard(guard);
+    return best.replaceAll(b.build());
+  }
+
+  /** The best checkpoint; null if there is none that is intact. */
+  public @Nullable StoredCheckpoint best() throws IOException {
+    Path best = folder().resolveSibling(RunFolder.BEST);
+    return Files.isDirectory(best) ? new CheckpointStore(best, 1).latest().checkpoint() : null;
+  }
+
   /** The run's counters at that checkpoint; null if it predates saved counters. */
   public @Nullable SavedCounters counters(StoredCheckpoint checkpoint) throws IOException {
     return checkpoint.files().contains(COUNTERS)
@@ -130,13 +161,15 @@ public final class StateCheckpoints {
     }
     FencingEpochs.Claim claim = FencingEpochs.claim(store.folder(), saved + 1, holder, number);
     CrashInjection.reached(CrashInjection.CLAIMED);
-    store.guard(WriteGuard.of(claim).and(extraGuard));
+    guard = WriteGuard.of(claim).and(extraGuard);
+    store.guard(guard);
     return claim;
   }
 
   /** Adds a check before each change on disk, so that tests can crash or stall a write. */
   public void guard(WriteGuard guard) {
     extraGuard = guard;
+    this.guard = guard;
     store.guard(guard);
   }
 
@@ -204,13 +237,7 @@ public final class StateCheckpoints {
             b.vector(name, layout, vector);
           }
         });
-    if (!model.config().isEmpty()) {
-      b.modelConfig(model.config());
-    }
-    if (model.adapters()) {
-      b.adapters();
-    }
-    model.files().forEach(b::file);
+    describeModel(b);
     scriptFiles.addTo(b);
     GuardState guard = state.guard();
     if (privacy.limited()) {
@@ -238,6 +265,16 @@ public final class StateCheckpoints {
     b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
     b.attribute(EPOCH, state.epoch());
     return b;
+  }
+
+  private void describeModel(Checkpoint.Builder b) {
+    if (!model.config().isEmpty()) {
+      b.modelConfig(model.config());
+    }
+    if (model.adapters()) {
+      b.adapters();
+    }
+    model.files().forEach(b::file);
   }
 
   /** The newest intact checkpoint, with reports on corrupt ones. */

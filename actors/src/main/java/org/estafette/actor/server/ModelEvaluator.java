@@ -1,7 +1,8 @@
 package org.estafette.actor.server;
 
+import org.estafette.actor.monitor.Validation;
 import java.util.concurrent.CompletionStage;
-import org.estafette.actor.config.EvaluationSection;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
@@ -11,11 +12,13 @@ interface ModelEvaluator extends AutoCloseable {
    * Scores these parameters; takes over the lease. Completes with null if nobody has validation
    * data.
    *
-   * @param plan how much to evaluate; users' training processes ignore it
+   * @param version of the model
+   * @param tokens that it was trained on
+   * @param config says how much to evaluate; users' training processes ignore it
    * @param last whether these are the run's final parameters
    */
   CompletionStage<@Nullable Validation> validate(
-      Lease parameters, EvaluationSection plan, boolean last);
+      Lease parameters, long version, long tokens, RunConfig config, boolean last);
 
   @Override
   void close();

@@ -1,5 +1,6 @@
 package org.estafette.actor.server;
 
+import org.estafette.actor.validation.Validator;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
@@ -185,7 +186,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             setup.clock(),
             config,
             workerEvaluator == null
-                ? new Evaluator(setup.trainers(), setup.config().seed(), io)
+                ? new Evaluator(Validator.of(setup.config(), setup.model(), setup.trainers(), setup.checkpoints(), true, monitor.activity()::set), io)
                 : workerEvaluator);
     this.checkpoints =
         new CheckpointScheduler(
@@ -196,6 +197,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             context, setup.config().workers(), handover, workers, model, validations, this::excuse);
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
     port.register(PeerId.SERVER, sink);
+    validations.startWithUntrained();
     model.start();
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);

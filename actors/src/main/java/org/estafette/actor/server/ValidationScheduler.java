@@ -1,5 +1,10 @@
 package org.estafette.actor.server;
 
+import org.jspecify.annotations.Nullable;
+import org.estafette.actor.validation.Validator;
+import org.estafette.actor.record.Metric;
+import akka.actor.typed.ActorRef;
+import org.estafette.actor.monitor.Validation;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.Objects;
 import java.util.function.DoubleSupplier;
@@ -21,8 +26,13 @@ final class ValidationScheduler implements AutoCloseable {
   private final DoubleSupplier clock;
   private final LiveConfig config;
   private final ModelEvaluator evaluator;
+
+  /** Null if the workers validate. */
+  private final @Nullable Validator validator;
+
   private boolean due;
   private boolean inProgress;
+  private boolean ofUntrained;
   private long next;
 
   ValidationScheduler(
@@ -38,12 +48,36 @@ final class ValidationScheduler implements AutoCloseable {
     this.clock = clock;
     this.config = config;
     this.evaluator = evaluator;
+    this.validator = evaluator instanceof Evaluator own ? own.validator() : null;
     startInterval();
+  }
+
+  /** Validates the model that a fine-tune begins with, while the workers already train. */
+  void startWithUntrained() {
+    if (!(evaluator instanceof Evaluator own) || !own.validator().fineTunes()) {
+      return;
+    }
+    inProgress = true;
+    ofUntrained = true;
+    monitor.awaitUntrained();
+    announce(false);
+    ActorRef<ServerMessage> self = context.getSelf();
+    context.pipeToSelf(
+        own.validateUntrained(
+            config.now(), early -> self.tell(new ServerMessage.Validated(0, early, "", false))),
+        (result, e) -> new ServerMessage.Validated(0, result, e == null ? "" : e.toString(), true));
+  }
+
+  private void announce(boolean last) {
+    String text = validator == null ? "" : validator.announcement(config.now(), last);
+    if (!text.isEmpty()) {
+      monitor.event(clock.getAsDouble(), Metric.RunKind.NOTE, text);
+    }
   }
 
   /** Restarts the configured interval. */
   void startInterval() {
-    next = monitor.now().tokens() + config.validationTokens();
+    next = monitor.now().tokens() + (validator == null ? config.validationTokens() : validator.interval(config.now()));
   }
 
   boolean due() {
@@ -66,25 +100,30 @@ final class ValidationScheduler implements AutoCloseable {
   void start(ServerState state, boolean last) {
     due = false;
     inProgress = true;
+    if (last) {
+ announce(true);
+ }
     Lease copy = port.lease();
     copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
     context.pipeToSelf(
-        evaluator.validate(copy, config.now().evaluation(), last),
+        evaluator.validate(copy, state.version(), state.tokens(), config.now(), last),
         (result, e) ->
-            new ServerMessage.Validated(
-                state.version(),
-                result == null ? null : result.score(),
-                result == null ? null : result.sample(),
-                e == null ? "" : e.toString()));
+            new ServerMessage.Validated(state.version(), result, e == null ? "" : e.toString(), true));
   }
 
   void done(ServerMessage.Validated m) {
-    inProgress = false;
-    if (m.score() == null && m.failure().isEmpty()) {
+    inProgress = !m.over();
+    Validation result = m.result();
+    if (ofUntrained) {
+      ofUntrained = inProgress;
+      monitor.untrained(clock.getAsDouble(), result);
+    } else if (result != null) {
+      monitor.validated(clock.getAsDouble(), result);
+    }
+    if (result != null) {
+      context.getLog().debug("validation {} at version {}", result.score(), m.version());
+    } else if (m.failure().isEmpty()) {
       context.getLog().debug("no worker has validation data");
-    } else if (m.score() != null) {
-      monitor.validated(clock.getAsDouble(), m.score(), m.sample());
-      context.getLog().debug("validation {} at version {}", m.score(), m.version());
     } else {
       context.getLog().error("validation failed, training continues: {}", m.failure());
     }

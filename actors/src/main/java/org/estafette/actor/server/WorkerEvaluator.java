@@ -1,5 +1,6 @@
 package org.estafette.actor.server;
 
+import org.estafette.actor.monitor.Validation;
 import akka.actor.Cancellable;
 import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.estafette.actor.config.EvaluationSection;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.transport.TensorPort;
@@ -69,7 +70,7 @@ final class WorkerEvaluator implements ModelEvaluator {
 
   @Override
   public CompletionStage<@Nullable Validation> validate(
-      Lease parameters, EvaluationSection plan, boolean last) {
+      Lease parameters, long version, long tokens, RunConfig config, boolean last) {
     CompletableFuture<@Nullable Validation> result = new CompletableFuture<>();
     ask(parameters, result);
     return result;

@@ -1,5 +1,6 @@
 package org.estafette.actor.session;
 
+import org.estafette.actor.record.FineTuneResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -159,6 +160,9 @@ public final class RecordedRun implements AutoCloseable {
     metrics.sync();
     RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();
+    FineTuneResult fineTune = monitor.fineTune();
+    // The final model may have been measured on more data than the curve shows.
+    FineTuneResult whole = fineTune != null && fineTune.complete() ? fineTune : null;
     Summary summary =
         new Summary(
             config.strategy(),
@@ -168,8 +172,8 @@ public final class RecordedRun implements AutoCloseable {
             end.totalSeconds(),
             end.totalTokensPerSecond(),
             end.trainLoss(),
-            end.validationLoss(),
-            end.validationAccuracy(),
+            whole != null ? whole.after() : end.validationLoss(),
+            whole != null ? whole.accuracy() : end.validationAccuracy(),
             end.pushes(),
             end.staleness(),
             ConfiguredServers.gain(config),
@@ -183,7 +187,8 @@ public final class RecordedRun implements AutoCloseable {
             privacy(config, end),
             Summary.versions(SoftwareVersions.all()),
             Summary.runningJdk(),
-            MachineInfo.here());
+            MachineInfo.here(),
+ fineTune);
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

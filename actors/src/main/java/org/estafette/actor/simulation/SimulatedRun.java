@@ -1,5 +1,9 @@
 package org.estafette.actor.simulation;
 
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.validation.ModelAt;
+import org.estafette.actor.validation.Validator;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +73,7 @@ public final class SimulatedRun implements AutoCloseable {
   private final FaultPlan faults;
   private final VectorPool pool;
   private final Simulator<?> simulator;
-  private final DeviceTrainer evaluator;
+  private final Validator validator;
   private final @Nullable DeviceTrainer[] trainers;
 
   /** A worker's replacement inherits the state of its codec. */
@@ -82,6 +86,9 @@ public final class SimulatedRun implements AutoCloseable {
 
   /** Slots of the regions' servers, which come before the workers'. */
   private final int servers;
+
+  /** Stands in for the trainer of a region's server, whose workers do the training. */
+  private @Nullable DeviceTrainer unused;
 
   private long graph;
   private long nextValidation;
@@ -97,6 +104,15 @@ public final class SimulatedRun implements AutoCloseable {
    * @throws ConfigException if regions cannot have servers in this run
    */
   public SimulatedRun(TrainingParts parts, RunMonitor monitor) {
+    this(parts, monitor, null);
+  }
+
+  /**
+   * The same, but a fine-tune also validates the untrained model and keeps its best checkpoint.
+   *
+   * @param checkpoints of the run; null to validate as in a run from scratch
+   */
+  public SimulatedRun(TrainingParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
     this.config = parts.config();
     this.parts = parts;
     this.monitor = monitor;
@@ -110,7 +126,7 @@ public final class SimulatedRun implements AutoCloseable {
     }
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
-    this.evaluator = parts.trainers().newTrainer();
+    this.validator = Validator.of(config, parts.model(), parts.trainers(), checkpoints, false, monitor.activity()::set);
     this.trainers = new DeviceTrainer[config.workers().count()];
     this.encoders = new PushEncoder[servers + config.workers().count()];
     this.nextValidation = validationTokens();
@@ -204,9 +220,12 @@ public final class SimulatedRun implements AutoCloseable {
           worker.trainer(),
           worker.stepTime());
     }
+    if (unused == null) {
+      unused = parts.trainers().newValidator();
+    }
     return new SimulatedWorkerParts<>(
         regions.region(RUN, slot, Double.POSITIVE_INFINITY, encoder(slot)),
-        evaluator, // Unused: the region's workers do the training.
+        unused,
         StepTime.constant(1));
   }
 
@@ -302,7 +321,7 @@ public final class SimulatedRun implements AutoCloseable {
   }
 
   private long validationTokens() {
-    return Math.max(1, (long) (config.evaluation().every() * config.tokens()));
+    return validator.interval(config);
   }
 
   /** Starts the participants. */
@@ -331,15 +350,21 @@ public final class SimulatedRun implements AutoCloseable {
    * @param progress receives the virtual time regularly
    */
   public void run(BooleanSupplier stop, DoubleConsumer progress) {
+    if (validator.fineTunes()) {
+      announce(false);
+      monitor.awaitUntrained();
+      monitor.untrained(simulator.now(), validator.validateUntrained(config, early -> {}));
+    }
     while (!finished() && !stop.getAsBoolean()) {
       long version = monitor.now().version();
       long handled =
           simulator.run(
               Double.POSITIVE_INFINITY,
               () -> finished() || monitor.now().version() != version || stop.getAsBoolean());
-      if (monitor.now().tokens() >= nextValidation) {
+      // A fine-tune cannot afford to validate its final model twice.
+ if (monitor.now().tokens() >= nextValidation && !(validator.fineTunes() && finished())) {
         nextValidation = monitor.now().tokens() + validationTokens();
-        validate(textIsDue());
+        validate(textIsDue(), false);
       }
       progress.accept(simulator.now());
       if (handled == 0) {
@@ -363,21 +388,23 @@ public final class SimulatedRun implements AutoCloseable {
    * validates the workers' mean and also measures Ξ.
    */
   public void validate() {
-    validate(true);
+    announce(true);
+    validate(true, true);
   }
 
-  private void validate(boolean sample) {
+  private void announce(boolean last) {
+    String text = validator.announcement(config, last);
+    if (!text.isEmpty()) {
+      monitor.event(simulator.now(), Metric.RunKind.NOTE, text);
+    }
+  }
+
+  private void validate(boolean sample, boolean last) {
     if (simulator instanceof PeerSimulator p) {
       monitor.consensus(p.now(), Math.sqrt(p.consensusDistance2()));
     }
-    evaluator.load(parameters());
-    Score score = evaluator.score(config.evaluation().batches());
-    String text =
-        sample
-            ? TextSampler.write(
-                evaluator, parts.dataset().tokenizer(), config.evaluation().sample(), config.seed())
-            : null;
-    monitor.validated(simulator.now(), score, text);
+    ModelAt model = new ModelAt(parameters(), monitor.now().version(), monitor.now().tokens());
+    monitor.validated(simulator.now(), validator.validate(model, config, sample, last));
   }
 
   private FlatVector parameters() {
@@ -484,7 +511,10 @@ public final class SimulatedRun implements AutoCloseable {
         trainer.close();
       }
     }
-    evaluator.close();
+    if (unused != null) {
+ unused.close();
+ }
+ validator.close();
   }
 
   /** Describes vectors that were not released, null if there are none; for tests. */

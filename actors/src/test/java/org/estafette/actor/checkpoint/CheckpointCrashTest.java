@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.estafette.actor.checkpoint.Fixtures.assertWhole;
 import static org.estafette.actor.checkpoint.Fixtures.checkpoint;
 
+import java.util.Objects;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -121,6 +122,26 @@ class CheckpointCrashTest {
         false);
     assertThat(torn[0]).isPositive();
     assertThat(unsound).isPositive();
+  }
+
+  /** A resumed run may find a better model at an earlier version, or at the same. */
+  @Test
+  void shouldKeepOneOfTheTwoWhereverReplacingACheckpointCrashes() throws IOException {
+    Path old = new CheckpointStore(folder.resolve("best"), 1).write(checkpoint(2));
+    for (long version = 1; version <= 2; version++) {
+      boolean finished = false;
+      for (int crashAt = 0; !finished; crashAt++) {
+        Path root = folder.resolve("best-" + version + "-" + crashAt);
+        copy(old, root.resolve(old.getFileName()));
+        try {
+          new CheckpointStore(root, 1, new Disk(crashAt)).replaceAll(checkpoint(version));
+          finished = true;
+          assertThat(root.toFile().list()).containsExactly(CheckpointStore.folderName(version));
+        } catch (Crash e) {
+          assertWhole(Objects.requireNonNull(new CheckpointStore(root, 1).latest().checkpoint()));
+        }
+      }
+    }
   }
 
   private int unsound;

@@ -259,9 +259,18 @@ public final class DeviceTrainer implements LocalTrainer {
    * batches count, unless the data fills none.
    */
   public Score score(long batches) {
-    boolean small = data instanceof CountedValidation c && c.validationSamples() < batch.size();
     long full = data.validationBatches(batch.size());
-    return measure(small ? Long.MAX_VALUE : Math.min(batches, full)).score();
+    return measure(fillsNoBatch() ? Long.MAX_VALUE : Math.min(batches, full)).score();
+  }
+
+  private boolean fillsNoBatch() {
+    return data instanceof CountedValidation c && c.validationSamples() < batch.size();
+  }
+
+  /** Measures one of the batches over which {@link #score} is the mean. */
+  public Measurement measureBatch(long index) {
+    ValidationPass pass = new ValidationPass(model, data, batch, parameters);
+    return fillsNoBatch() ? pass.measure(Long.MAX_VALUE) : pass.measureBatch(index);
   }
 
   /** As {@link #score}, but with enough batches it covers every token or row exactly once. */

@@ -69,6 +69,13 @@ final class ValidationPass {
     return result(samples * tokensPerSample() + (tail == null ? 0 : tail.tokens()));
   }
 
+  /** Measures one full batch. */
+  Measurement measureBatch(long index) {
+    data.fillValidation(batch, index);
+    add(model.score(batch, parameters), batch);
+    return result(tokens);
+  }
+
   private int tokensPerSample() {
     return batch.tokens() / batch.size();
   }

@@ -13,6 +13,7 @@ final class PlainProgress implements ProgressDisplay {
   private final ProgressState state;
   private final LongSupplier nanos;
   private @Nullable ProgressView pending;
+  private String activity = "";
   private boolean printed;
   private long printedAt;
 
@@ -41,6 +42,11 @@ final class PlainProgress implements ProgressDisplay {
   }
 
   @Override
+  public synchronized void activity(String word) {
+ activity = word;
+ }
+
+  @Override
   public synchronized void message(String line) {
     out.println(line);
     out.flush();
@@ -54,7 +60,7 @@ final class PlainProgress implements ProgressDisplay {
   }
 
   private void print(ProgressView view, long now) {
-    out.println(ProgressLine.plain(view));
+    out.println(ProgressLine.plain(view) + (activity.isEmpty() ? "" : "  " + activity));
     out.flush();
     pending = null;
     printed = true;

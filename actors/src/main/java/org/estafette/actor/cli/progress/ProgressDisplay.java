@@ -14,6 +14,9 @@ public interface ProgressDisplay extends AutoCloseable {
   /** Changes the number of tokens at which the run ends; 0 if it has no end. */
   void target(long tokens);
 
+  /** Shows what the run does besides training, such as "validating"; nothing if it is empty. */
+  void activity(String word);
+
   /** Prints a separate line, for example about a lost worker. */
   void message(String line);
 

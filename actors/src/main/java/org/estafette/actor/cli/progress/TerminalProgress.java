@@ -18,6 +18,7 @@ final class TerminalProgress implements ProgressDisplay {
   private final LongSupplier nanos;
   private final ProgressLine.Style style;
   private @Nullable ProgressView view;
+  private String activity = "";
   private boolean drawn;
   private long drawnAt;
   private int columns;
@@ -58,6 +59,14 @@ final class TerminalProgress implements ProgressDisplay {
   }
 
   @Override
+  public synchronized void activity(String word) {
+ activity = word;
+ if (drawn && !closed) {
+ draw(nanos.getAsLong());
+ }
+ }
+
+  @Override
   public synchronized void message(String line) {
     out.print((drawn && !closed ? CLEAR : "") + line + System.lineSeparator());
     if (drawn && !closed) {
@@ -79,7 +88,8 @@ final class TerminalProgress implements ProgressDisplay {
   private void draw(long now) {
     if (view != null) {
       // One column stays free: some terminals wrap as soon as the last one is written.
-      out.print(CLEAR + ProgressLine.terminal(view, columns - 1, style));
+      String note = activity.isEmpty() ? "" : "  " + activity;
+      out.print(CLEAR + ProgressLine.terminal(view, columns - 1 - note.length(), style) + note);
       out.flush();
       drawn = true;
       drawnAt = now;

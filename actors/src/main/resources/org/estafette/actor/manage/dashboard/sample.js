@@ -6,9 +6,24 @@ import { count, loss } from './format.js';
 let samples = [];
 let chosen = null; // Token count of the pinned sample; null follows the newest.
 
+/** A sample that answers a held-out question stands beside the expected and the first answer. */
+function showQuestion(question, answer, latest) {
+  say($('h-sample'), question ? 'A held-out question' : 'What the model writes');
+  $('question').hidden = !question;
+  $('sample').hidden = Boolean(question);
+  if (!question) return;
+  say($('question-prompt'), question.prompt);
+  say($('question-expected'), question.expected);
+  $('question-before-label').hidden = $('question-before').hidden = question.before == null;
+  say($('question-before'), question.before || '(nothing)');
+  say($('question-now-label'), latest ? 'Now' : 'Then');
+  say($('question-now'), answer || '(nothing)');
+}
+
 function show() {
   const at = chosen == null ? samples.length - 1 : Math.max(0, samples.findIndex((s) => s.tokens >= chosen));
-  const { tokens, validation, sample } = samples[at];
+  const { tokens, validation, sample, question } = samples[at];
+  showQuestion(question, sample, at === samples.length - 1);
   say($('sample'), sample);
   say($('sample-text'), 'After ' + count(tokens) + ' tokens, at a validation loss of ' + loss(validation) + '.');
   const range = $('sample-at');
@@ -18,7 +33,7 @@ function show() {
 }
 
 export function showSample(store) {
-  samples = store.points.filter((p) => p.sample);
+  samples = store.points.filter((p) => p.sample || p.question);
   $('card-sample').hidden = samples.length === 0;
   $('card-loss').classList.toggle('alone', samples.length === 0);
   $('sample-earlier').hidden = samples.length < 2;

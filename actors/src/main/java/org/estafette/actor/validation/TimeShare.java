@@ -1,4 +1,4 @@
-package org.estafette.actor.server;
+package org.estafette.actor.validation;
 
 import java.util.function.LongSupplier;
 

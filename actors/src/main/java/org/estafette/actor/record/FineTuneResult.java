@@ -1,0 +1,82 @@
+package org.estafette.actor.record;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a fine-tune has achieved. Its validation losses are measured on the same data.
+ *
+ * @param before the loss of the untrained model; null if that could not be read
+ * @param after the loss at the latest validation; null before the first
+ * @param accuracy at that validation; null if there is none
+ * @param best null if no best checkpoint was written
+ * @param measuredOn the data, in words
+ * @param complete whether the latest validation is that of the final model
+ * @param chat whether the model was trained on examples, and has a chat template
+ * @param question null if the data has none
+ * @param answer the model's latest answer to it; null if there is none
+ * @param time null for a simulated run
+ */
+public record FineTuneResult(
+    @Nullable Double before,
+    @Nullable Double after,
+    @Nullable Double accuracy,
+    @Nullable Best best,
+    String measuredOn,
+    boolean complete,
+    boolean chat,
+    @Nullable HeldOutQuestion question,
+    @Nullable String answer,
+    @Nullable ValidationTime time) {
+  /** Losses that differ by a smaller factor count as equal. */
+  private static final double NOTICEABLE = 1.02;
+
+  /** So do those that differ by less than this, which matters near 0. */
+  private static final double TINY = 0.001;
+
+  /**
+   * The checkpoint with the lowest validation loss.
+   *
+   * @param tokens that it was trained on
+   * @param checkpoint relative to the run folder
+   */
+  public record Best(double loss, long tokens, String checkpoint) {}
+
+  /** Whether the final model is worse than an earlier one that had learned something. */
+  @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+  public boolean overfitted() {
+    return complete
+        && after != null
+        && best != null
+        && lower(best.loss(), after)
+        && (before == null || lower(best.loss(), before));
+  }
+
+  private static boolean lower(double loss, double than) {
+    return Double.isNaN(than) || loss * NOTICEABLE + TINY < than;
+  }
+
+  /** What went wrong and what to do about it; null if the model has improved to the end. */
+  @JsonProperty(access = JsonProperty.Access.READ_ONLY)
+  public @Nullable String warning() {
+    if (overfitted() && best != null) {
+      return String.format(
+          Locale.ROOT,
+          "The model has overfitted: its validation loss was %.3f after %,d tokens and then rose to"
+              + " %.3f. Use the best checkpoint instead of the last. Next time, train for fewer"
+              + " epochs, on more data, or with a lower inner.rate.",
+          best.loss(),
+          best.tokens(),
+          after);
+    }
+    if (!complete || before == null || after == null || lower(after, before)) {
+      return null;
+    }
+    return lower(before, after)
+        ? "The model got no better: its validation loss has risen. Lower inner.rate or train for"
+            + " fewer epochs, and check that the validation data resembles the training data."
+        : "The model got no better: its validation loss has hardly changed. Train for more epochs"
+            + " or raise inner.rate, unless the model knew the task already.";
+  }
+}

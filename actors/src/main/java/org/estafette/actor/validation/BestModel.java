@@ -1,0 +1,57 @@
+package org.estafette.actor.validation;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.record.Json;
+import org.estafette.actor.run.ConfiguredModel;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The best checkpoint of a fine-tune. It holds its own scores, so the two cannot disagree after a
+ * crash.
+ */
+record BestModel(StoredCheckpoint checkpoint, List<BatchScore> scores) {
+  private static final String SCORES = "scores.json";
+
+  /** Null if there is none that is intact. */
+  static @Nullable BestModel read(StateCheckpoints checkpoints) throws IOException {
+    StoredCheckpoint best = checkpoints.best();
+    return best == null
+        ? null
+        : new BestModel(best, List.of(Json.LINES.readValue(best.file(SCORES), BatchScore[].class)));
+  }
+
+  /** Replaces the best checkpoint. */
+  static BestModel write(StateCheckpoints checkpoints, ModelAt model, List<BatchScore> scores)
+      throws IOException {
+    return new BestModel(
+        checkpoints.writeBest(
+            model.parameters(),
+            model.version(),
+            model.tokens(),
+            Map.of(SCORES, Json.LINES.writeValueAsBytes(scores))),
+        scores);
+  }
+
+  BestModel with(List<BatchScore> others) {
+    return new BestModel(checkpoint, others);
+  }
+
+  /** The tokens that it was trained on. */
+  long tokens() {
+    return checkpoint.attributes().get("tokens") instanceof Number n ? n.longValue() : 0;
+  }
+
+  FlatVector parameters(ConfiguredModel model) {
+    try {
+      return StateCheckpoints.parameters(checkpoint, model);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

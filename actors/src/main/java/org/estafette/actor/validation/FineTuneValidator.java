@@ -1,0 +1,264 @@
+package org.estafette.actor.validation;
+
+import org.estafette.actor.monitor.Validation;
+import org.estafette.actor.record.RunFolder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.estafette.actor.config.EvaluationSection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.record.FineTuneResult;
+import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.ConfiguredModel;
+import org.estafette.actor.run.StateCheckpoints;
+import org.estafette.algorithm.model.Score;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.memory.FlatVector;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Validates a fine-tune, and compares three models: the untrained, the best and the current one.
+ * Their scores are kept batch by batch, so that any two can be compared on the same batches, and no
+ * model is measured twice on one.
+ */
+final class FineTuneValidator implements Validator {
+  private static final Logger LOG = LoggerFactory.getLogger(FineTuneValidator.class);
+
+  /** More batches would hardly change the figure, and would keep the user waiting at the end. */
+  private static final int MOST_BATCHES = 256;
+
+  private final ConfiguredModel model;
+  private final StateCheckpoints checkpoints;
+  private final HeldOutBatches batches;
+  private final BatchScorer scorer;
+  private final SampleWriter samples;
+  private final TimeAccount time;
+  private final boolean timed;
+  private final Path file;
+
+  private volatile List<BatchScore> untrained;
+  private @Nullable String firstSample;
+  private @Nullable String latestSample;
+  private @Nullable BestModel best;
+
+  FineTuneValidator(
+      ConfiguredModel model,
+      StateCheckpoints checkpoints,
+      HeldOutBatches batches,
+      BatchScorer scorer,
+      SampleWriter samples,
+      TimeAccount time,
+      boolean timed) {
+    this.model = model;
+    this.checkpoints = checkpoints;
+    this.batches = batches;
+    this.scorer = scorer;
+    this.samples = samples;
+    this.time = time;
+    this.timed = timed;
+    this.file = checkpoints.folder().resolveSibling(ValidationFile.NAME);
+    ValidationFile saved = ValidationFile.read(file);
+    this.untrained = batches.stillValid(saved.scores());
+    if (Objects.equals(saved.question(), samples.question(null))) {
+      this.firstSample = saved.sample();
+    }
+    if (saved.time() != null) {
+      time.add(saved.time());
+    }
+  }
+
+  private ValidationPlan plan(RunConfig config) {
+    EvaluationSection keys = config.evaluation();
+    // Examples are few and were held out to be measured; a text's validation part may be endless.
+    int limit = batches.ofExamples() && !keys.setsBatches() ? MOST_BATCHES : keys.batches();
+    int usable = Math.min(batches.count(), limit);
+    int seen = Math.min(usable, MOST_BATCHES);
+    double batchTokens = Math.max(1, (double) batches.tokens(seen) / seen);
+    return ValidationPlan.of(keys, config.tokens(), model.baseParameters(), usable, batchTokens);
+  }
+
+  @Override
+  public long interval(RunConfig config) {
+    return plan(config).interval();
+  }
+
+  @Override
+  public boolean fineTunes() {
+    return true;
+  }
+
+  @Override
+  public String announcement(RunConfig config, boolean last) {
+    ValidationPlan plan = plan(config);
+    String data = batches.describe(plan.whole());
+    if (last) {
+      return Metric.VALIDATING + " the final model on " + data;
+    }
+    if (untrained.size() >= plan.whole()) {
+      return "";
+    }
+    String curve =
+        plan.curve() == plan.whole() ? "" : "; the curve uses " + batches.describe(plan.curve());
+    return Metric.VALIDATING + " the untrained model on " + data + curve;
+  }
+
+  @Override
+  public boolean hasTimeForSample() {
+    return samples.hasTimeLeft();
+  }
+
+  @Override
+  public synchronized Validation validateUntrained(RunConfig config, Consumer<Validation> early) {
+    ValidationPlan plan = plan(config);
+    readBest();
+    FlatVector parameters = untrained.size() < plan.whole() ? model.initialParameters() : null;
+    if (parameters != null) {
+      BatchScorer.Job sample =
+          firstSample != null
+              ? BatchScorer.Job.NONE
+              : trainer -> firstSample = sample(trainer, config, plan);
+      untrained =
+          time.validation(
+              false, () -> scorer.extend(untrained, parameters, plan.curve(), false, sample));
+      save();
+    }
+    Score score = BatchScore.mean(untrained, plan.curve());
+    early.accept(validation(score, firstSample, result(null, plan.curve(), false)));
+    if (parameters != null) {
+      untrained = time.validation(false, () -> extend(untrained, parameters, plan.whole(), false));
+      save();
+    }
+    return validation(score, firstSample, result(null, plan.whole(), false));
+  }
+
+  @Override
+  public synchronized Validation validate(
+      ModelAt now, RunConfig config, boolean sample, boolean last) {
+    ValidationPlan plan = plan(config);
+    int count = last ? plan.whole() : plan.curve();
+    BatchScorer.Job job =
+        sample ? trainer -> latestSample = sample(trainer, config, plan) : BatchScorer.Job.NONE;
+    List<BatchScore> scores =
+        time.validation(last, () -> {
+          List<BatchScore> own = scorer.extend(List.of(), now.parameters(), count, last, job);
+          keepIfBest(now, own, plan.curve(), last);
+          completeUntrained(count, last);
+          return own;
+        });
+    save();
+    return validation(
+        BatchScore.mean(scores, plan.curve()),
+        sample ? latestSample : null,
+        result(scores, count, last));
+  }
+
+  private @Nullable String sample(DeviceTrainer trainer, RunConfig config, ValidationPlan plan) {
+    return samples.write(trainer, config.evaluation().sample(), plan.sampleTokens());
+  }
+
+  private List<BatchScore> extend(
+      List<BatchScore> known, FlatVector parameters, int count, boolean idle) {
+    return scorer.extend(known, parameters, count, idle, BatchScorer.Job.NONE);
+  }
+
+  /** Catches up if the run has become longer, or its keys have changed. */
+  private void completeUntrained(int count, boolean idle) {
+    if (untrained.size() < count) {
+      try {
+        untrained = extend(untrained, model.initialParameters(), count, idle);
+      } catch (UncheckedIOException e) {
+        // A resumed run needs the model that it began with for nothing else.
+        LOG.debug("the untrained model cannot be read", e);
+      }
+    }
+  }
+
+  private void readBest() {
+    try {
+      BestModel saved = BestModel.read(checkpoints);
+      best = saved == null ? null : saved.with(batches.stillValid(saved.scores()));
+    } catch (IOException e) {
+      LOG.warn("the best checkpoint cannot be read, and will be replaced: {}", e.getMessage());
+    }
+  }
+
+  private void keepIfBest(ModelAt now, List<BatchScore> scores, int curve, boolean idle) {
+    try {
+      if (Double.isFinite(loss(scores, scores.size())) && beatsBest(scores, curve, idle)) {
+        best = BestModel.write(checkpoints, now, scores);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.error("the best checkpoint is not updated, training continues: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * A model that loses on the curve's few batches may win on more. So if it has more, the best one
+   * is measured on these too.
+   */
+  private boolean beatsBest(List<BatchScore> scores, int curve, boolean idle) {
+    BestModel rival = best;
+    if (rival == null) {
+      return true;
+    }
+    int common = Math.min(rival.scores().size(), scores.size());
+    if (common >= curve && loss(scores, common) <= loss(rival.scores(), common)) {
+      return true;
+    }
+    if (common < scores.size()) {
+      rival = rival.with(extend(rival.scores(), rival.parameters(model), scores.size(), idle));
+      best = rival;
+    }
+    return loss(scores, scores.size()) <= loss(rival.scores(), scores.size());
+  }
+
+  private static double loss(List<BatchScore> scores, int count) {
+    return BatchScore.mean(scores, count).loss();
+  }
+
+  private void save() {
+    new ValidationFile(untrained, firstSample, samples.question(null), timed ? time.sum() : null)
+        .write(file);
+  }
+
+  private Validation validation(Score score, @Nullable String sample, FineTuneResult result) {
+    return new Validation(score, sample, sample == null ? null : result.question(), result);
+  }
+
+  /** Every loss in it is measured on the first {@code count} batches. */
+  private FineTuneResult result(@Nullable List<BatchScore> now, int count, boolean last) {
+    BestModel lowest = best;
+    Score after = now == null ? null : BatchScore.mean(now, count);
+    HeldOutQuestion question = samples.question(firstSample);
+    return new FineTuneResult(
+        untrained.size() < count ? null : loss(untrained, count),
+        after == null ? null : after.loss(),
+        after == null || !after.classifies() ? null : after.accuracy(),
+        lowest == null || lowest.scores().size() < count
+            ? null
+            : new FineTuneResult.Best(
+                loss(lowest.scores(), count),
+                lowest.tokens(),
+                RunFolder.BEST + "/" + lowest.checkpoint().path().getFileName()),
+        batches.describe(count),
+        last,
+        samples.ofChats(),
+        question,
+        question == null ? null : latestSample,
+        timed ? time.sum() : null);
+  }
+
+  @Override
+  public void close() {
+    scorer.cancel();
+    synchronized (this) {
+      scorer.close();
+    }
+  }
+}

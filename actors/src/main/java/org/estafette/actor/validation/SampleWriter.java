@@ -1,0 +1,80 @@
+package org.estafette.actor.validation;
+
+import org.estafette.algorithm.tokenizer.ChatTurns;
+import java.util.Objects;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.run.TextSampler;
+import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.data.ExampleDataset;
+import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes a run's samples: answers to a held-out question if it has one, or else free text. */
+final class SampleWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(SampleWriter.class);
+
+  /** Maximum share of time for generating text, which competes with the workers on a CPU. */
+  private static final double SHARE = 0.02;
+
+  private final TimeShare share = new TimeShare(SHARE, System::nanoTime);
+  private final Dataset data;
+  private final long seed;
+  private final TimeAccount time;
+  private final @Nullable ChosenQuestion question;
+
+  /**
+   * @param secret whether no text of the data may be shown
+   */
+  SampleWriter(RunConfig config, Dataset data, boolean secret, TimeAccount time) {
+    this.data = data;
+    this.seed = config.seed();
+    this.time = time;
+    this.question =
+        !secret && data instanceof ExampleDataset packed
+            ? ChosenQuestion.of(packed.examples(), data.tokenizer())
+            : null;
+  }
+
+  /** Whether the data is chats. */
+  boolean ofChats() {
+    return data instanceof ExampleDataset && ChatTurns.hasTemplate(data.tokenizer());
+  }
+
+  boolean hasTimeLeft() {
+    return share.hasTimeLeft();
+  }
+
+  /** The question that the samples answer; null if they are free text. */
+  @Nullable HeldOutQuestion question(@Nullable String before) {
+    return question == null ? null : question.text(before);
+  }
+
+  /**
+   * Null if the model writes no text, or if that fails: the validation counts all the same.
+   *
+   * @param answerTokens limit for an answer
+   * @param textTokens length of a free text
+   */
+  @Nullable String write(DeviceTrainer trainer, int answerTokens, int textTokens) {
+    if (answerTokens == 0 || !(trainer.model() instanceof LanguageModel model)) {
+      return null;
+    }
+    share.start();
+    try {
+      return time.sample(() ->
+          question != null
+              ? question.answer(trainer, model, answerTokens)
+              : Objects.requireNonNull(
+                  TextSampler.write(trainer, data.tokenizer(), textTokens, seed)));
+    } catch (RuntimeException e) {
+      LOG.warn("could not generate a text sample", e);
+      return null;
+    } finally {
+      share.stop();
+    }
+  }
+}

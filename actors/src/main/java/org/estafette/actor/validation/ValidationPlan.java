@@ -1,0 +1,79 @@
+package org.estafette.actor.validation;
+
+import org.estafette.actor.config.EvaluationSection;
+
+/**
+ * How much a fine-tune validates, so that validation and samples take a tenth of its work. The plan
+ * counts tokens, not seconds, so that the same run validates the same examples on every machine.
+ *
+ * @param whole batches on which the untrained and the final model are measured
+ * @param curve the first of these, on which the model is measured in between
+ * @param interval training tokens between two validations
+ * @param sampleTokens limit for a sample that answers no question
+ */
+record ValidationPlan(int whole, int curve, long interval, int sampleTokens) {
+  private static final double SHARE = 0.1;
+
+  /** What a validated token costs, in trained ones: it needs no backward pass. */
+  private static final double VALIDATED_TOKEN = 0.4;
+
+  /** The same for a sampled token, for which all weights are read from memory. */
+  private static final double SAMPLED_TOKEN = 10;
+
+  /** Parameters times tokens that take under a second; that much is always allowed. */
+  private static final double TRIFLE = 5e9;
+
+  /** The part of the budget that is left for samples. */
+  private static final double FOR_SAMPLES = 0.1;
+
+  /** The part that each of the two whole passes may take if it then covers all of the data. */
+  private static final double FOR_ALL_DATA = 0.43;
+
+  /** The same if it cannot, in which case a better curve is worth more. */
+  private static final double FOR_SOME_DATA = 0.25;
+
+  /** The curve has n points of n times that many tokens: its number and precision grow alike. */
+  private static final double POINT_TOKENS = 400;
+
+  private static final int FEWEST_POINTS = 2;
+  private static final int SHORTEST_SAMPLE = 32;
+
+  /**
+   * Keys that differ from their defaults are followed, whatever that costs.
+   *
+   * @param tokens the run's length
+   * @param parameters of the model, frozen ones included
+   * @param batches of validation data that may be used
+   * @param batchTokens mean tokens of such a batch, without padding
+   */
+  static ValidationPlan of(
+      EvaluationSection keys, long tokens, long parameters, int batches, double batchTokens) {
+    double budgetTokens = Math.max(SHARE * tokens / VALIDATED_TOKEN, TRIFLE / parameters);
+    double budget = budgetTokens / batchTokens;
+    int whole;
+    if (keys.setsBatches()) {
+      whole = Math.min(batches, keys.batches());
+    } else if (batches <= FOR_ALL_DATA * budget) {
+      whole = batches;
+    } else {
+      whole = Math.clamp((long) (FOR_SOME_DATA * budget), 1, batches);
+    }
+    double left = Math.max(0, (1 - FOR_SAMPLES) * budget - 2.0 * whole);
+    long points = Math.max(1, Math.round(1 / keys.every()) - 1);
+    long interval = (long) (keys.every() * tokens);
+    if (!keys.setsEvery()) {
+      long ofWholePasses = (long) (left / whole);
+      long balanced = keys.setsBatches() ? 0 : (long) Math.sqrt(left * batchTokens / POINT_TOKENS);
+      points = Math.clamp(Math.max(ofWholePasses, balanced), FEWEST_POINTS, points);
+      interval = tokens / (points + 1);
+    }
+    int curve = keys.setsBatches() ? whole : Math.clamp((long) (left / points), 1, whole);
+    // The first and the last sample share the budget; those in between are limited by time.
+    double sample = FOR_SAMPLES * budgetTokens * VALIDATED_TOKEN / SAMPLED_TOKEN / 2;
+    int sampleTokens =
+        keys.setsSample()
+            ? keys.sample()
+            : Math.clamp((long) sample, SHORTEST_SAMPLE, keys.sample());
+    return new ValidationPlan(whole, curve, Math.max(1, interval), sampleTokens);
+  }
+}

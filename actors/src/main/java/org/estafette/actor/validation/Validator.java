@@ -1,0 +1,80 @@
+package org.estafette.actor.validation;
+
+import org.estafette.actor.monitor.Validation;
+import java.util.function.Consumer;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredModel;
+import org.estafette.actor.run.ConfiguredTrainers;
+import org.estafette.actor.run.StateCheckpoints;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates the models of one run, one at a time. The methods that take a configuration take the
+ * current one, because its keys may change during a run.
+ */
+public interface Validator extends AutoCloseable {
+  /**
+   * The validator that suits a run.
+   *
+   * @param checkpoints beside which a fine-tune keeps its best one; null to keep nothing on disk,
+   *     which treats every run like one from scratch
+   * @param timed whether the run's seconds are real
+   * @param activity receives "validating" or "sampling" when that begins, and "" at the end; on any thread
+   */
+  static Validator of(
+      RunConfig config,
+      ConfiguredModel model,
+      ConfiguredTrainers trainers,
+      @Nullable StateCheckpoints checkpoints,
+      boolean timed,
+      Consumer<String> activity) {
+    TimeAccount time = new TimeAccount(activity);
+    HeldOutBatches batches = new HeldOutBatches(trainers.dataset(), config.model().stepBatch());
+    BatchScorer scorer = new BatchScorer(trainers, batches, time);
+    boolean secret = checkpoints == null || checkpoints.ofPrivateRun();
+    SampleWriter samples = new SampleWriter(config, trainers.dataset(), secret, time);
+    return checkpoints == null || config.model().init().isEmpty()
+        ? new ScratchValidator(scorer, samples, time)
+        : new FineTuneValidator(model, checkpoints, batches, scorer, samples, time, timed);
+  }
+
+  /** Training tokens between two validations. Never waits for a validation. */
+  long interval(RunConfig config);
+
+  /** Whether the run begins with {@link #validateUntrained}. */
+  default boolean fineTunes() {
+    return false;
+  }
+
+  /**
+   * What to tell the user before the first or the last validation, which take longest; empty if
+   * there is nothing to tell. Never waits for a validation.
+   */
+  default String announcement(RunConfig config, boolean last) {
+    return "";
+  }
+
+  /**
+   * Validates the model that a fine-tune starts from, as far as the run has not done so before,
+   * and finds its best checkpoint. Call this first, after a resume too.
+   *
+   * @param early receives the first point of the curve as soon as it is known
+   */
+  default Validation validateUntrained(RunConfig config, Consumer<Validation> early) {
+    throw new UnsupportedOperationException("the run starts from scratch");
+  }
+
+  /** Whether the samples so far have left time for another. */
+  boolean hasTimeForSample();
+
+  /**
+   * Validates a model.
+   *
+   * @param last whether it is the run's final one, so that no worker trains any more
+   */
+  Validation validate(ModelAt model, RunConfig config, boolean sample, boolean last);
+
+  /** Cancels a validation that another thread is running, and waits for that. */
+  @Override
+  void close();
+}

@@ -1,0 +1,33 @@
+package org.estafette.actor.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+final class FineTuneResultTest {
+  private static FineTuneResult result(double before, double best, double after, boolean complete) {
+    FineTuneResult.Best lowest = new FineTuneResult.Best(best, 1000, "best/version-00000003");
+    return new FineTuneResult(before, after, null, lowest, "data", complete, true, null, null, null);
+  }
+
+  @Test
+  void shouldWarnOnlyOfAClearRiseOrOfNoProgress() {
+    assertThat(result(1.5, 0.13, 0.13, true).warning()).isNull();
+    assertThat(result(1.5, 0.130, 0.132, true).warning()).isNull();
+    assertThat(result(1.5, 0.13, 0.2, false).warning()).isNull();
+    assertThat(result(1.5, 0.13, 0.2, true).warning()).contains("overfitted", "best checkpoint");
+    assertThat(result(1.5, 0.13, 2.0, true).warning()).contains("overfitted");
+    assertThat(result(1.5, 0.13, Double.NaN, true).warning()).contains("best checkpoint");
+    assertThat(result(1.5, 1.49, 1.49, true).warning()).contains("no better", "raise inner.rate");
+    assertThat(result(1.5, 1.7, 2.0, true).warning()).contains("no better", "Lower inner.rate");
+  }
+
+  @Test
+  void itsJsonShouldHoldTheWarningAndBeReadBack() throws IOException {
+    FineTuneResult result = result(1.5, 0.13, 0.2, true);
+    String json = Json.line(result);
+    assertThat(json).contains("\"overfitted\":true", "\"warning\":\"The model has overfitted");
+    assertThat(Json.LINES.readValue(json, FineTuneResult.class)).isEqualTo(result);
+  }
+}
