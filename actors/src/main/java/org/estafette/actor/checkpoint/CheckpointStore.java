@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class CheckpointStore {
   private static final Pattern FOLDER = Pattern.compile("version-(\\d{8,18})");
   private static final String WRITING = ".writing-";
-  private static final String REPLACED = "replaced";
+  private static final String REPLACED = ".replaced";
   private static final String DELETING = ".deleting-";
   private static final AtomicLong WRITTEN = new AtomicLong();
 

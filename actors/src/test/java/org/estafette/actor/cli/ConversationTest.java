@@ -17,7 +17,7 @@ import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedModelsTest;
-import org.estafette.format.tokenizer.HuggingFaceTokenizer;
+import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.junit.jupiter.api.Test;
 
 final class ConversationTest {
@@ -31,7 +31,7 @@ final class ConversationTest {
             + end
             + "{% endfor %}{% if add_generation_prompt %}assistant:{% endif %}";
     files.put("chat_template.jinja", template.getBytes(UTF_8));
-    return HuggingFaceTokenizer.of(files);
+    return Tokenizers.of(files);
   }
 
   @Test
