@@ -9,13 +9,17 @@ import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.LossSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredLoss;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.loss.CrossEntropy;
+import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.Measurement;
@@ -100,7 +104,7 @@ final class EvaluateCommand implements Callable<Integer> {
           "there is no " + conf + ": evaluate needs the run folder that the checkpoint belongs to");
     }
     RunConfig config =
-        ConfigReader.recorded(conf, settings(base.settings(ConfigReader.recorded(conf, Map.of()))));
+        ConfigReader.recorded(conf, settingsOfRun(ConfigReader.recorded(conf, Map.of())));
     if (config.model().external()) {
       return evaluateScriptsModel(checkpoint.path());
     }
@@ -178,6 +182,13 @@ final class EvaluateCommand implements Callable<Integer> {
     RunConfig config = ConfigReader.read(null, settings(settings));
     model.checkTokenizer(config);
     try (TrainingParts parts = open(config, true)) {
+      if (ConfiguredLoss.isPreferences(parts.dataset())) {
+        throw new ConfigException(
+            "evaluate "
+                + path
+                + " on preferences, whose loss compares a model with the one that its training began"
+                + " with (expected a run's folder or one of its checkpoints, or other data)");
+      }
       measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
     }
     return ExitStatus.OK.code();
@@ -185,6 +196,15 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private long limit(boolean allByDefault) {
     return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
+  }
+
+  private Map<String, String> settingsOfRun(RunConfig run) {
+    Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
+    String loss = run.loss().otherwise().name();
+    if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {
+      defaults.put("loss.kind", LossSection.AUTO); // The run's --loss was meant for its own data.
+    }
+    return settings(defaults);
   }
 
   private Map<String, String> settings(Map<String, String> defaults) {

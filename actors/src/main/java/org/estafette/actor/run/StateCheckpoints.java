@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import org.estafette.actor.record.RunFolder;
 import java.nio.file.Files;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.AveragingOuter;
+import org.estafette.algorithm.server.OpenSteps;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.memory.FlatVector;
@@ -67,7 +69,8 @@ public final class StateCheckpoints {
       boolean finished,
       long[] shardProgress,
       List<WorkerRecord> workers,
-      @Nullable GuardState guard) {}
+      @Nullable GuardState guard,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable List<OpenSteps> open) {}
 
   StateCheckpoints(Path folder, int keep, String run, ConfiguredModel model, PrivacyBudget privacy)
       throws IOException {
@@ -259,7 +262,8 @@ public final class StateCheckpoints {
                 state.finished(),
                 state.shardProgress(),
                 state.workers(),
-                guard)));
+                guard,
+                state.open())));
     b.attribute("tokens", state.tokens()).attribute("local_steps", state.localSteps());
     b.attribute("vectors", new ArrayList<>(state.vectors().keySet()));
     b.attribute(DIGESTS, VectorDigests.of(state.vectors()));
@@ -320,7 +324,8 @@ public final class StateCheckpoints {
         List.of(),
         Double.NaN,
         vectors,
-        s.guard() == null ? GuardState.NONE : s.guard());
+        s.guard() == null ? GuardState.NONE : s.guard(),
+        s.open() == null ? List.of() : s.open());
   }
 
   /** The model parameters in a checkpoint of that model. */
