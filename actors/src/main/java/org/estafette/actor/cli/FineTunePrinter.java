@@ -5,7 +5,6 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 
 /** Prints what a fine-tune has achieved: answers and losses before and after, and any warning. */
@@ -29,9 +28,9 @@ final class FineTunePrinter {
     if (result.after() != null) {
       out.printf(
           Locale.ROOT,
-          "  result    validation loss %s before, %s %s, on %s%n",
-          NumberFormats.loss(result.before()),
-          NumberFormats.loss(result.after()),
+          "  result    validation loss %s before, %.3f %s, on %s%n",
+          result.before() == null ? "not measured" : String.format(Locale.ROOT, "%.3f", result.before()),
+          result.after(),
           result.complete() ? "after" : "so far",
           result.measuredOn());
     }

@@ -65,7 +65,7 @@ record ValidationPlan(int whole, int curve, long interval, int sampleTokens) {
       long ofWholePasses = (long) (left / whole);
       long balanced = keys.setsBatches() ? 0 : (long) Math.sqrt(left * batchTokens / POINT_TOKENS);
       points = Math.clamp(Math.max(ofWholePasses, balanced), FEWEST_POINTS, points);
-      interval = tokens / (points + 1);
+      interval = Math.ceilDiv(tokens, points + 1);
     }
     int curve = keys.setsBatches() ? whole : Math.clamp((long) (left / points), 1, whole);
     // The first and the last sample share the budget; those in between are limited by time.

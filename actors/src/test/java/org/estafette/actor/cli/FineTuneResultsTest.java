@@ -30,7 +30,7 @@ final class FineTuneResultsTest {
   @BeforeAll
   static void write() throws IOException {
     few = chats("few.jsonl", 8, "", List.of("ball"));
-    heldOut = chats("held-out.jsonl", 30, MARKUP, List.of("dog and a cat", "red box", "big tree"));
+    heldOut = chats("held-out.jsonl", 60, MARKUP, List.of("dog and a cat", "red box", "big tree"));
   }
 
   private static Path chats(String name, int count, String more, List<String> things)
@@ -56,13 +56,13 @@ final class FineTuneResultsTest {
   }
 
   private static String fineTune(String verb, Path run, String... more) throws Exception {
-    List<String> command = new ArrayList<>(List.of(verb, "--model", MODEL.toString(), "--lora"));
+    List<String> command = new ArrayList<>(List.of(verb, "--model", MODEL.toString()));
     command.addAll(List.of("--data", few.toString(), "--out", run.toString(), "--plain"));
     for (String setting :
         List.of(
             "data.validation=" + heldOut,
             "data.cache=" + dir.resolve("cache"),
-            "model.context=128",
+            "model.lora.rank=8", "model.lora.targets=all", "model.context=128",
             "model.batch=1",
             "inner.rate=0.005",
             "channel.term=512KiB",
@@ -107,7 +107,7 @@ final class FineTuneResultsTest {
     assertLoss(result.at("/best/loss"), best.toString());
     assertThat(result.get("overfitted").asBoolean()).as(out).isTrue();
     assertThat(out)
-        .contains("validating the untrained model on 30 held-out examples; the curve uses")
+        .contains("validating the untrained model on 60 held-out examples; the curve uses")
         .contains("validating the final model", "has overfitted", "generate " + best + " --chat")
         .contains("export " + best + " my-model.gguf", "now       Tom has a ball.\n")
         .doesNotContain("\u001b");
@@ -126,7 +126,7 @@ final class FineTuneResultsTest {
   @Test
   void aResumedRunWithoutAServerShouldRememberBeforeAndBest() throws Exception {
     Path run = dir.resolve("resumed");
-    fineTune("train", run, "--workers", "2", "--tokens", "2000", "--strategy", "gossip");
+    fineTune("train", run, "--workers", "2", "--tokens", "2000", "--set", "strategy=gossip");
     JsonNode first = result(run);
     assertThat(points(run).getFirst().get("tokens").asLong()).isZero();
     assertThat(first.at("/time/processor_seconds").asDouble()).isPositive();

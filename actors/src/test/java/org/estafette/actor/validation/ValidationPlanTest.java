@@ -12,7 +12,7 @@ final class ValidationPlanTest {
   @Test
   void oneShortEpochShouldMeasureAllExamplesBeforeAndAfterAndAFewInBetween() {
     ValidationPlan plan = ValidationPlan.of(DEFAULTS, 122_000, PARAMETERS, 25, 490);
-    assertThat(plan).isEqualTo(new ValidationPlan(25, 2, 40_666, 61));
+    assertThat(plan).isEqualTo(new ValidationPlan(25, 3, 40_667, 61));
   }
 
   @Test
