@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.algorithm.model.lora.LoraModel;
 import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
@@ -20,18 +21,21 @@ public final class TextSampler {
 
   private TextSampler() {}
 
+  /** Writes with the trainer's current parameters; null if its model writes no text. */
+  public static @Nullable Generator generator(DeviceTrainer trainer) {
+    return switch (trainer.model()) {
+      case LanguageModel model -> new Generator(model, trainer.parameters());
+      case LoraModel adapted -> adapted.generator(trainer.parameters());
+      default -> null;
+    };
+  }
+
   /**
-   * Samples with the trainer's current parameters, without a prompt.
+   * Samples without a prompt.
    *
-   * @param trainer must not be in a round
    * @param tokens length of the text
-   * @return null if the model writes no text
    */
-  public static @Nullable String write(
-      DeviceTrainer trainer, Tokenizer tokenizer, int tokens, long seed) {
-    if (tokens == 0 || !(trainer.model() instanceof LanguageModel model)) {
-      return null;
-    }
+  public static String write(Generator generator, Tokenizer tokenizer, int tokens, long seed) {
     int[] before = tokenizer.beginning();
     if (before.length == 0) {
       before = tokenizer.encode("\n");
@@ -40,8 +44,7 @@ public final class TextSampler {
     Set<Integer> stops = tokenizer instanceof ByteTokenizer ? Set.of() : tokenizer.stops();
     StringBuilder text = new StringBuilder();
     TokenStream stream = new TokenStream(tokenizer, before);
-    new Generator(model, trainer.parameters())
-        .generate(
+    generator.generate(
             before,
             tokens,
             new Sampling(TEMPERATURE, TOP_K, seed),

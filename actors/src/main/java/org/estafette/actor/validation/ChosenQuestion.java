@@ -7,11 +7,9 @@ import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.model.Generator;
-import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.algorithm.train.DeviceTrainer;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out example whose last answer the model writes at each sample. */
@@ -95,11 +93,10 @@ final class ChosenQuestion {
   }
 
   /** The likeliest answer, ending in "…" if it is cut off after {@code limit} tokens or fewer. */
-  String answer(DeviceTrainer trainer, LanguageModel model, int limit) {
+  String answer(Generator generator, int limit) {
     int most = Math.min(limit, expected.length + SPARE_TOKENS);
     int[] answer =
-        new Generator(model, trainer.parameters())
-            .generate(prompt, most, Sampling.greedy(), stops, token -> {});
+        generator.generate(prompt, most, Sampling.greedy(), stops, token -> {});
     return answer.length < most
         ? tokenizer.decode(answer).strip()
         : tokenizer.settled(answer).strip() + " …";

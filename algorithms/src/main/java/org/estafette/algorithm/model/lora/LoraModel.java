@@ -1,5 +1,6 @@
 package org.estafette.algorithm.model.lora;
 
+import org.estafette.algorithm.model.Generator;
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.InitialValues;
@@ -154,6 +155,14 @@ public final class LoraModel implements Model {
     parameters = parameters.in(x, layout);
     buffers.merge(parameters);
     return base.loss(batch, buffers.merged);
+  }
+
+  /** Continues texts with these adapters, until this model is used for something else. */
+  public Generator generator(DeviceVector x) {
+    Buffers buffers = workspace.get();
+    parameters = parameters.in(x, layout);
+    buffers.merge(parameters);
+    return new Generator(base, buffers.merged);
   }
 
   @Override
