@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -54,7 +55,7 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint of a run, a run folder for its newest, or a model's folder.")
+      description = "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -165,7 +166,7 @@ final class EvaluateCommand implements Callable<Integer> {
   private int evaluateFolder() throws Exception {
     if (data == null) {
       throw new ConfigException(
-          "evaluate " + path + " (expected --data with a text to evaluate on)");
+          "evaluate " + path + (Files.exists(path) ? "" : ": there is no such folder, so it is taken for a name on the Hub") + " (expected --data with a text to evaluate on)");
     }
     if (gradients) {
       throw new ConfigException(
@@ -198,7 +199,7 @@ final class EvaluateCommand implements Callable<Integer> {
     return batches != null ? batches : allByDefault ? Long.MAX_VALUE : SAMPLE;
   }
 
-  private Map<String, String> settingsOfRun(RunConfig run) {
+  private Map<String, String> settingsOfRun(RunConfig run) throws IOException {
     Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
     String loss = run.loss().otherwise().name();
     if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "  estafette generate runs/run-20261120-190000 --prompt \"public class \"",
       "  estafette generate runs/run-20261120-190000 --tokens 500 --temperature 0.5",
       "  estafette generate runs/run-20261120-190000/best --chat",
-      "  estafette generate models/SmolLM2-135M-Instruct --chat",
+      "  estafette generate HuggingFaceTB/SmolLM2-135M-Instruct --chat",
     })
 final class GenerateCommand implements Callable<Integer> {
   /** The default prompt of a byte-level model. */
@@ -52,7 +52,7 @@ final class GenerateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint, a run folder for its newest, or a model's folder.")
+      description = "A checkpoint, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();

@@ -119,6 +119,10 @@ public final class ParameterServer extends AbstractServer {
         senders.add(new RefusedPush(push.header(), refuse(push, refused, effects)));
         continue;
       }
+      if (plan.weighsBySteps()) {
+        double steps = push.report().steps() * knownWorkers.stepsPerStepOf(member);
+        weight = StepWeight.of(steps, knownWorkers.shareOfFastest());
+      }
       member.lastSequence = push.header().sequence();
       pushes[admitted.size()] = push.delta().vector();
       weights[admitted.size()] = weight * factor * guard.recordAndWeigh(push, member, effects);
