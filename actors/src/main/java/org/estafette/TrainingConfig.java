@@ -133,13 +133,16 @@ public final class TrainingConfig {
     }
     RunFolder existing = RunFolder.open(resumed);
     Map<String, String> kept = new LinkedHashMap<>(settings);
-    kept.putAll(BaseSettings.keptCommits(existing.config(), ConfigReader.recorded(existing.config(), settings)));
+    kept.putAll(
+        BaseSettings.keptCommits(
+            existing.config(), ConfigReader.recorded(existing.config(), settings)));
     Map<String, String> all = withBase(ConfigReader.recorded(existing.config(), kept), kept);
     return OpenedRun.resumed(existing, ConfigReader.recorded(existing.config(), all));
   }
 
   /** The settings, with those that tie the run to the model it starts from. */
-  private Map<String, String> withBase(RunConfig config, Map<String, String> given) throws IOException {
+  private Map<String, String> withBase(RunConfig config, Map<String, String> given)
+      throws IOException {
     Map<String, String> all = new LinkedHashMap<>(given);
     all.putAll(BaseSettings.recorded(config, resumes()));
     return all;

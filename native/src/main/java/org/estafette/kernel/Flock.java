@@ -30,7 +30,8 @@ public final class Flock implements AutoCloseable {
   private static final int EWOULDBLOCK = MAC ? 35 : 11;
 
   private static final StructLayout STATE = Linker.Option.captureStateLayout();
-  private static final long ERRNO = STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
+  private static final long ERRNO =
+      STATE.byteOffset(MemoryLayout.PathElement.groupElement("errno"));
   private static final MethodHandle OPEN = function("open", ADDRESS, JAVA_INT);
   private static final MethodHandle FLOCK = function("flock", JAVA_INT, JAVA_INT);
   private static final MethodHandle CLOSE = function("close", JAVA_INT);

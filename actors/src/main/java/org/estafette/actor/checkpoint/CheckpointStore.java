@@ -171,7 +171,8 @@ public final class CheckpointStore {
       corrupt.add(verification);
     }
     Path replaced = folder.resolve(REPLACED);
-    return new Search(Files.isDirectory(replaced) && verify(replaced).ok() ? open(replaced) : null, corrupt);
+    return new Search(
+        Files.isDirectory(replaced) && verify(replaced).ok() ? open(replaced) : null, corrupt);
   }
 
   /**

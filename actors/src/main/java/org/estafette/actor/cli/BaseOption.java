@@ -25,7 +25,9 @@ final class BaseOption {
     String init = config.model().init();
     if (folder == null) {
       // Otherwise only the tokenizer would be reported as missing.
-      if (BaseSettings.tokenizer(config).equals(init) && !Files.exists(Path.of(init)) && HubName.of(Path.of(init)) == null) {
+      if (BaseSettings.tokenizer(config).equals(init)
+          && !Files.exists(Path.of(init))
+          && HubName.of(Path.of(init)) == null) {
         throw new ConfigException(
             init
                 + " does not exist (expected the run's base model); say where it is now with --base"

@@ -1,19 +1,19 @@
 package org.estafette.actor.cli;
 
-import org.estafette.actor.record.RunFolder;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Set;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.checkpoint.Verification;
+import org.estafette.actor.record.RunFolder;
 import org.estafette.format.safetensors.SafetensorsFile;
 import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.safetensors.WeightFiles;
@@ -65,7 +65,13 @@ final class CheckpointCommand {
       for (Path checkpoint : all(path)) {
         try {
           StoredCheckpoint c = CheckpointStore.open(checkpoint);
-          boolean best = checkpoint.toAbsolutePath().normalize().resolve("..").normalize().endsWith(RunFolder.BEST);
+          boolean best =
+              checkpoint
+                  .toAbsolutePath()
+                  .normalize()
+                  .resolve("..")
+                  .normalize()
+                  .endsWith(RunFolder.BEST);
           String mark = best ? "best" : "last";
           System.out.printf(
               Locale.ROOT,

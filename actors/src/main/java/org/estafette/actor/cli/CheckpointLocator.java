@@ -1,12 +1,12 @@
 package org.estafette.actor.cli;
 
-import org.estafette.actor.record.RunFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.StateCheckpoints;
 
 /**

@@ -52,7 +52,8 @@ final class Conversation {
     // Cutting tokens off would lose the system message, and begin in the middle of a turn.
     while (prompt.length > room && messages.size() > kept + 1) {
       messages.subList(kept, kept + 2).clear();
-      notices.println("  note      the context is full: the oldest question and answer are forgotten");
+      notices.println(
+          "  note      the context is full: the oldest question and answer are forgotten");
       prompt = prompt();
     }
     messages.add(new ChatMessage("assistant", answer.to(prompt)));

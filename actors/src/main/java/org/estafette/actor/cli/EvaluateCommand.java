@@ -55,7 +55,8 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "MODEL",
-      description = "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
+      description =
+          "A checkpoint of a run, a run folder for its newest, a model's folder, or org/name.")
   Path path = Path.of("");
 
   @Mixin BaseOption base = new BaseOption();
@@ -63,7 +64,8 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description = "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
+      description =
+          "Data to use instead of the run's; a text or a file of chats is evaluated in full.")
   @Nullable Path data;
 
   @Option(
@@ -166,7 +168,12 @@ final class EvaluateCommand implements Callable<Integer> {
   private int evaluateFolder() throws Exception {
     if (data == null) {
       throw new ConfigException(
-          "evaluate " + path + (Files.exists(path) ? "" : ": there is no such folder, so it is taken for a name on the Hub") + " (expected --data with a text to evaluate on)");
+          "evaluate "
+              + path
+              + (Files.exists(path)
+                  ? ""
+                  : ": there is no such folder, so it is taken for a name on the Hub")
+              + " (expected --data with a text to evaluate on)");
     }
     if (gradients) {
       throw new ConfigException(
@@ -187,8 +194,8 @@ final class EvaluateCommand implements Callable<Integer> {
         throw new ConfigException(
             "evaluate "
                 + path
-                + " on preferences, whose loss compares a model with the one that its training began"
-                + " with (expected a run's folder or one of its checkpoints, or other data)");
+                + " on preferences, whose loss compares a model with the one that its training"
+                + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
       measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
     }

@@ -29,7 +29,9 @@ final class FineTunePrinter {
       out.printf(
           Locale.ROOT,
           "  result    validation loss %s before, %.3f %s, on %s%n",
-          result.before() == null ? "not measured" : String.format(Locale.ROOT, "%.3f", result.before()),
+          result.before() == null
+              ? "not measured"
+              : String.format(Locale.ROOT, "%.3f", result.before()),
           result.after(),
           result.complete() ? "after" : "so far",
           result.measuredOn());

@@ -1,9 +1,7 @@
 package org.estafette.actor.cli;
 
-import org.estafette.algorithm.tokenizer.ChatTurns;
-import org.estafette.actor.config.ConfigException;
-import java.io.Console;
 import java.io.BufferedReader;
+import java.io.Console;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -11,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
+import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -159,7 +159,7 @@ final class GenerateCommand implements Callable<Integer> {
       BufferedReader in =
           new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
       Console console = System.console();
- conversation.run(in, out, console != null && console.isTerminal(), answer);
+      conversation.run(in, out, console != null && console.isTerminal(), answer);
     } else {
       conversation.send(prompt, answer);
     }

@@ -99,7 +99,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--base",
       paramLabel = "DIR",
       description =
-          "Folder of the run's --model on this machine, if it differs from the coordinator's; or org/name.")
+          "Folder of the run's --model on this machine, if it differs from the coordinator's; or"
+              + " org/name.")
   @Nullable Path base;
 
   @Option(

@@ -53,7 +53,8 @@ record PretrainedSettings(
     settings.put("model.pretrained.config", TrainingOptions.quoted(form.text()));
     StoredAdapter adapter = folder.adapters();
     settings.put(
-        "model.init", adapter == null ? location : TrainingOptions.quoted(adapter.base().location()));
+        "model.init",
+        adapter == null ? location : TrainingOptions.quoted(adapter.base().location()));
     settings.put("model.adapter", adapter == null ? NONE : location);
     // The configuration may be a copy of that of another model's run.
     settings.put("model.digest", NONE);
@@ -95,7 +96,9 @@ record PretrainedSettings(
       return folder.location();
     }
     Path original = adapter.base().tokenizerFolder();
-    return own.equals(original) || !isSameTokenizer(own, original) ? folder.tokenizerLocation() : adapter.base().tokenizerLocation();
+    return own.equals(original) || !isSameTokenizer(own, original)
+        ? folder.tokenizerLocation()
+        : adapter.base().tokenizerLocation();
   }
 
   /** Compares the files as a checkpoint would save them, without the settings for sampling. */

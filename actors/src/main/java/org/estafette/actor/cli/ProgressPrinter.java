@@ -22,9 +22,11 @@ final class ProgressPrinter {
     if (metric instanceof Metric.FaultRecord f) {
       display.message(
           String.format(Locale.ROOT, "  fault %d %s: %s", f.id(), f.phase(), f.reason()));
-    } else if (metric instanceof Metric.RunEvent e && e.kind() == Metric.RunKind.NOTE && e.text().startsWith(Metric.VALIDATING)) {
- display.message("  " + e.text());
- }
+    } else if (metric instanceof Metric.RunEvent e
+        && e.kind() == Metric.RunKind.NOTE
+        && e.text().startsWith(Metric.VALIDATING)) {
+      display.message("  " + e.text());
+    }
   }
 
   static void show(ProgressDisplay display, Metric metric) {

@@ -48,8 +48,7 @@ final class SimulateCommand implements Callable<Integer> {
     OpenedRun run = FolderChoice.open(options);
     try (TrainingParts parts =
         run.openParts(
-            new ReadProgressPrinter(out, options.plain),
-            line -> out.println("  " + line))) {
+            new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
       ConfiguredMailbox.check(parts.config());
       RunFolder folder = run.with(parts).begin();
       try {

@@ -52,6 +52,6 @@ final class StoredModel {
   /** Whether a path is a name on the Hub, or a model's folder that no run has written. */
   static boolean isExternal(Path path) {
     return HubName.of(path) != null
- || (ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json")));
+        || (ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json")));
   }
 }

@@ -1,6 +1,5 @@
 package org.estafette.actor.cli;
 
-import org.estafette.actor.record.FineTuneResult;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Locale;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.PrivacySpent;
 import org.estafette.actor.record.RunFolder;
@@ -80,9 +80,21 @@ final class SummaryPrinter {
     String path = quoted(model.toString());
     if (chat) {
       out.println("  chat      " + command() + " generate " + path + " --chat");
-      out.println("  export    " + command() + " checkpoint export " + path + " my-model.gguf --dtype q8_0");
+      out.println(
+          "  export    "
+              + command()
+              + " checkpoint export "
+              + path
+              + " my-model.gguf --dtype q8_0");
     } else {
-      out.println("  sample    " + command() + " generate " + path + " --prompt \"" + prompt(config) + "\"");
+      out.println(
+          "  sample    "
+              + command()
+              + " generate "
+              + path
+              + " --prompt \""
+              + prompt(config)
+              + "\"");
     }
   }
 

@@ -179,11 +179,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
   }
 
-  private TrainingParts open(OpenedRun run, PrintStream out)
-      throws UnreadableDataException {
+  private TrainingParts open(OpenedRun run, PrintStream out) throws UnreadableDataException {
     return run.openParts(
-        new ReadProgressPrinter(out, options.plain),
-        line -> out.println("  " + line));
+        new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
   }
 
   /**

@@ -49,7 +49,9 @@ final class TrainingOptions {
   @Option(
       names = "--model",
       paramLabel = "MODEL",
-      description = "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model or adapter, or a checkpoint.")
+      description =
+          "Model to fine-tune: org/name[@revision] on the Hugging Face Hub, the folder of a model"
+              + " or adapter, or a checkpoint.")
   @Nullable Path model;
 
   @Option(
@@ -62,7 +64,8 @@ final class TrainingOptions {
   @Option(
       names = "--tokenizer",
       paramLabel = "PATH",
-      description = "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
+      description =
+          "A tokenizer.json, a folder that contains one, or org/name; the same as data.tokenizer.")
   @Nullable Path tokenizer;
 
   @Option(

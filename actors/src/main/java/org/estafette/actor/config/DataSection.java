@@ -51,7 +51,9 @@ public record DataSection(
   static DataSection read(SectionReader v, StrategyKind strategy) {
     v.get(ALPHA); // Checked whichever partition is chosen.
     return new DataSection(
-        MethodKind.DATA.choose(v, strategy), v.get(PATH), MethodKind.PARTITION.choose(v, strategy),
+        MethodKind.DATA.choose(v, strategy),
+        v.get(PATH),
+        MethodKind.PARTITION.choose(v, strategy),
         MethodKind.ORDER.choose(v, strategy),
         MethodKind.TRANSFORM.choose(v, strategy),
         v.get(PACK_TOKENS).orElse(0),

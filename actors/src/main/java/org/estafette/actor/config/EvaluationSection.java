@@ -12,7 +12,11 @@ public record EvaluationSection(double every, int batches, int sample) {
           Range.aboveUpTo(0, 1),
           "Share of the run between two validations. A short fine-tune raises the default.");
   private static final Option<Integer> BATCHES =
-      Option.integer("evaluation.batches", 16, Range.atLeast(1), "Batches per validation. A fine-tune adapts the default to its length.");
+      Option.integer(
+          "evaluation.batches",
+          16,
+          Range.atLeast(1),
+          "Batches per validation. A fine-tune adapts the default to its length.");
   private static final Option<Integer> SAMPLE =
       Option.integer(
           "evaluation.sample",

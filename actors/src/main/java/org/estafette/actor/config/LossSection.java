@@ -13,7 +13,8 @@ import org.estafette.algorithm.model.ProcessModel;
  * @param otherwise the loss for any other data; the same unless the kind is "auto"
  * @param adapterDigest of the files of {@code model.adapter}; empty if none was recorded
  */
-public record LossSection(MethodChoice forPreferences, MethodChoice otherwise, String adapterDigest) {
+public record LossSection(
+    MethodChoice forPreferences, MethodChoice otherwise, String adapterDigest) {
   /** The kind that follows the data. */
   public static final String AUTO = "auto";
 
@@ -21,7 +22,8 @@ public record LossSection(MethodChoice forPreferences, MethodChoice otherwise, S
       Option.text(
           "loss.adapter-digest",
           "",
-          "SHA-256 of the files of model.adapter, which is part of dpo's reference; a run records it, and refuses other files.");
+          "SHA-256 of the files of model.adapter, which is part of dpo's reference; a run records"
+              + " it, and refuses other files.");
 
   static final Keys KEYS =
       new Keys()
@@ -40,7 +42,8 @@ public record LossSection(MethodChoice forPreferences, MethodChoice otherwise, S
     MethodChoice named = MethodKind.LOSS.choose(v, strategy);
     if (!named.name().equals(CrossEntropy.NAME)
         && v.text(MethodKind.MODEL.key()).equals(ProcessModel.KIND)) {
-      throw v.invalid(MethodKind.LOSS.key(), "auto, because a training script computes its own loss");
+      throw v.invalid(
+          MethodKind.LOSS.key(), "auto, because a training script computes its own loss");
     }
     return new LossSection(named, named, v.get(ADAPTER_DIGEST));
   }

@@ -215,7 +215,9 @@ public final class MethodKind<P extends MethodProvider> {
   /** The section with the options of users' classes. */
   String ownSection() {
     // data.options belongs to the dataset.
-    return this == PARTITION || this == ORDER || this == TRANSFORM ? key + "-options" : section() + ".options";
+    return this == PARTITION || this == ORDER || this == TRANSFORM
+        ? key + "-options"
+        : section() + ".options";
   }
 
   /**

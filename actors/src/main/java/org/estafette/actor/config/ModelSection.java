@@ -49,13 +49,14 @@ public record ModelSection(
       Option.text(
           "model.init",
           "",
-          "Initial parameters: a safetensors file, a model folder or org/name[@revision]. Empty: random.");
+          "Initial parameters: a safetensors file, a model folder or org/name[@revision]. Empty:"
+              + " random.");
   private static final Option<String> ADAPTER =
       Option.text(
           "model.adapter",
           "",
-          "Folder or name of a PEFT adapter for model.init: trained on if lora.rank is set, else merged"
-              + " first.");
+          "Folder or name of a PEFT adapter for model.init: trained on if lora.rank is set, else"
+              + " merged first.");
   private static final Option<String> DIGEST =
       Option.text(
           "model.digest",

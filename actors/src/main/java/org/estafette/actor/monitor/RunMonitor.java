@@ -1,7 +1,5 @@
 package org.estafette.actor.monitor;
 
-import org.estafette.actor.record.HeldOutQuestion;
-import org.estafette.actor.record.FineTuneResult;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +11,8 @@ import java.util.function.DoubleSupplier;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.FineTuneResult;
+import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
@@ -156,7 +156,11 @@ public final class RunMonitor {
     }
 
     private Metric.ProgressPoint point(
-        double at, boolean validated, double rate, @Nullable String sample, @Nullable HeldOutQuestion question) {
+        double at,
+        boolean validated,
+        double rate,
+        @Nullable String sample,
+        @Nullable HeldOutQuestion question) {
       return new Metric.ProgressPoint(
           at,
           tokens,
@@ -172,7 +176,8 @@ public final class RunMonitor {
           exchanges,
           telemetry,
           sample,
-          epsilon, question);
+          epsilon,
+          question);
     }
   }
 
@@ -470,8 +475,22 @@ public final class RunMonitor {
       snapshot = takeSnapshot(at);
       write(
           new Metric.ProgressPoint(
-              at, 0, 0, Double.NaN, loss(validation), accuracy(validation), 0, 0, participants.live(),
-              Pushes.NONE, Staleness.NONE, exchanges.exchanges(), null, result.sample(), null, result.question()));
+              at,
+              0,
+              0,
+              Double.NaN,
+              loss(validation),
+              accuracy(validation),
+              0,
+              0,
+              participants.live(),
+              Pushes.NONE,
+              Staleness.NONE,
+              exchanges.exchanges(),
+              null,
+              result.sample(),
+              null,
+              result.question()));
     }
   }
 

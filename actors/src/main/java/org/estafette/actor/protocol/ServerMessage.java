@@ -1,6 +1,5 @@
 package org.estafette.actor.protocol;
 
-import org.estafette.actor.monitor.Validation;
 import akka.actor.Address;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.receptionist.ServiceKey;
@@ -10,12 +9,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.mailbox.UpdateEnvelope;
 import org.estafette.actor.monitor.RunControl;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.wire.ServiceKeys;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.model.Score;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;

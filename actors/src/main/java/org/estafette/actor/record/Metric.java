@@ -68,10 +68,40 @@ public sealed interface Metric {
       @Nullable HeldOutQuestion question)
       implements Metric {
     /** Without a question. */
-    public ProgressPoint(double seconds, long tokens, long localSteps, double trainLoss, @Nullable Double validationLoss, @Nullable Double validationAccuracy, double tokensPerSecond, long version, int workers, Pushes pushes, Staleness staleness, @Nullable Exchanges exchanges, @Nullable Telemetry telemetry, @Nullable String sample, @Nullable Double epsilon) {
-      this(seconds, tokens, localSteps, trainLoss, validationLoss, validationAccuracy, tokensPerSecond, version, workers, pushes, staleness, exchanges, telemetry, sample, epsilon, null);
+    public ProgressPoint(
+        double seconds,
+        long tokens,
+        long localSteps,
+        double trainLoss,
+        @Nullable Double validationLoss,
+        @Nullable Double validationAccuracy,
+        double tokensPerSecond,
+        long version,
+        int workers,
+        Pushes pushes,
+        Staleness staleness,
+        @Nullable Exchanges exchanges,
+        @Nullable Telemetry telemetry,
+        @Nullable String sample,
+        @Nullable Double epsilon) {
+      this(
+          seconds,
+          tokens,
+          localSteps,
+          trainLoss,
+          validationLoss,
+          validationAccuracy,
+          tokensPerSecond,
+          version,
+          workers,
+          pushes,
+          staleness,
+          exchanges,
+          telemetry,
+          sample,
+          epsilon,
+          null);
     }
-
 
     /** For a run with a server. */
     public ProgressPoint(
@@ -122,7 +152,7 @@ public sealed interface Metric {
           telemetry,
           other.sample,
           epsilon,
- other.question);
+          other.question);
     }
   }
 

@@ -64,10 +64,56 @@ public record Summary(
     MachineInfo machine,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FineTuneResult fineTune) {
   /** For a run from scratch. */
-  public Summary(String strategy, int workers, int localSteps, long tokens, double seconds, double tokensPerSecond, double finalLoss, @Nullable Double validationLoss, @Nullable Double validationAccuracy, Pushes pushes, Staleness staleness, double gain, @Nullable String checkpoint, long seed, long modelVersion, int workerRestarts, @Nullable Exchanges exchanges, @Nullable DiscardedWork wasted, @Nullable WorkerLosses workerLosses, @Nullable PrivacySpent privacy, SortedMap<String, String> versions, String jdk, MachineInfo machine) {
-    this(strategy, workers, localSteps, tokens, seconds, tokensPerSecond, finalLoss, validationLoss, validationAccuracy, pushes, staleness, gain, checkpoint, seed, modelVersion, workerRestarts, exchanges, wasted, workerLosses, privacy, versions, jdk, machine, null);
+  public Summary(
+      String strategy,
+      int workers,
+      int localSteps,
+      long tokens,
+      double seconds,
+      double tokensPerSecond,
+      double finalLoss,
+      @Nullable Double validationLoss,
+      @Nullable Double validationAccuracy,
+      Pushes pushes,
+      Staleness staleness,
+      double gain,
+      @Nullable String checkpoint,
+      long seed,
+      long modelVersion,
+      int workerRestarts,
+      @Nullable Exchanges exchanges,
+      @Nullable DiscardedWork wasted,
+      @Nullable WorkerLosses workerLosses,
+      @Nullable PrivacySpent privacy,
+      SortedMap<String, String> versions,
+      String jdk,
+      MachineInfo machine) {
+    this(
+        strategy,
+        workers,
+        localSteps,
+        tokens,
+        seconds,
+        tokensPerSecond,
+        finalLoss,
+        validationLoss,
+        validationAccuracy,
+        pushes,
+        staleness,
+        gain,
+        checkpoint,
+        seed,
+        modelVersion,
+        workerRestarts,
+        exchanges,
+        wasted,
+        workerLosses,
+        privacy,
+        versions,
+        jdk,
+        machine,
+        null);
   }
-
 
   /** Copies the map. */
   public Summary {

@@ -5,7 +5,9 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
 
-/** Reads a run's configuration again once its data is open, for the settings that follow from it. */
+/**
+ * Reads a run's configuration again once its data is open, for the settings that follow from it.
+ */
 @FunctionalInterface
 public interface ConfigSource {
   /** For a configuration in which nothing else follows the data. */

@@ -109,8 +109,8 @@ public final class ConfiguredLoss {
       throw new ModelFileException(
           String.format(
               Locale.ROOT,
-              "%s has %s adapter (expected the files of loss.adapter-digest); say where they are with"
-                  + " --set model.adapter=DIR",
+              "%s has %s adapter (expected the files of loss.adapter-digest); say where they are"
+                  + " with --set model.adapter=DIR",
               adapter,
               exists ? "another" : "no"));
     }
@@ -118,7 +118,10 @@ public final class ConfiguredLoss {
 
   private ConfigException withoutReference(IOException cause) {
     return new ConfigException(
-        "the loss " + choice.name() + " needs the model that the run began with: " + cause.getMessage(),
+        "the loss "
+            + choice.name()
+            + " needs the model that the run began with: "
+            + cause.getMessage(),
         cause);
   }
 

@@ -82,7 +82,8 @@ public final class ConfiguredPeers {
 
   /** Chooses how many local steps each worker without a server takes. */
   public static PeerPaces paces(RunConfig config) {
-    // By epochs, the workers have equal parts of the data, so they must take equal numbers of steps.
+    // By epochs, the workers have equal parts of the data, so they must take equal numbers of
+    // steps.
     LocalSteps schedule =
         EpochRules.apply(config) && config.withoutServer()
             ? new LocalSteps.Fixed(plan(config, 0).steps())

@@ -1,9 +1,5 @@
 package org.estafette.actor.run;
 
-import org.estafette.device.HostMemory;
-import org.estafette.algorithm.train.LearningRate;
-import org.estafette.algorithm.train.TrainerOptions;
-import org.estafette.algorithm.train.Sgd;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
@@ -12,9 +8,13 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.GradientReport;
+import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.algorithm.train.Sgd;
+import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceMemoryException;
+import org.estafette.device.HostMemory;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +85,8 @@ public final class ConfiguredTrainers {
     if (!devices.of(0).name().equals("cpu")) {
       return 1;
     }
-    long bytes = (VALIDATOR_VECTORS * model.layout().length() + model.validatedActivations()) * Float.BYTES;
+    long bytes =
+        (VALIDATOR_VECTORS * model.layout().length() + model.validatedActivations()) * Float.BYTES;
     return Math.clamp(
         1 + HostMemory.available() / 2 / bytes, 1, Runtime.getRuntime().availableProcessors());
   }

@@ -103,7 +103,8 @@ public final class EpochRules {
     if (now.epochs().off()) {
       return;
     }
-    checkSame("model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());
+    checkSame(
+        "model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());
     for (String key : STEP_KEYS) {
       String path = "estafette." + key;
       checkSame(key, before.source().getAnyRef(path), now.source().getAnyRef(path));

@@ -96,7 +96,10 @@ record SettledData(RunConfig config, Dataset dataset) {
     long size = ConfiguredBatches.size(config, data);
     boolean counts = EpochRules.allow(config) && ConfiguredBatches.countsEpochs(data);
     Epochs epochs = config.epochs();
-    if (epochs.off() && counts && data instanceof ExampleDataset && config.tokens() / size < Epochs.MOST) {
+    if (epochs.off()
+        && counts
+        && data instanceof ExampleDataset
+        && config.tokens() / size < Epochs.MOST) {
       // Steps of examples differ in size. Only in a known order do they add up to the tokens.
       return settings(String.valueOf((double) config.tokens() / size), size, config.tokens());
     }
@@ -105,7 +108,8 @@ record SettledData(RunConfig config, Dataset dataset) {
     }
     if (!counts && !epochs.automatic()) {
       throw EpochRules.refusal(
-          config, "data of kind " + config.data().kind().name() + ", whose samples have no numbers");
+          config,
+          "data of kind " + config.data().kind().name() + ", whose samples have no numbers");
     }
     long tokens = size == 0 ? config.tokens() : (long) Math.ceil(epochs.of(size) * size);
     return settings(counts ? String.valueOf(epochs.of(size)) : "off", size, tokens);
@@ -137,7 +141,11 @@ record SettledData(RunConfig config, Dataset dataset) {
 
   /** The keys that decide what is read. */
   private static Config reading(RunConfig config) {
-    return config.source().getConfig("estafette.data").withoutPath("size").withoutPath("pack-tokens");
+    return config
+        .source()
+        .getConfig("estafette.data")
+        .withoutPath("size")
+        .withoutPath("pack-tokens");
   }
 
   /** With the exact tokens of the epochs, so that the run ends at exactly 100 %. */

@@ -1,10 +1,9 @@
 package org.estafette.actor.run;
 
-import org.estafette.actor.record.RunFolder;
-import java.nio.file.Files;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,6 +24,7 @@ import org.estafette.actor.checkpoint.Verification;
 import org.estafette.actor.checkpoint.WriteGuard;
 import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.monitor.SavedCounters;
+import org.estafette.actor.record.RunFolder;
 import org.estafette.algorithm.guard.GuardState;
 import org.estafette.algorithm.outer.AveragingOuter;
 import org.estafette.algorithm.server.OpenSteps;
@@ -126,7 +126,8 @@ public final class StateCheckpoints {
   public StoredCheckpoint writeBest(
       FlatVector parameters, long version, long tokens, Map<String, byte[]> files)
       throws IOException {
-    Checkpoint.Builder b = Checkpoint.builder(run, version).model(layout, parameters, model.names());
+    Checkpoint.Builder b =
+        Checkpoint.builder(run, version).model(layout, parameters, model.names());
     describeModel(b);
     files.forEach(b::file);
     b.attribute("tokens", tokens).attribute("vectors", List.of(ServerState.PARAMETERS));

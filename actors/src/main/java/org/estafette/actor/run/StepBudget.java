@@ -42,8 +42,7 @@ public final class StepBudget {
             ? batches.shards() * ConfiguredPeers.plan(config, 0).steps()
             : 1;
     this.padded = dataset instanceof ExampleDataset;
-    this.sharedSteps =
-        shared == null ? 0 : wholeRounds(shared.stepsOfTokens(0, tokens, batchSize));
+    this.sharedSteps = shared == null ? 0 : wholeRounds(shared.stepsOfTokens(0, tokens, batchSize));
     // An underestimate is corrected later; an overestimate could end the run before that.
     this.tokensPerStep = measuresTokens ? 1 : meanTokens(dataset);
   }

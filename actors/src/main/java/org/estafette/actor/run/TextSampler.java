@@ -1,10 +1,10 @@
 package org.estafette.actor.run;
 
-import org.estafette.algorithm.model.lora.LoraModel;
 import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -31,11 +31,18 @@ public final class TextSampler {
   }
 
   /**
-   * Samples without a prompt.
+   * Samples with the trainer's current parameters, without a prompt.
    *
+   * @param trainer must not be in a round
    * @param tokens length of the text
+   * @return null if the model writes no text
    */
-  public static String write(Generator generator, Tokenizer tokenizer, int tokens, long seed) {
+  public static @Nullable String write(
+      DeviceTrainer trainer, Tokenizer tokenizer, int tokens, long seed) {
+    Generator generator = tokens == 0 ? null : generator(trainer);
+    if (generator == null) {
+      return null;
+    }
     int[] before = tokenizer.beginning();
     if (before.length == 0) {
       before = tokenizer.encode("\n");
@@ -45,11 +52,11 @@ public final class TextSampler {
     StringBuilder text = new StringBuilder();
     TokenStream stream = new TokenStream(tokenizer, before);
     generator.generate(
-            before,
-            tokens,
-            new Sampling(TEMPERATURE, TOP_K, seed),
-            stops,
-            token -> text.append(stream.next(token)));
+        before,
+        tokens,
+        new Sampling(TEMPERATURE, TOP_K, seed),
+        stops,
+        token -> text.append(stream.next(token)));
     // The last character may still lack some bytes.
     return text.append(stream.end().replace("\uFFFD", "")).toString().strip();
   }

@@ -93,7 +93,8 @@ public final class TrainingParts implements AutoCloseable {
     RunConfig measuring =
         config.epochs().off() && config.data().order().name().equals("shuffled")
             ? config
-            : ConfigReader.with(config, Map.of("epochs", "off", "data.order", "shuffled", "shards.count", shards));
+            : ConfigReader.with(
+                config, Map.of("epochs", "off", "data.order", "shuffled", "shards.count", shards));
     return open(
         measuring,
         notices,
@@ -127,16 +128,10 @@ public final class TrainingParts implements AutoCloseable {
    * and is the one to record.
    */
   public static TrainingParts openNew(
-      RunConfig config,
-      ConfigSource source,
-      ReadProgress progress,
-      Consumer<String> notices)
+      RunConfig config, ConfigSource source, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     return open(
-        config,
-        notices,
-        null,
-        () -> SettledData.fresh(config, source, opener(progress, notices)));
+        config, notices, null, () -> SettledData.fresh(config, source, opener(progress, notices)));
   }
 
   /**
@@ -197,7 +192,11 @@ public final class TrainingParts implements AutoCloseable {
   }
 
   private static Dataset dataset(
-      RunConfig config, @Nullable ExampleDataset read, boolean validationOnly, ReadProgress progress, Consumer<String> notices)
+      RunConfig config,
+      @Nullable ExampleDataset read,
+      boolean validationOnly,
+      ReadProgress progress,
+      Consumer<String> notices)
       throws UnreadableDataException {
     DataSection data = config.data();
     Map<String, String> options = new TreeMap<>(data.kind().options());
@@ -208,7 +207,9 @@ public final class TrainingParts implements AutoCloseable {
       return MethodKind.DATA.make(
           data.kind(),
           provider ->
-              open(provider, read,
+              open(
+                  provider,
+                  read,
                   new DatasetRequest(
                       options,
                       EpochRules.apply(config) ? 1 : config.shards().count(),
@@ -220,7 +221,7 @@ public final class TrainingParts implements AutoCloseable {
                       notices,
                       validationOnly,
                       config.runFolder(),
- new Sampling(ConfiguredBatches.order(config), data.packTokens()))));
+                      new Sampling(ConfiguredBatches.order(config), data.packTokens()))));
     } catch (UncheckedIOException e) {
       if (e.getCause() instanceof UnreadableDataException unreadable) {
         throw unreadable;

@@ -1,8 +1,8 @@
 package org.estafette.actor.server;
 
-import org.estafette.actor.monitor.Validation;
 import java.util.concurrent.CompletionStage;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 

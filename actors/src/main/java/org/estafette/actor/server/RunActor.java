@@ -1,6 +1,5 @@
 package org.estafette.actor.server;
 
-import org.estafette.actor.validation.Validator;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.PostStop;
@@ -39,6 +38,7 @@ import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.StepBudget;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.transport.UpdateSink;
+import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -186,7 +186,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             setup.clock(),
             config,
             workerEvaluator == null
-                ? new Evaluator(Validator.of(setup.config(), setup.model(), setup.trainers(), setup.checkpoints(), true, monitor.activity()::set), io)
+                ? new Evaluator(
+                    Validator.of(
+                        setup.config(),
+                        setup.model(),
+                        setup.trainers(),
+                        setup.checkpoints(),
+                        true,
+                        monitor.activity()::set),
+                    io)
                 : workerEvaluator);
     this.checkpoints =
         new CheckpointScheduler(

@@ -1,19 +1,19 @@
 package org.estafette.actor.server;
 
-import org.jspecify.annotations.Nullable;
-import org.estafette.actor.validation.Validator;
-import org.estafette.actor.record.Metric;
 import akka.actor.typed.ActorRef;
-import org.estafette.actor.monitor.Validation;
 import akka.actor.typed.javadsl.ActorContext;
 import java.util.Objects;
 import java.util.function.DoubleSupplier;
 import org.estafette.actor.control.LiveConfig;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.record.Metric;
 import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates the model in the background, one validation at a time, each time that the configured
@@ -77,7 +77,9 @@ final class ValidationScheduler implements AutoCloseable {
 
   /** Restarts the configured interval. */
   void startInterval() {
-    next = monitor.now().tokens() + (validator == null ? config.validationTokens() : validator.interval(config.now()));
+    next =
+        monitor.now().tokens()
+            + (validator == null ? config.validationTokens() : validator.interval(config.now()));
   }
 
   boolean due() {
@@ -101,14 +103,15 @@ final class ValidationScheduler implements AutoCloseable {
     due = false;
     inProgress = true;
     if (last) {
- announce(true);
- }
+      announce(true);
+    }
     Lease copy = port.lease();
     copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
     context.pipeToSelf(
         evaluator.validate(copy, state.version(), state.tokens(), config.now(), last),
         (result, e) ->
-            new ServerMessage.Validated(state.version(), result, e == null ? "" : e.toString(), true));
+            new ServerMessage.Validated(
+                state.version(), result, e == null ? "" : e.toString(), true));
   }
 
   void done(ServerMessage.Validated m) {

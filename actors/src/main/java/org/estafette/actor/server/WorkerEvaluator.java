@@ -1,6 +1,5 @@
 package org.estafette.actor.server;
 
-import org.estafette.actor.monitor.Validation;
 import akka.actor.Cancellable;
 import akka.actor.typed.javadsl.ActorContext;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.GlobalModel;

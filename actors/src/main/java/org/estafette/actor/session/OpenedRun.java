@@ -57,7 +57,12 @@ public record OpenedRun(
       EpochRules.checkResume(ConfigReader.recorded(folder.config(), Map.of()), config);
     }
     return new OpenedRun(
-        config, folder, null, Files.readString(folder.config()), metricsBytes(folder), ConfigSource.SAME);
+        config,
+        folder,
+        null,
+        Files.readString(folder.config()),
+        metricsBytes(folder),
+        ConfigSource.SAME);
   }
 
   /** A copy with another configuration and folder; the folder is null if not yet created. */
@@ -69,8 +74,7 @@ public record OpenedRun(
    * Opens the data and the devices. The run must {@link #begin} {@link #with} the configuration of
    * these parts, which has what follows from the data.
    */
-  public TrainingParts openParts(
-      ReadProgress progress, Consumer<String> notices)
+  public TrainingParts openParts(ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     if (previousConfig == null) {
       return TrainingParts.openNew(config, source, progress, notices);

@@ -1,6 +1,5 @@
 package org.estafette.actor.session;
 
-import org.estafette.actor.record.FineTuneResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -9,6 +8,7 @@ import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.MetricsLog;
@@ -191,7 +191,7 @@ public final class RecordedRun implements AutoCloseable {
             Summary.versions(SoftwareVersions.all()),
             Summary.runningJdk(),
             MachineInfo.here(),
- fineTune);
+            fineTune);
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

@@ -1,9 +1,5 @@
 package org.estafette.actor.simulation;
 
-import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.record.Metric;
-import org.estafette.actor.validation.ModelAt;
-import org.estafette.actor.validation.Validator;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,16 +14,18 @@ import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.config.SimulationSection;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.ConfiguredFaults;
 import org.estafette.actor.run.ConfiguredMailbox;
 import org.estafette.actor.run.ConfiguredPeers;
 import org.estafette.actor.run.ConfiguredRegions;
-import org.estafette.actor.run.TextSampler;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.validation.ModelAt;
+import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.codec.PushEncoder;
-import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.peer.Peer;
 import org.estafette.algorithm.peer.PeerPaces;
 import org.estafette.algorithm.random.CounterRandom;
@@ -112,7 +110,8 @@ public final class SimulatedRun implements AutoCloseable {
    *
    * @param checkpoints of the run; null to validate as in a run from scratch
    */
-  public SimulatedRun(TrainingParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
+  public SimulatedRun(
+      TrainingParts parts, RunMonitor monitor, @Nullable StateCheckpoints checkpoints) {
     this.config = parts.config();
     this.parts = parts;
     this.monitor = monitor;
@@ -126,7 +125,9 @@ public final class SimulatedRun implements AutoCloseable {
     }
     this.pool =
         VectorPool.unbounded("simulation", Precision.FLOAT32, parts.model().layout().length());
-    this.validator = Validator.of(config, parts.model(), parts.trainers(), checkpoints, false, monitor.activity()::set);
+    this.validator =
+        Validator.of(
+            config, parts.model(), parts.trainers(), checkpoints, false, monitor.activity()::set);
     this.trainers = new DeviceTrainer[config.workers().count()];
     this.encoders = new PushEncoder[servers + config.workers().count()];
     this.nextValidation = validationTokens();
@@ -362,7 +363,7 @@ public final class SimulatedRun implements AutoCloseable {
               Double.POSITIVE_INFINITY,
               () -> finished() || monitor.now().version() != version || stop.getAsBoolean());
       // A fine-tune cannot afford to validate its final model twice.
- if (monitor.now().tokens() >= nextValidation && !(validator.fineTunes() && finished())) {
+      if (monitor.now().tokens() >= nextValidation && !(validator.fineTunes() && finished())) {
         nextValidation = monitor.now().tokens() + validationTokens();
         validate(textIsDue(), false);
       }
@@ -512,9 +513,9 @@ public final class SimulatedRun implements AutoCloseable {
       }
     }
     if (unused != null) {
- unused.close();
- }
- validator.close();
+      unused.close();
+    }
+    validator.close();
   }
 
   /** Describes vectors that were not released, null if there are none; for tests. */

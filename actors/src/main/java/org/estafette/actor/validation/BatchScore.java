@@ -17,9 +17,9 @@ record BatchScore(int checksum, double loss, double accuracy, long weight) {
     double accuracy = 0;
     long weight = 0;
     for (BatchScore score : scores.subList(0, batches)) {
-        loss += score.weight * score.loss;
-        accuracy += score.weight * score.accuracy;
-        weight += score.weight;
+      loss += score.weight * score.loss;
+      accuracy += score.weight * score.accuracy;
+      weight += score.weight;
     }
     return new Score(loss / weight, accuracy / weight);
   }

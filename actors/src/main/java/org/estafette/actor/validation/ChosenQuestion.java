@@ -4,12 +4,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.estafette.actor.record.HeldOutQuestion;
+import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.algorithm.train.DeviceTrainer;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out example whose last answer the model writes at each sample. */
@@ -93,10 +95,13 @@ final class ChosenQuestion {
   }
 
   /** The likeliest answer, ending in "…" if it is cut off after {@code limit} tokens or fewer. */
-  String answer(Generator generator, int limit) {
+  @Nullable String answer(DeviceTrainer trainer, int limit) {
+    Generator generator = TextSampler.generator(trainer);
+    if (generator == null) {
+      return null;
+    }
     int most = Math.min(limit, expected.length + SPARE_TOKENS);
-    int[] answer =
-        generator.generate(prompt, most, Sampling.greedy(), stops, token -> {});
+    int[] answer = generator.generate(prompt, most, Sampling.greedy(), stops, token -> {});
     return answer.length < most
         ? tokenizer.decode(answer).strip()
         : tokenizer.settled(answer).strip() + " …";

@@ -1,7 +1,5 @@
 package org.estafette.actor.validation;
 
-import org.estafette.actor.monitor.Validation;
-import org.estafette.actor.record.RunFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -10,9 +8,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.estafette.actor.config.EvaluationSection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.model.Score;
@@ -145,12 +145,14 @@ final class FineTuneValidator implements Validator {
     BatchScorer.Job job =
         sample ? trainer -> latestSample = sample(trainer, config, plan) : BatchScorer.Job.NONE;
     List<BatchScore> scores =
-        time.validation(last, () -> {
-          List<BatchScore> own = scorer.extend(List.of(), now.parameters(), count, last, job);
-          keepIfBest(now, own, plan.curve(), last);
-          completeUntrained(count, last);
-          return own;
-        });
+        time.validation(
+            last,
+            () -> {
+              List<BatchScore> own = scorer.extend(List.of(), now.parameters(), count, last, job);
+              keepIfBest(now, own, plan.curve(), last);
+              completeUntrained(count, last);
+              return own;
+            });
     save();
     return validation(
         BatchScore.mean(scores, plan.curve()),

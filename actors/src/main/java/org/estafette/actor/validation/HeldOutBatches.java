@@ -86,7 +86,9 @@ final class HeldOutBatches {
                 new Contents(
                     31 * Arrays.hashCode(t.inputs()) + Arrays.hashCode(t.targets()),
                     t.unpadded(),
-                    Arrays.stream(t.targets()).filter(target -> target == Batch.Tokens.END).count());
+                    Arrays.stream(t.targets())
+                        .filter(target -> target == Batch.Tokens.END)
+                        .count());
             case Batch.Rows r ->
                 new Contents(
                     31 * Arrays.hashCode(r.features()) + Arrays.hashCode(r.labels()), r.size(), 0);

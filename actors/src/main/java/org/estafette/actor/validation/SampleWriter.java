@@ -1,12 +1,11 @@
 package org.estafette.actor.validation;
 
-import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
-import org.estafette.algorithm.model.Generator;
+import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,16 +58,15 @@ final class SampleWriter {
    * @param textTokens length of a free text
    */
   @Nullable String write(DeviceTrainer trainer, int answerTokens, int textTokens) {
-    Generator generator = answerTokens == 0 ? null : TextSampler.generator(trainer);
-    if (generator == null) {
+    if (answerTokens == 0) {
       return null;
     }
     share.start();
     try {
       return time.sample(() ->
           question != null
-              ? question.answer(generator, answerTokens)
-              : TextSampler.write(generator, data.tokenizer(), textTokens, seed));
+              ? question.answer(trainer, answerTokens)
+              : TextSampler.write(trainer, data.tokenizer(), textTokens, seed));
     } catch (RuntimeException e) {
       LOG.warn("could not generate a text sample", e);
       return null;

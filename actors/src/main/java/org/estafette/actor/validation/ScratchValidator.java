@@ -1,7 +1,7 @@
 package org.estafette.actor.validation;
 
-import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.DeviceTrainer;
 
@@ -12,7 +12,7 @@ final class ScratchValidator implements Validator {
   private final TimeAccount time;
 
   ScratchValidator(BatchScorer scorer, SampleWriter samples, TimeAccount time) {
- this.time = time;
+    this.time = time;
     this.scorer = scorer;
     this.samples = samples;
   }

@@ -1,11 +1,12 @@
 package org.estafette.actor.validation;
 
-import org.estafette.actor.record.Metric;
-import java.util.function.Consumer;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.DoubleAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.ValidationTime;
+import org.jspecify.annotations.Nullable;
 
 /** Adds up the time that validations and samples take, and reports when they run. */
 final class TimeAccount {
@@ -48,7 +49,7 @@ final class TimeAccount {
   }
 
   /** Counts the part of a validation that is a sample. */
-  String sample(Supplier<String> work) {
+  @Nullable String sample(Supplier<@Nullable String> work) {
     long began = System.nanoTime();
     activity.accept("sampling");
     try {

@@ -41,7 +41,8 @@ record ValidationFile(
           Files.exists(file) ? Json.LINES.readValue(file.toFile(), ValidationFile.class) : null;
       return read == null ? EMPTY : read;
     } catch (IOException e) {
-      LOG.warn("{} cannot be read, so the untrained model is validated again: {}", file, e.toString());
+      LOG.warn(
+          "{} cannot be read, so the untrained model is validated again: {}", file, e.toString());
       return EMPTY;
     }
   }

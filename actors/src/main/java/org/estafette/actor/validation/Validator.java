@@ -1,8 +1,8 @@
 package org.estafette.actor.validation;
 
-import org.estafette.actor.monitor.Validation;
 import java.util.function.Consumer;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.StateCheckpoints;
@@ -19,7 +19,8 @@ public interface Validator extends AutoCloseable {
    * @param checkpoints beside which a fine-tune keeps its best one; null to keep nothing on disk,
    *     which treats every run like one from scratch
    * @param timed whether the run's seconds are real
-   * @param activity receives "validating" or "sampling" when that begins, and "" at the end; on any thread
+   * @param activity receives "validating" or "sampling" when that begins, and "" at the end; on any
+   *     thread
    */
   static Validator of(
       RunConfig config,
@@ -55,8 +56,8 @@ public interface Validator extends AutoCloseable {
   }
 
   /**
-   * Validates the model that a fine-tune starts from, as far as the run has not done so before,
-   * and finds its best checkpoint. Call this first, after a resume too.
+   * Validates the model that a fine-tune starts from, as far as the run has not done so before, and
+   * finds its best checkpoint. Call this first, after a resume too.
    *
    * @param early receives the first point of the curve as soon as it is known
    */

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
+import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedModelsTest;
-import org.estafette.algorithm.tokenizer.Tokenizers;
 import org.junit.jupiter.api.Test;
 
 final class ConversationTest {

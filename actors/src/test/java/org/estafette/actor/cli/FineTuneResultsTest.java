@@ -62,7 +62,9 @@ final class FineTuneResultsTest {
         List.of(
             "data.validation=" + heldOut,
             "data.cache=" + dir.resolve("cache"),
-            "model.lora.rank=8", "model.lora.targets=all", "model.context=128",
+            "model.lora.rank=8",
+            "model.lora.targets=all",
+            "model.context=128",
             "model.batch=1",
             "inner.rate=0.005",
             "channel.term=512KiB",
@@ -82,7 +84,8 @@ final class FineTuneResultsTest {
     List<String> command = new ArrayList<>(List.of("evaluate", "--json"));
     command.addAll(List.of(evaluate));
     JsonNode measured = JSON.readTree(call(command.toArray(String[]::new)));
-    assertThat(reported.asDouble()).isCloseTo(measured.get("validation_loss").asDouble(), within(1e-5));
+    assertThat(reported.asDouble())
+        .isCloseTo(measured.get("validation_loss").asDouble(), within(1e-5));
   }
 
   private static List<JsonNode> points(Path run) throws IOException {
@@ -137,7 +140,9 @@ final class FineTuneResultsTest {
     assertThat(points(run)).filteredOn(point -> point.get("tokens").asLong() == 0).hasSize(1);
     assertThat(second.get("before")).isEqualTo(first.get("before"));
     assertThat(second.get("question")).isEqualTo(first.get("question"));
-    assertThat(second.at("/best/loss").asDouble()).isLessThanOrEqualTo(second.get("after").asDouble());
+    assertThat(second.at("/question/before").asText("")).isNotEmpty();
+    assertThat(second.at("/best/loss").asDouble())
+        .isLessThanOrEqualTo(second.get("after").asDouble());
     assertLoss(second.at("/best/loss"), run.resolve("best").toString());
     assertThat(run.resolve("best").toFile().list()).hasSize(1);
   }

@@ -113,8 +113,7 @@ final class PreferencesTest {
         .isCloseTo(Math.log(2), within(1e-3));
     Path other = CheckpointLocator.open(run).path();
     refuse(
-        call("--json", "evaluate", run, "--set", "model.adapter=" + other),
-        "has another adapter");
+        call("--json", "evaluate", run, "--set", "model.adapter=" + other), "has another adapter");
   }
 
   @Test

@@ -51,7 +51,9 @@ final class Packs {
     return starts.length - 1;
   }
 
-  /** The tokens of the packs from {@code from} to just before {@code to}, as far as there are any. */
+  /**
+   * The tokens of the packs from {@code from} to just before {@code to}, as far as there are any.
+   */
   long tokens(int from, long to) {
     long tokens = 0;
     for (int i = starts[from]; i < starts[(int) Math.min(to, count())]; i++) {

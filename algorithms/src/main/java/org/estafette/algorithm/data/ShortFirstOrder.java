@@ -35,7 +35,8 @@ public record ShortFirstOrder() implements DataOrder {
   public static final class Provider implements DataOrderProvider {
     @Override
     public MethodInfo methodInfo() {
-      return MethodInfo.of("short-first", "Examples by rising length in the first epoch, then shuffled.");
+      return MethodInfo.of(
+          "short-first", "Examples by rising length in the first epoch, then shuffled.");
     }
 
     @Override

@@ -67,7 +67,22 @@ public record ServerState(
       double windowEnds,
       SequencedMap<String, FlatVector> vectors,
       GuardState guard) {
-    this(schema, epoch, version, counter, localSteps, tokens, sent, finished, shardProgress, workers, held, windowEnds, vectors, guard, List.of());
+    this(
+        schema,
+        epoch,
+        version,
+        counter,
+        localSteps,
+        tokens,
+        sent,
+        finished,
+        shardProgress,
+        workers,
+        held,
+        windowEnds,
+        vectors,
+        guard,
+        List.of());
   }
 
   /** For a server whose guard has no statistics yet. */

@@ -26,7 +26,8 @@ public final class ChatTurns {
   public static Set<Integer> stops(Tokenizer tokenizer) {
     Set<Integer> stops = new HashSet<>(tokenizer.stops());
     ChatMessage question = new ChatMessage("user", "?");
-    String text = render(tokenizer, List.of(question, new ChatMessage("assistant", MARK), question));
+    String text =
+        render(tokenizer, List.of(question, new ChatMessage("assistant", MARK), question));
     int at = text.indexOf(MARK);
     if (at < 0) {
       return stops;

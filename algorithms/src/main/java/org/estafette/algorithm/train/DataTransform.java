@@ -16,7 +16,8 @@ public interface DataTransform {
   /**
    * Changes a batch in place.
    *
-   * @param key for {@code CounterRandom}: it follows from the seed and the batch's place in the data
+   * @param key for {@code CounterRandom}: it follows from the seed and the batch's place in the
+   *     data
    * @param model the worker's, for transforms that search for inputs with a high loss
    * @param parameters the model's at this step; they must not be changed
    */

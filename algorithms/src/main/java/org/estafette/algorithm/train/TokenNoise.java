@@ -51,7 +51,10 @@ public final class TokenNoise implements DataTransform {
   public static final class Provider implements DataTransformProvider {
     private static final Option<Double> SHARE =
         Option.number(
-            "token-noise.share", 0.05, Range.between(0, 1), "Share of the inputs that it replaces.");
+            "token-noise.share",
+            0.05,
+            Range.between(0, 1),
+            "Share of the inputs that it replaces.");
 
     @Override
     public MethodInfo methodInfo() {

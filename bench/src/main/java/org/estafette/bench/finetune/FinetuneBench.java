@@ -130,7 +130,9 @@ public final class FinetuneBench {
           new Result(
               cost == null ? Double.NaN : cost.seconds(),
               cost == null ? Double.NaN : cost.peakBytes() / 1e9,
-              row.equals("default") ? summary(row).get("validation_seconds").asDouble() : Double.NaN,
+              row.equals("default")
+                  ? summary(row).get("validation_seconds").asDouble()
+                  : Double.NaN,
               score.get("loss").asDouble(),
               score.get("exact").asInt(),
               score.get("questions").asInt()));
@@ -200,7 +202,8 @@ public final class FinetuneBench {
   }
 
   private static void print(Map<String, Result> results) {
-    System.out.println("\n| | time | peak | validation | loss | exact |\n|---|---|---|---|---|---|");
+    System.out.println(
+        "\n| | time | peak | validation | loss | exact |\n|---|---|---|---|---|---|");
     results.forEach((row, r) ->
         System.out.printf(
             Locale.ROOT,

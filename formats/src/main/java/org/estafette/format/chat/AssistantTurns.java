@@ -148,7 +148,9 @@ final class AssistantTurns {
     if (at < 0) {
       throw notFound(turn);
     }
-    return at + text.length() + (whole.startsWith(closing, at + text.length()) ? closing.length() : 0);
+    return at
+        + text.length()
+        + (whole.startsWith(closing, at + text.length()) ? closing.length() : 0);
   }
 
   private static IllegalArgumentException notFound(int turn) {

@@ -15,7 +15,9 @@ import org.estafette.format.tokenizer.jinja.Rendering.Span;
 
 /** Makes the examples of a record: tokens, and which of them count. Thread-safe. */
 final class ChatEncoder {
-  /** Of a longer text, only about this many characters for each token of the context are located. */
+  /**
+   * Of a longer text, only about this many characters for each token of the context are located.
+   */
   private static final int CHARACTERS_PER_TOKEN = 16;
 
   private final ChatTokenizer tokenizer;
@@ -46,11 +48,14 @@ final class ChatEncoder {
    */
   List<Example> encode(ChatRecord record, int context, Consumer<String> leftOut) {
     return switch (record) {
-      case ChatRecord.Single(Chat chat) -> List.of(single(renderer.adapted(chat), context, leftOut));
+      case ChatRecord.Single(Chat chat) ->
+          List.of(single(renderer.adapted(chat), context, leftOut));
       case ChatRecord.Preferred pair -> preferred(pair, leftOut);
       case ChatRecord.Untemplated(String prompt, List<String> completions) -> {
         List<int[]> wholes =
-            completions.stream().map(c -> document(prompt + c + (c.endsWith(end) ? "" : end))).toList();
+            completions.stream()
+                .map(c -> document(prompt + c + (c.endsWith(end) ? "" : end)))
+                .toList();
         yield after(document(prompt), wholes);
       }
     };
@@ -67,7 +72,8 @@ final class ChatEncoder {
     LocatedTokens located = tokenizer.locate(text.substring(0, part));
     int[] tokens = part == text.length() ? located.tokens() : tokenizer.encode(text);
     int kept = Math.min(context, tokens.length);
-    if (located.tokens().length < kept || !Arrays.equals(tokens, 0, kept, located.tokens(), 0, kept)) {
+    if (located.tokens().length < kept
+        || !Arrays.equals(tokens, 0, kept, located.tokens(), 0, kept)) {
       located = tokenizer.locate(text);
       tokens = located.tokens();
       kept = Math.min(context, tokens.length);
@@ -111,7 +117,9 @@ final class ChatEncoder {
     boolean spelledOut =
         tokens.length >= beginning.length
             && Arrays.equals(tokens, 0, beginning.length, beginning, 0, beginning.length);
-    return spelledOut ? tokens : IntStream.concat(IntStream.of(beginning), IntStream.of(tokens)).toArray();
+    return spelledOut
+        ? tokens
+        : IntStream.concat(IntStream.of(beginning), IntStream.of(tokens)).toArray();
   }
 
   /** Counts from the first token that is not the prompt's: its last may merge with what follows. */

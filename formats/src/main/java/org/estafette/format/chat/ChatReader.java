@@ -100,7 +100,8 @@ public final class ChatReader {
 
   private String unrecognised(RecordFields fields) {
     List<String> missing = names.named().stream().filter(name -> !fields.has(name)).toList();
-    String seen = fields.all().isEmpty() ? "no fields" : "the fields " + VisibleText.listed(fields.all());
+    String seen =
+        fields.all().isEmpty() ? "no fields" : "the fields " + VisibleText.listed(fields.all());
     return missing.isEmpty()
         ? "the record has "
             + seen
@@ -117,7 +118,9 @@ public final class ChatReader {
     if (!shapes.isEmpty() && preference != isPaired()) {
       throw new BadRecordException(
           record,
-          (preference ? "this is the first preference" : "this is no preference, unlike those before")
+          (preference
+                  ? "this is the first preference"
+                  : "this is no preference, unlike those before")
               + " (expected \"chosen\" and \"rejected\" in all records or in none)");
     }
     shapes.add(read.shape());
@@ -152,7 +155,8 @@ public final class ChatReader {
   /** Lines about the records so far. */
   public List<String> notices() {
     List<String> lines = new ArrayList<>();
-    String read = "chats     " + shapes.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    String read =
+        "chats     " + shapes.stream().map(String::valueOf).collect(Collectors.joining(", "));
     if (templated) {
       lines.add(
           read

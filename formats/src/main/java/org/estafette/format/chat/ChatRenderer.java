@@ -76,7 +76,8 @@ final class ChatRenderer {
   }
 
   private static Turn withParsedCalls(Turn turn) {
-    Turn filled = turn.fields().get("content") instanceof Map<?, ?> result
+    Turn filled =
+        turn.fields().get("content") instanceof Map<?, ?> result
             ? turn.with("content", JsonValues.written(result))
             : turn.fields().containsKey("content") ? turn : turn.with("content", "");
     return turn.fields().get("tool_calls") instanceof List<?> calls

@@ -75,7 +75,9 @@ enum ChatShape {
   private ChatRecord completion(RecordFields record, boolean templated) {
     Object prompt = record.textOrMessages(required.getFirst());
     Object answer = record.textOrMessages(required.getLast());
-    if (isUntemplated(record, templated) && prompt instanceof String p && answer instanceof String a) {
+    if (isUntemplated(record, templated)
+        && prompt instanceof String p
+        && answer instanceof String a) {
       return new ChatRecord.Untemplated(p, List.of(a));
     }
     List<Turn> turns = history(record);
@@ -132,7 +134,8 @@ enum ChatShape {
   /** As in TRL, the prompt is what both texts begin with, except for a last space. */
   private static ChatRecord sharedText(RecordFields record, String chosen, String rejected) {
     int end = AssistantTurns.sharedLength(chosen, rejected);
-    if (end > 0 && (chosen.charAt(end - 1) == ' ' || Character.isHighSurrogate(chosen.charAt(end - 1)))) {
+    if (end > 0
+        && (chosen.charAt(end - 1) == ' ' || Character.isHighSurrogate(chosen.charAt(end - 1)))) {
       end--;
     }
     if (end == 0) {
@@ -157,7 +160,8 @@ enum ChatShape {
       return TurnParser.parse(record, field, value);
     }
     String input = record.text("input");
-    return List.of(Turn.of("user", input.isBlank() ? text : text.isEmpty() ? input : text + "\n\n" + input));
+    return List.of(
+        Turn.of("user", input.isBlank() ? text : text.isEmpty() ? input : text + "\n\n" + input));
   }
 
   private static List<Turn> answer(RecordFields record, String field, @Nullable Object value) {
@@ -170,7 +174,8 @@ enum ChatShape {
   private static List<Turn> history(RecordFields record) {
     List<Turn> turns = new ArrayList<>();
     Object history = record.structure("history");
-    for (Object pair : history instanceof List<?> all ? all : history == null ? List.of() : List.of("")) {
+    for (Object pair :
+        history instanceof List<?> all ? all : history == null ? List.of() : List.of("")) {
       if (!(pair instanceof List<?> both
           && both.size() == 2
           && both.getFirst() instanceof String question

@@ -68,7 +68,8 @@ public final class ChatTally {
   /** A line for each kind of record that is not trained on as it is. */
   public List<String> notices() {
     List<String> lines = new ArrayList<>();
-    String tooLong = String.format(Locale.ROOT, "the context of %,d tokens (model.context)", context);
+    String tooLong =
+        String.format(Locale.ROOT, "the context of %,d tokens (model.context)", context);
     add(Fate.CUT, "cut", "to " + tooLong, lines);
     add(Fate.TOO_LONG, "left out", "whose answer begins beyond " + tooLong, lines);
     add(Fate.NOTHING_TO_LEARN, "left out", "with nothing to learn", lines);

@@ -37,7 +37,9 @@ public record EncodedRecord(String place, List<Example> sides, boolean answered)
 
   /** The examples without the tokens beyond the context. */
   public List<Example> cut(int context) {
-    return sides.stream().map(side -> side.length() <= context ? side : cut(side, context)).toList();
+    return sides.stream()
+        .map(side -> side.length() <= context ? side : cut(side, context))
+        .toList();
   }
 
   private static Example cut(Example whole, int length) {

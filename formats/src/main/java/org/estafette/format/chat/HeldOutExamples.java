@@ -39,7 +39,9 @@ public final class HeldOutExamples {
     }
     // Where most records are the same, keeping them together would hold out far too much.
     BitSet heldOut = new BitSet();
-    IntStream.of(ranked).limit(end <= 2L * wanted && end < records ? end : wanted).forEach(heldOut::set);
+    IntStream.of(ranked)
+        .limit(end <= 2L * wanted && end < records ? end : wanted)
+        .forEach(heldOut::set);
     List<Example> training = new ArrayList<>();
     List<Example> validation = new ArrayList<>();
     for (int i = 0; i < all.size(); i++) {

@@ -36,7 +36,8 @@ public final class JsonValues {
 
   /** The list or object that a string spells; any other value as it is. */
   static @Nullable Object unpacked(@Nullable Object value) {
-    if (value instanceof String text && (text.strip().startsWith("[") || text.strip().startsWith("{"))) {
+    if (value instanceof String text
+        && (text.strip().startsWith("[") || text.strip().startsWith("{"))) {
       try {
         return Readers.WHOLE.readValue(text);
       } catch (JsonProcessingException e) {

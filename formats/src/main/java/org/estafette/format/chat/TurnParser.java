@@ -9,7 +9,10 @@ import java.util.Set;
 import org.estafette.format.chat.Chat.Turn;
 import org.jspecify.annotations.Nullable;
 
-/** Reads messages, with {@code role} and {@code content} or ShareGPT's {@code from} and {@code value}. */
+/**
+ * Reads messages, with {@code role} and {@code content} or ShareGPT's {@code from} and {@code
+ * value}.
+ */
 final class TurnParser {
   private static final Map<String, String> ROLES =
       Map.of(
@@ -45,7 +48,8 @@ final class TurnParser {
         turns.add(turn(JsonValues.unpacked(message), record.names()));
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException(
-            "message " + (turns.size() + 1) + " of " + record.label(usual) + " " + e.getMessage(), e);
+            "message " + (turns.size() + 1) + " of " + record.label(usual) + " " + e.getMessage(),
+            e);
       }
     }
     return turns;
@@ -63,7 +67,8 @@ final class TurnParser {
     given.forEach((key, value) -> {
       if (value != null) {
         String name = String.valueOf(key);
-        fields.put(name.equals(roleKey) ? "role" : name.equals(contentKey) ? "content" : name, value);
+        fields.put(
+            name.equals(roleKey) ? "role" : name.equals(contentKey) ? "content" : name, value);
       }
     });
     if (!(fields.get("role") instanceof String written)) {

@@ -12,7 +12,8 @@ import org.estafette.format.chat.Chat.Turn;
 
 /** Finds what a chat has and its template does not show, such as tool calls. Thread-safe. */
 final class UnusedParts {
-  private static final List<String> REASONING = List.of("reasoning_content", "thinking", "reasoning");
+  private static final List<String> REASONING =
+      List.of("reasoning_content", "thinking", "reasoning");
 
   /** A piece of a message that no template would trim or escape. */
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9]{4,20}");
@@ -44,6 +45,7 @@ final class UnusedParts {
 
   private boolean isRead(String field) {
     return field.equals("role")
-        || (REASONING.contains(field) ? REASONING : List.of(field)).stream().anyMatch(renderer::names);
+        || (REASONING.contains(field) ? REASONING : List.of(field))
+            .stream().anyMatch(renderer::names);
   }
 }

@@ -35,12 +35,17 @@ public final class VisibleText {
 
   /** The beginning of a text, in quotes. */
   static String quoted(String text) {
-    return '"' + of(text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text) + '"';
+    return '"'
+        + of(text.length() > MAX_QUOTED ? text.substring(0, MAX_QUOTED) + "..." : text)
+        + '"';
   }
 
   /** The first names, in quotes. */
   static String listed(Collection<String> names) {
-    return names.stream().limit(MAX_LISTED).map(VisibleText::quoted).collect(Collectors.joining(", "))
+    return names.stream()
+            .limit(MAX_LISTED)
+            .map(VisibleText::quoted)
+            .collect(Collectors.joining(", "))
         + (names.size() > MAX_LISTED ? " and more" : "");
   }
 }

@@ -45,7 +45,9 @@ final class ArrowColumn {
         switch (type) {
           case Type.Int -> ((Int) field.type(new Int())).bitWidth();
           case Type.FloatingPoint ->
-              16 << (((FloatingPoint) field.type(new FloatingPoint())).precision() - Precision.HALF);
+              16
+                  << (((FloatingPoint) field.type(new FloatingPoint())).precision()
+                      - Precision.HALF);
           default -> 0;
         };
     this.firstBuffer = firstBuffer;

@@ -54,7 +54,8 @@ final class ArrowRecords implements Records {
    * @param nested whether columns may hold more than strings, and none needs to be there
    * @throws UnreadableDataException if it has none of the wanted columns
    */
-  ArrowRecords(String file, InputStream bytes, Set<String> wanted, boolean nested) throws IOException {
+  ArrowRecords(String file, InputStream bytes, Set<String> wanted, boolean nested)
+      throws IOException {
     this.file = file;
     this.in = new BufferedInputStream(bytes);
     in.mark(FILE_MARK.length);

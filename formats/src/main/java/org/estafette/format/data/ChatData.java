@@ -43,7 +43,8 @@ public final class ChatData implements AutoCloseable {
       Option.text(
           "chat-date",
           "",
-          "What a chat template takes for today, as in \"2026-03-31\"; a run records its first day.");
+          "What a chat template takes for today, as in \"2026-03-31\"; a run records its first"
+              + " day.");
 
   /** Records that are encoded at once, on all cores. */
   private static final int BATCH = 256;
@@ -205,7 +206,9 @@ public final class ChatData implements AutoCloseable {
     request.progress().on(corpus.size(), corpus.size(), tally.records());
     corpus.notices().forEach(request.notices());
     if (!skipped.isEmpty()) {
-      request.notices().accept("files     leaving out what holds no chats: " + SplitFiles.listed(skipped));
+      request
+          .notices()
+          .accept("files     leaving out what holds no chats: " + SplitFiles.listed(skipped));
     }
     if (bytes[0] >= byteLimit) {
       request.notices().accept("chats     read only the first records, limited by data.max-bytes");

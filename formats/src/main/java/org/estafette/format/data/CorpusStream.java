@@ -333,7 +333,8 @@ final class CorpusStream implements AutoCloseable {
         Records records =
             format(file) == DataFile.PARQUET
                 ? parquet(file, wanted, nested)
-                : format(file).open(label(file), in, TextDecoder.charset(encoding), wanted, nested)) {
+                : format(file)
+                    .open(label(file), in, TextDecoder.charset(encoding), wanted, nested)) {
       if (records instanceof CsvRecords csv && !csv.charset().name().startsWith("UTF-")) {
         converted.add(csv.charset().name());
       }

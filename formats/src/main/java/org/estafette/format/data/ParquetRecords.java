@@ -42,18 +42,25 @@ final class ParquetRecords implements Records {
   private long row;
 
   private ParquetRecords(
-      Path file, ParquetFileReader parquet, Set<String> wanted, boolean nested, DoubleConsumer progress)
+      Path file,
+      ParquetFileReader parquet,
+      Set<String> wanted,
+      boolean nested,
+      DoubleConsumer progress)
       throws IOException {
     this.file = file;
     this.progress = progress;
     this.parquet = parquet;
     this.nested = nested;
     this.columns =
-        nested ? parquet.getFileSchema().getRootNode().children().stream().map(SchemaNode::name).toList() :
-        parquet.getFileSchema().getColumns().stream()
-            .filter(c -> c.type() == PhysicalType.BYTE_ARRAY && c.maxRepetitionLevel() == 0)
-            .map(ColumnSchema::name)
-            .toList();
+        nested
+            ? parquet.getFileSchema().getRootNode().children().stream()
+                .map(SchemaNode::name)
+                .toList()
+            : parquet.getFileSchema().getColumns().stream()
+                .filter(c -> c.type() == PhysicalType.BYTE_ARRAY && c.maxRepetitionLevel() == 0)
+                .map(ColumnSchema::name)
+                .toList();
     this.read = columns.stream().filter(wanted::contains).distinct().toList();
     if (read.isEmpty() && !nested) {
       throw UnreadableDataException.noColumn(file.toString(), wanted, columns);

@@ -62,7 +62,7 @@ final class RecordTexts {
                   + "\" (expected one of "
                   + records.fields()
                   + " in data.field)"
- + FieldNames.advice(records.fields()));
+                  + FieldNames.advice(records.fields()));
     }
     if (++withoutText == MAX_WITHOUT_TEXT) {
       checkTexts();

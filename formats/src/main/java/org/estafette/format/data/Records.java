@@ -21,8 +21,8 @@ interface Records extends Closeable {
   @Nullable String text(String field);
 
   /**
-   * What a wanted field holds, as in JSON: a string, number, boolean, list or map. Objects in tables
-   * lack the fields that are null, since they have a place for those of all other rows.
+   * What a wanted field holds, as in JSON: a string, number, boolean, list or map. Objects in
+   * tables lack the fields that are null, since they have a place for those of all other rows.
    *
    * @return null if the record has no such field, or it is null
    */

@@ -32,8 +32,8 @@ import org.estafette.format.tokenizer.TokenizerFolder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code data.kind = "text"}: text in files, or {@link ChatData chats}. A small corpus with byte tokens stays in memory;
- * everything else goes through {@link TokenCache}.
+ * {@code data.kind = "text"}: text in files, or {@link ChatData chats}. A small corpus with byte
+ * tokens stays in memory; everything else goes through {@link TokenCache}.
  */
 @AutoService(DatasetProvider.class)
 public final class TextProvider implements DatasetProvider {
@@ -77,8 +77,8 @@ public final class TextProvider implements DatasetProvider {
       Option.text(
           "tokenizer",
           "",
-          "A tokenizer.json, or the folder or name of a model that has one; without it each byte is a"
-              + " token.");
+          "A tokenizer.json, or the folder or name of a model that has one; without it each byte is"
+              + " a token.");
   private static final Option<String> CACHE =
       Option.text("cache", "", "Folder for tokenized text; \"\": `tokens` in run.folder.");
   private static final Option<Integer> RULES =
@@ -92,8 +92,8 @@ public final class TextProvider implements DatasetProvider {
   public MethodInfo methodInfo() {
     return MethodInfo.of(
         "text",
-        "Text files, a folder or a zip of them, JSON, CSV, Parquet, Arrow, chats, token files of nanoGPT"
-            + " and llm.c; without data.path the JDK's Java sources.",
+        "Text files, a folder or a zip of them, JSON, CSV, Parquet, Arrow, chats, token files of"
+            + " nanoGPT and llm.c; without data.path the JDK's Java sources.",
         VALIDATION,
         MAX_BYTES,
         ENCODING,
@@ -178,7 +178,11 @@ public final class TextProvider implements DatasetProvider {
       }
     }
     if (!request.get(ChatData.FIELDS).isEmpty() || !request.get(ChatData.TEMPLATE).isEmpty()) {
-      request.notices().accept("note      data.fields and data.chat-template have no effect: the data is read as text");
+      request
+          .notices()
+          .accept(
+              "note      data.fields and data.chat-template have no effect: the data is read as"
+                  + " text");
     }
     return Optional.empty();
   }

@@ -50,7 +50,7 @@ public class UnreadableDataException extends IOException {
             + "\" (expected one of "
             + columns
             + " in data.field)"
- + FieldNames.advice(columns));
+            + FieldNames.advice(columns));
   }
 
   static String reason(IOException e) {

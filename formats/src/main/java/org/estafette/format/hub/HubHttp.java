@@ -93,7 +93,9 @@ final class HubHttp implements AutoCloseable {
       tag = tag.isEmpty() ? headers.firstValue("X-Linked-Etag").orElse("") : tag;
       tag = tag.isEmpty() && !redirect ? headers.firstValue("ETag").orElse("") : tag;
       boolean described =
-          method.equals("HEAD") && !tag.isEmpty() && headers.firstValue("X-Linked-Size").isPresent();
+          method.equals("HEAD")
+              && !tag.isEmpty()
+              && headers.firstValue("X-Linked-Size").isPresent();
       if (status == 407 || status == 408 || status == 429 || status >= 500) {
         response.body().close();
         throw failure(target, status, headers);

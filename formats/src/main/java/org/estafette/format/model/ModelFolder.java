@@ -67,8 +67,8 @@ public record ModelFolder(
   }
 
   /**
-   * Reads a folder's architecture and the names of its tensors. Either path may spell a name on
-   * the Hub instead, whose files are then fetched.
+   * Reads a folder's architecture and the names of its tensors. Either path may spell a name on the
+   * Hub instead, whose files are then fetched.
    *
    * @param base where an adapter's base model is now; null if it has not moved
    * @throws ModelFileException if it has no model, or an unsupported one, or if the base model is

@@ -87,7 +87,9 @@ public final class ChatTokenizer {
       this.template = new ChatTemplate(source, tokenizer.specialByName(), clock);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          "cannot read the chat template: " + e.getMessage() + "; give another with --chat-template",
+          "cannot read the chat template: "
+              + e.getMessage()
+              + "; give another with --chat-template",
           e);
     }
   }

@@ -105,8 +105,18 @@ final class HubTest {
     String existing = Files.exists(Path.of("src/main")) ? "src/main" : "formats/src";
     assertThat(
             List.of(
-                existing, "", "word", "./a/b", "/a/b", "a/b/c", "../a", "a/b@../../x", "a/b@",
-                "a--b/c", "a/tokenizer.json", "a b/c"))
+                existing,
+                "",
+                "word",
+                "./a/b",
+                "/a/b",
+                "a/b/c",
+                "../a",
+                "a/b@../../x",
+                "a/b@",
+                "a--b/c",
+                "a/tokenizer.json",
+                "a b/c"))
         .allSatisfy(path -> assertThat(HubName.of(Path.of(path))).isNull());
   }
 

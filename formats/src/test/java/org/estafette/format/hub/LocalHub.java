@@ -210,7 +210,8 @@ public final class LocalHub implements AutoCloseable {
     int length = content.length - from;
     if (range != null) {
       x.getResponseHeaders()
-          .set("Content-Range", "bytes " + from + "-" + (content.length - 1) + "/" + content.length);
+          .set(
+              "Content-Range", "bytes " + from + "-" + (content.length - 1) + "/" + content.length);
     }
     if (fault == Fault.DAMAGE) {
       content[content.length - 1] ^= 1;

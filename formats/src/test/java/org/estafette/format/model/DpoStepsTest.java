@@ -79,7 +79,8 @@ class DpoStepsTest {
             .applyTo(model, DEVICE);
     LearningRate rate = LearningRate.constant(expected.get("rate").asDouble());
     TrainerOptions options = new TrainerOptions(AdamW.withDefaults(0), rate, 1, false);
-    try (DeviceTrainer trainer = new DeviceTrainer(DEVICE, withLoss, data, PAIRS_PER_STEP, options)) {
+    try (DeviceTrainer trainer =
+        new DeviceTrainer(DEVICE, withLoss, data, PAIRS_PER_STEP, options)) {
       trainer.load(initial);
       for (int step = 0; step < expected.get("losses").size(); step++) {
         TrainedRound round = trainer.train(new TrainOrder(1, 0, step, step, 1), () -> false);
@@ -120,7 +121,10 @@ class DpoStepsTest {
 
   private static Example example(JsonNode prompt, JsonNode answer) {
     int[] tokens =
-        Stream.of(prompt, answer).flatMap(JsonNode::valueStream).mapToInt(JsonNode::asInt).toArray();
+        Stream.of(prompt, answer)
+            .flatMap(JsonNode::valueStream)
+            .mapToInt(JsonNode::asInt)
+            .toArray();
     BitSet counted = new BitSet();
     counted.set(prompt.size(), tokens.length);
     return new Example(tokens, counted);

@@ -43,8 +43,8 @@ final class PlainProgress implements ProgressDisplay {
 
   @Override
   public synchronized void activity(String word) {
- activity = word;
- }
+    activity = word;
+  }
 
   @Override
   public synchronized void message(String line) {

@@ -60,11 +60,11 @@ final class TerminalProgress implements ProgressDisplay {
 
   @Override
   public synchronized void activity(String word) {
- activity = word;
- if (drawn && !closed) {
- draw(nanos.getAsLong());
- }
- }
+    activity = word;
+    if (drawn && !closed) {
+      draw(nanos.getAsLong());
+    }
+  }
 
   @Override
   public synchronized void message(String line) {

@@ -1,8 +1,8 @@
 package org.estafette.algorithm.model.lora;
 
-import org.estafette.algorithm.model.Generator;
 import java.util.List;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.InitialValues;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
