@@ -126,6 +126,7 @@ final class FineTuneValidator implements Validator {
       untrained =
           time.validation(
               false, () -> scorer.extend(untrained, parameters, plan.curve(), false, sample));
+      samples.restartShare(); // The plan has paid for the first sample.
       save();
     }
     Score score = BatchScore.mean(untrained, plan.curve());

@@ -18,7 +18,7 @@ final class SampleWriter {
   /** Maximum share of time for generating text, which competes with the workers on a CPU. */
   private static final double SHARE = 0.02;
 
-  private final TimeShare share = new TimeShare(SHARE, System::nanoTime);
+  private TimeShare share = new TimeShare(SHARE, System::nanoTime);
   private final Dataset data;
   private final long seed;
   private final TimeAccount time;
@@ -40,6 +40,11 @@ final class SampleWriter {
   /** Whether the data is chats. */
   boolean ofChats() {
     return data instanceof ExampleDataset && ChatTurns.hasTemplate(data.tokenizer());
+  }
+
+  /** Leaves the samples so far out of the share of time. */
+  void restartShare() {
+    share = new TimeShare(SHARE, System::nanoTime);
   }
 
   boolean hasTimeLeft() {

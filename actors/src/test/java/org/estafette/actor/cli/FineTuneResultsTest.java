@@ -62,11 +62,9 @@ final class FineTuneResultsTest {
         List.of(
             "data.validation=" + heldOut,
             "data.cache=" + dir.resolve("cache"),
-            "model.lora.rank=8",
-            "model.lora.targets=all",
             "model.context=128",
             "model.batch=1",
-            "inner.rate=0.005",
+            "inner.rate=0.003",
             "channel.term=512KiB",
             "akka.loglevel=WARNING",
             "akka.cluster.singleton.hand-over-retry-interval=200ms")) {
@@ -127,9 +125,9 @@ final class FineTuneResultsTest {
   }
 
   @Test
-  void aResumedRunWithoutAServerShouldRememberBeforeAndBest() throws Exception {
+  void resumedAdaptersWithoutAServerShouldRememberBeforeAndBest() throws Exception {
     Path run = dir.resolve("resumed");
-    fineTune("train", run, "--workers", "2", "--tokens", "2000", "--set", "strategy=gossip");
+    fineTune("train", run, "--workers", "2", "--tokens", "2000", "--set", "strategy=gossip", "--set", "model.lora.rank=8");
     JsonNode first = result(run);
     assertThat(points(run).getFirst().get("tokens").asLong()).isZero();
     assertThat(first.at("/time/processor_seconds").asDouble()).isPositive();
