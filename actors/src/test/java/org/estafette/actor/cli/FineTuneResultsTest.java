@@ -127,7 +127,17 @@ final class FineTuneResultsTest {
   @Test
   void resumedAdaptersWithoutAServerShouldRememberBeforeAndBest() throws Exception {
     Path run = dir.resolve("resumed");
-    fineTune("train", run, "--workers", "2", "--tokens", "2000", "--set", "strategy=gossip", "--set", "model.lora.rank=8");
+    fineTune(
+        "train",
+        run,
+        "--workers",
+        "2",
+        "--tokens",
+        "2000",
+        "--set",
+        "strategy=gossip",
+        "--set",
+        "model.lora.rank=8");
     JsonNode first = result(run);
     assertThat(points(run).getFirst().get("tokens").asLong()).isZero();
     assertThat(first.at("/time/processor_seconds").asDouble()).isPositive();
