@@ -72,12 +72,13 @@ final class CheckpointCommand {
                   .resolve("..")
                   .normalize()
                   .endsWith(RunFolder.BEST);
+          long tokens = c.attributes().get("tokens") instanceof Number n ? n.longValue() : 0;
           String mark = best ? "best" : "last";
           System.out.printf(
               Locale.ROOT,
               "%-7s %,15d tokens  %s%n",
               marked.add(mark) ? mark : "",
-              c.attributes().get("tokens") instanceof Number n ? n.longValue() : 0,
+              tokens,
               checkpoint);
         } catch (CheckpointException e) {
           System.out.printf(Locale.ROOT, "%-31s %s%n", "corrupt", checkpoint);
