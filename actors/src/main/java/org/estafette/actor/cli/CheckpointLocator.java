@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.checkpoint.CheckpointStore;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
+import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.StateCheckpoints;
 
 /**
@@ -37,6 +38,12 @@ final class CheckpointLocator {
   static CheckpointStore store(Path path) throws IOException {
     Path store =
         Files.isDirectory(path.resolve("checkpoints")) ? path.resolve("checkpoints") : path;
+    if (!Files.isDirectory(store) && path.endsWith(RunFolder.BEST)) {
+      throw new CheckpointException(
+          path
+              + " does not exist (expected the best checkpoint, which only a fine-tune keeps, from"
+              + " its first validation on); name the run folder for its last checkpoint");
+    }
     if (!Files.isDirectory(store)) {
       throw new CheckpointException(
           path

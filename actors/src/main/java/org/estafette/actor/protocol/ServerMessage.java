@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.mailbox.UpdateEnvelope;
 import org.estafette.actor.monitor.RunControl;
+import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.wire.ServiceKeys;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
-import org.estafette.algorithm.model.Score;
 import org.estafette.channel.Endpoint;
 import org.estafette.device.DeviceUse;
 import org.estafette.fault.FaultEvent;
@@ -258,14 +258,14 @@ public sealed interface ServerMessage {
   record Gone(PeerId worker, int incarnation) implements ServerMessage {}
 
   /**
-   * A validation has finished.
+   * A validation has a result, or has failed.
    *
-   * @param version of the model
-   * @param score null if it failed
-   * @param sample generated text; null if there is none
+   * @param version of the model; 0 for the one that a fine-tune began with
+   * @param result null if it failed, or if nobody has validation data
    * @param failure why it failed; empty if it did not
+   * @param over whether the validation has ended; otherwise another result follows
    */
-  record Validated(long version, @Nullable Score score, @Nullable String sample, String failure)
+  record Validated(long version, @Nullable Validation result, String failure, boolean over)
       implements ServerMessage {}
 
   /**

@@ -4,6 +4,7 @@ import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
@@ -20,6 +21,15 @@ public final class TextSampler {
 
   private TextSampler() {}
 
+  /** Writes with the trainer's current parameters; null if its model writes no text. */
+  public static @Nullable Generator generator(DeviceTrainer trainer) {
+    return switch (trainer.model()) {
+      case LanguageModel model -> new Generator(model, trainer.parameters());
+      case LoraModel adapted -> adapted.generator(trainer.parameters());
+      default -> null;
+    };
+  }
+
   /**
    * Samples with the trainer's current parameters, without a prompt.
    *
@@ -29,7 +39,8 @@ public final class TextSampler {
    */
   public static @Nullable String write(
       DeviceTrainer trainer, Tokenizer tokenizer, int tokens, long seed) {
-    if (tokens == 0 || !(trainer.model() instanceof LanguageModel model)) {
+    Generator generator = tokens == 0 ? null : generator(trainer);
+    if (generator == null) {
       return null;
     }
     int[] before = tokenizer.beginning();
@@ -40,13 +51,12 @@ public final class TextSampler {
     Set<Integer> stops = tokenizer instanceof ByteTokenizer ? Set.of() : tokenizer.stops();
     StringBuilder text = new StringBuilder();
     TokenStream stream = new TokenStream(tokenizer, before);
-    new Generator(model, trainer.parameters())
-        .generate(
-            before,
-            tokens,
-            new Sampling(TEMPERATURE, TOP_K, seed),
-            stops,
-            token -> text.append(stream.next(token)));
+    generator.generate(
+        before,
+        tokens,
+        new Sampling(TEMPERATURE, TOP_K, seed),
+        stops,
+        token -> text.append(stream.next(token)));
     // The last character may still lack some bytes.
     return text.append(stream.end().replace("\uFFFD", "")).toString().strip();
   }

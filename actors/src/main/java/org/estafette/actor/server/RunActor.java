@@ -38,6 +38,7 @@ import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.StepBudget;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.transport.UpdateSink;
+import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
@@ -185,7 +186,15 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             setup.clock(),
             config,
             workerEvaluator == null
-                ? new Evaluator(setup.trainers(), setup.config().seed(), io)
+                ? new Evaluator(
+                    Validator.of(
+                        setup.config(),
+                        setup.model(),
+                        setup.trainers(),
+                        setup.checkpoints(),
+                        true,
+                        monitor.activity()::set),
+                    io)
                 : workerEvaluator);
     this.checkpoints =
         new CheckpointScheduler(
@@ -196,6 +205,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             context, setup.config().workers(), handover, workers, model, validations, this::excuse);
     this.sink = new UpdateSink(u -> context.getSelf().tell(new ServerMessage.Deliver(u)));
     port.register(PeerId.SERVER, sink);
+    validations.startWithUntrained();
     model.start();
     checkpoints.startInterval();
     setup.faults().serving(context.getSelf()::tell);

@@ -8,6 +8,7 @@ import org.estafette.actor.config.PrivacySection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.record.FineTuneResult;
 import org.estafette.actor.record.MachineInfo;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.MetricsLog;
@@ -162,6 +163,9 @@ public final class RecordedRun implements AutoCloseable {
     metrics.sync();
     RunConfig config = parts.config();
     RunMonitor.Snapshot end = monitor.now();
+    FineTuneResult fineTune = monitor.fineTune();
+    // The final model may have been measured on more data than the curve shows.
+    FineTuneResult whole = fineTune != null && fineTune.complete() ? fineTune : null;
     Summary summary =
         new Summary(
             config.strategy(),
@@ -171,8 +175,8 @@ public final class RecordedRun implements AutoCloseable {
             end.totalSeconds(),
             end.totalTokensPerSecond(),
             end.trainLoss(),
-            end.validationLoss(),
-            end.validationAccuracy(),
+            whole != null ? whole.after() : end.validationLoss(),
+            whole != null ? whole.accuracy() : end.validationAccuracy(),
             end.pushes(),
             end.staleness(),
             ConfiguredServers.gain(config),
@@ -186,7 +190,8 @@ public final class RecordedRun implements AutoCloseable {
             privacy(config, end),
             Summary.versions(SoftwareVersions.all()),
             Summary.runningJdk(),
-            MachineInfo.here());
+            MachineInfo.here(),
+            fineTune);
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

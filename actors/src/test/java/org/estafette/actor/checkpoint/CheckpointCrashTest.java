@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.estafette.actor.checkpoint.CrashPoints.Step;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +122,26 @@ class CheckpointCrashTest {
         false);
     assertThat(torn[0]).isPositive();
     assertThat(unsound).isPositive();
+  }
+
+  /** A resumed run may find a better model at an earlier version, or at the same. */
+  @Test
+  void shouldKeepOneOfTheTwoWhereverReplacingACheckpointCrashes() throws IOException {
+    Path old = new CheckpointStore(folder.resolve("best"), 1).write(checkpoint(2));
+    for (long version = 1; version <= 2; version++) {
+      boolean finished = false;
+      for (int crashAt = 0; !finished; crashAt++) {
+        Path root = folder.resolve("best-" + version + "-" + crashAt);
+        copy(old, root.resolve(old.getFileName()));
+        try {
+          new CheckpointStore(root, 1, new Disk(crashAt)).replaceAll(checkpoint(version));
+          finished = true;
+          assertThat(root.toFile().list()).containsExactly(CheckpointStore.folderName(version));
+        } catch (Crash e) {
+          assertWhole(Objects.requireNonNull(new CheckpointStore(root, 1).latest().checkpoint()));
+        }
+      }
+    }
   }
 
   private int unsound;
