@@ -35,7 +35,8 @@ public sealed interface Event {
 
     /** The report on this round, which was trained on {@code shard}. */
     public RoundReport report(int shard) {
-      return new RoundReport(result.steps(), result.tokens(), seconds, result.meanLoss(), shard, result.counted());
+      return new RoundReport(
+          result.steps(), result.tokens(), seconds, result.meanLoss(), shard, result.counted());
     }
 
     /** Whether the loss or the pseudo-gradient is NaN or infinite. */

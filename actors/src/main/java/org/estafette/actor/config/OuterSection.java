@@ -37,8 +37,9 @@ public record OuterSection(
               Range.above(0),
               "w, a factor on every push. \"auto\": 1/sqrt(workers), or 1 for rules that average N"
                   + " pushes. \"by-speed\": the fastest worker's share of all speeds, so that each"
-                  + " local step counts alike and more workers do not make longer steps. \"by-steps\":"
-                  + " 1 in rounds of few steps, falling to by-speed in long ones; for fine-tuning.")
+                  + " local step counts alike and more workers do not make longer steps."
+                  + " \"by-steps\": 1 in rounds of few steps, falling to by-speed in long ones; for"
+                  + " fine-tuning.")
           .or("by-speed", ServerPlan.BY_SPEED)
           .or("by-steps", ServerPlan.BY_STEPS)
           .or("auto");
@@ -54,7 +55,8 @@ public record OuterSection(
           "outer.averaging",
           RoundCoordinator.Averaging.UNIFORM,
           "Weights within a synchronous round: \"uniform\", \"tokens\" as in FedAvg, or"
-              + " \"quality\", which is tokens² / steps.");
+              + " \"quality\", which is tokens² / steps. Only tokens that count in the loss"
+              + " weigh.");
 
   static final Keys KEYS =
       new Keys()

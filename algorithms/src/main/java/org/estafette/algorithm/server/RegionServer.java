@@ -134,7 +134,15 @@ public final class RegionServer implements ServerWorker {
     TrainedRound drain(int maxSteps) {
       TrainedRound all =
           new TrainedRound(
-              (int) Math.min(steps, maxSteps), tokens, loss / counted, lastLoss, Double.NaN, Double.NaN, Double.NaN, counted == 0, counted);
+              (int) Math.min(steps, maxSteps),
+              tokens,
+              loss / counted,
+              lastLoss,
+              Double.NaN,
+              Double.NaN,
+              Double.NaN,
+              counted == 0,
+              counted);
       steps = 0;
       counted = 0;
       tokens = 0;

@@ -81,13 +81,12 @@ class CountedTokensTest {
   /** Examples of very unequal answers, so that a mean of means would be far off. */
   private List<Example> examples(int count) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i -> {
-              int length = 4 + random.nextInt(LENGTH - 3);
-              BitSet counted = new BitSet();
-              counted.set(i % 2 == 0 ? length - 1 : 1, length);
-              return new Example(random.ints(length, 0, 13).toArray(), counted);
-            })
+        .mapToObj(i -> {
+          int length = 4 + random.nextInt(LENGTH - 3);
+          BitSet counted = new BitSet();
+          counted.set(i % 2 == 0 ? length - 1 : 1, length);
+          return new Example(random.ints(length, 0, 13).toArray(), counted);
+        })
         .toList();
   }
 

@@ -8,8 +8,8 @@ import java.util.Arrays;
  * elements if necessary, and reports the format that it wrote, which invalidates the other one.
  * This makes mixed precision transparent to models, and no element is converted twice.
  *
- * <p>The arena is split into ranges at the boundaries of the operands. A write joins the ranges that
- * it covers, so they stay few even if the operands' lengths change with every step.
+ * <p>The arena is split into ranges at the boundaries of the operands. A write joins the ranges
+ * that it covers, so they stay few even if the operands' lengths change with every step.
  */
 final class ArenaFormats {
   static final int FLOAT32 = 1;

@@ -20,8 +20,8 @@ import org.estafette.memory.TensorSpec;
  *
  * <pre>W = W₀ + alpha/r·B·A</pre>
  *
- * <p>The products are added to the weights before a batch, so that any decoder can be adapted.
- * They stay there until the adapters change.
+ * <p>The products are added to the weights before a batch, so that any decoder can be adapted. They
+ * stay there until the adapters change.
  */
 public final class LoraModel implements Model {
   private final Device device;
