@@ -36,8 +36,8 @@ final class TrainingOptions {
       names = "--data",
       paramLabel = "PATH",
       description =
-          "Text or chats, also in JSON, CSV, Parquet or Arrow: a file, a folder or a zip. Default: the Java sources"
-              + " of the running JDK.")
+          "Text or chats, also in JSON, CSV, Parquet or Arrow: a file, a folder or a zip. Default:"
+              + " the Java sources of the running JDK.")
   @Nullable Path data;
 
   @Option(

@@ -130,9 +130,7 @@ public final class FinetuneBench {
           new Result(
               cost == null ? Double.NaN : cost.seconds(),
               cost == null ? Double.NaN : cost.peakBytes() / 1e9,
-              row.equals("default")
-                  ? summary(row).get("validation_seconds").asDouble()
-                  : Double.NaN,
+              row.equals("default") ? validatingSeconds(row) : Double.NaN,
               score.get("loss").asDouble(),
               score.get("exact").asInt(),
               score.get("questions").asInt()));
@@ -188,6 +186,12 @@ public final class FinetuneBench {
       case "trl" -> folder.resolve(row).toString();
       default -> folder.resolve(row).resolve(summary(row).get("checkpoint").asText()).toString();
     };
+  }
+
+  /** Validation runs beside the workers, so it costs its processor time spread over the cores. */
+  private double validatingSeconds(String row) throws IOException {
+    return summary(row).at("/fine_tune/time/processor_seconds").asDouble()
+        / Runtime.getRuntime().availableProcessors();
   }
 
   private JsonNode summary(String row) throws IOException {
