@@ -60,14 +60,12 @@ record SettledData(RunConfig config, Dataset dataset) {
   static SettledData fresh(RunConfig given, ConfigSource source, Opener opener)
       throws UnreadableDataException {
     checkOneLength(given);
-    boolean byTokens = given.epochs().off() || given.typed("tokens");
+    boolean overridden = !given.epochs().off() && given.typed("tokens");
     RunConfig first =
-        byTokens && !given.epochs().off()
-            ? ConfigReader.with(given, Map.of("epochs", "off", "data.size", "0"))
-            : given;
+        overridden ? ConfigReader.with(given, Map.of("epochs", "off", "data.size", "0")) : given;
     EpochRules.check(first);
     Dataset read = opener.open(first, null);
-    RunConfig config = source.read(first, read, length(first, read, given != first));
+    RunConfig config = source.read(first, read, length(first, read, overridden));
     SettledData data = new SettledData(config, reopened(first, read, config, opener));
     return EpochRules.apply(config) ? data.counted() : data;
   }
