@@ -104,6 +104,9 @@ public final class FinetuneBench {
 
   private Map<String, Result> measure(List<String> rows)
       throws IOException, InterruptedException, ExecutionException {
+    // Neither side is to pay for the build or the download.
+    Measured.run(
+        List.of("./estafette", "generate", model, "--tokens", "1"), folder.resolve("first.log"));
     Map<String, Measured> costs = new LinkedHashMap<>();
     for (String row : rows) {
       if (!row.equals("untrained") && !ON_ONE_CORE.contains(row)) {
