@@ -11,17 +11,17 @@ import org.estafette.algorithm.data.ExampleDataset;
 /** The defaults that {@code --lora} and chats add to those of {@code --model}. */
 final class FineTuneDefaults {
   /**
-   * The adapters' learning rate times the model's width. That is 5e-4 for a width of 576, where it
+   * The adapters' learning rate times the model's width. That is 6e-4 for a width of 576, where it
    * was measured with an alpha of 64; wider models need less.
    */
-  private static final double RATE = 0.3;
+  private static final double RATE = 0.35;
 
   private static final double MAX_RATE = 0.003;
 
   /** Tokens of a step in a run of about {@link #SHORT_RUN} tokens or fewer. */
   private static final int SMALLEST_STEP = 256;
 
-  private static final int SHORT_RUN = 128_000;
+  private static final int SHORT_RUN = 16_000;
   private static final int LARGEST_STEP = 4096;
 
   private FineTuneDefaults() {}

@@ -35,6 +35,9 @@ record ValidationPlan(int whole, int curve, long interval, int sampleTokens) {
   /** The curve has n points of n times that many tokens: its number and precision grow alike. */
   private static final double POINT_TOKENS = 400;
 
+  /** Before and after mean little on fewer tokens, so a very short run exceeds its budget. */
+  private static final double FEWEST_TOKENS = 2000;
+
   private static final int FEWEST_POINTS = 2;
   private static final int SHORTEST_SAMPLE = 32;
 
@@ -56,7 +59,8 @@ record ValidationPlan(int whole, int curve, long interval, int sampleTokens) {
     } else if (batches <= FOR_ALL_DATA * budget) {
       whole = batches;
     } else {
-      whole = Math.clamp((long) (FOR_SOME_DATA * budget), 1, batches);
+      double wanted = Math.max(FOR_SOME_DATA * budget, FEWEST_TOKENS / batchTokens);
+      whole = Math.clamp((long) wanted, 1, batches);
     }
     double left = Math.max(0, (1 - FOR_SAMPLES) * budget - 2.0 * whole);
     long points = Math.max(1, Math.round(1 / keys.every()) - 1);
