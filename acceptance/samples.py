@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import random
 from pathlib import Path
 from typing import Any
@@ -33,6 +34,20 @@ def stories(count: int, seed: int = 0) -> list[str]:
 
 def write_text(file: Path, count: int = 1000, seed: int = 0) -> Path:
     file.write_text("\n".join(stories(count, seed)) + "\n")
+    return file
+
+
+def chats(count: int, seed: int = 0) -> list[list[dict[str, str]]]:
+    """The user begins one of the stories, and the assistant ends it."""
+    halves = (story.split(". ") for story in stories(count, seed))
+    return [
+        [{"role": "user", "content": first + "."}, {"role": "assistant", "content": second}]
+        for first, second in halves
+    ]
+
+
+def write_chats(file: Path, count: int = 200, seed: int = 0) -> Path:
+    file.write_text("".join(json.dumps({"messages": chat}) + "\n" for chat in chats(count, seed)))
     return file
 
 

@@ -10,6 +10,7 @@ import signal
 import sys
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import peft
 import psutil
@@ -27,7 +28,7 @@ from pairwise import Row
 from runs import RunFolder
 
 FACTORS = {
-    "model": ["own", "pretrained", "lora", "pytorch"],
+    "model": ["own", "pretrained", "lora-on-chats", "pytorch"],
     "place": ["jvm", "processes", "namespaces"],
     "strategy": ["async", "sync", "relay", "gossip"],
     "codec": ["none", "8-bit", "fragments"],
@@ -74,6 +75,7 @@ class Scenario:
         self.coordinator = coordinator
         self.machines = machines
         self.folder = RunFolder(coordinator.folder / "run")
+        self.chats = row["model"] == "lora-on-chats"
         self.standby = (
             (row["place"], row["ending"]) == ("processes", "kill-server")
             and row["strategy"] not in SERVERLESS
@@ -81,6 +83,7 @@ class Scenario:
         self.nodes: list[Command] = []
         for machine in [coordinator, *machines]:
             samples.write_text(machine.folder / "text.txt")
+            samples.write_chats(machine.folder / "chats.jsonl")
             shutil.copytree(samples.STORIES, machine.folder / "base")
 
     def _program(self) -> list[object]:
@@ -91,7 +94,7 @@ class Scenario:
         if self.row["model"] == "pytorch":
             return []
         model = [] if self.row["model"] == "own" else [model_option, "base"]
-        return ["--data", "text.txt", *model]
+        return ["--data", "chats.jsonl" if self.chats else "text.txt", *model]
 
     def options(self) -> list[str]:
         """Those that describe the run, and are not repeated when it is resumed."""
@@ -108,9 +111,9 @@ class Scenario:
             keys |= {"model.batch": 2, "model.context": STEP // 2, "evaluation.sample": 8}
         if self.row["model"] == "own":
             keys |= {"model.gpt.layers": 1, "model.gpt.width": 32, "model.gpt.heads": 2}
-        if self.row["model"] == "lora":
-            keys |= {"model.lora.rank": 4, "inner.rate": 0.003}
-        return self._files("--model") + settings(keys)
+        if self.chats:
+            keys |= {"model.batch": 1, "model.context": 192}
+        return self._files("--model") + (["--lora"] if self.chats else []) + settings(keys)
 
     def start(self, tokens: int, *options: str) -> None:
         place = {"jvm": [], "processes": ["--processes"]}.get(self.row["place"])
@@ -239,14 +242,24 @@ def losses(kind: str, checkpoint: Path) -> tuple[float, float]:
             ids = torch.tensor([list(text.encode()[:32]) for text in texts])
             return torch.tensor(256.0).log().item(), load(checkpoint)(ids, labels=ids).loss.item()
         tokenizer = transformers.AutoTokenizer.from_pretrained(checkpoint)
-        ids = torch.tensor(tokenizer("\n".join(texts)).input_ids[:640]).view(-1, 32)
         base = load(samples.STORIES)
-        before = base(ids, labels=ids).loss.item()
-        if kind == "lora":
-            trained = peft.PeftModel.from_pretrained(base, checkpoint)
-        else:
-            trained = load(checkpoint)
-        return before, trained(ids, labels=ids).loss.item()
+        if kind == "lora-on-chats":
+            before = answer_loss(base, tokenizer)
+            return before, answer_loss(peft.PeftModel.from_pretrained(base, checkpoint), tokenizer)
+        ids = torch.tensor(tokenizer("\n".join(texts)).input_ids[:640]).view(-1, 32)
+        return base(ids, labels=ids).loss.item(), load(checkpoint)(ids, labels=ids).loss.item()
+
+
+def answer_loss(model: Any, tokenizer: Any) -> float:
+    """The mean loss on the answers of new chats, in the template that the run has saved."""
+    each = []
+    for chat in samples.chats(10, seed=1):
+        prompt = tokenizer.apply_chat_template(chat[:1], add_generation_prompt=True)["input_ids"]
+        ids = torch.tensor([tokenizer.apply_chat_template(chat)["input_ids"]])
+        labels = ids.clone()
+        labels[0, :len(prompt)] = -100
+        each.append(model(ids, labels=labels).loss.item())
+    return float(sum(each) / len(each))
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from pathlib import Path
 
-import huggingface_hub
 import peft
 import pytest
 import torch
@@ -21,16 +20,13 @@ def test_adapters_trained_in_processes_improve_the_model_in_peft(
     estafette: Estafette, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.delenv("ESTAFETTE_OPTS")  # This run has exactly the flags that users get.
-    base = huggingface_hub.snapshot_download(
-        NAME, allow_patterns=["*.json", "merges.txt", "model.safetensors"], ignore_patterns="*/*"
-    )
     run = RunFolder(tmp_path / "run")
     keys: dict[str, object] = {
         "model.lora.rank": 8, "inner.rate": 0.002, "model.batch": 1, "model.context": 64,
         "evaluation.every": 1, "evaluation.batches": 1, "evaluation.sample": 0,
     }
     estafette.run(
-        "train", "--model", base, "--data", samples.write_text(tmp_path / "text.txt"),
+        "train", "--model", NAME, "--data", samples.write_text(tmp_path / "text.txt"),
         "--processes", "--tokens", 1280, "--out", run.path, *settings(keys),
     )
     assert run.summary()["worker_restarts"] == 0
@@ -41,7 +37,7 @@ def test_adapters_trained_in_processes_improve_the_model_in_peft(
 
     tokenizer = transformers.AutoTokenizer.from_pretrained(run.model())
     ids = torch.tensor([[*tokenizer(held_out.read_text()).input_ids, tokenizer.eos_token_id]])
-    model = transformers.AutoModelForCausalLM.from_pretrained(base, dtype=torch.float32)
+    model = transformers.AutoModelForCausalLM.from_pretrained(NAME, dtype=torch.float32)
     with torch.no_grad():
         before = model(ids, labels=ids).loss.item()
         after = peft.PeftModel.from_pretrained(model, run.model())(ids, labels=ids).loss.item()

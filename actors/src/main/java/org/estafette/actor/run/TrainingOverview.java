@@ -65,11 +65,12 @@ public final class TrainingOverview {
         "training",
         String.format(
             Locale.ROOT,
-            "%s, %d local steps (%s)",
+            "%s, %d local %s (%s)",
             config.model().external()
                 ? "as the processes do"
-                : ConfiguredMethods.optimizerName(config) + " at rate " + inner.rate(),
+                : ConfiguredMethods.optimizerName(config) + " at rate " + plain(BigDecimal.valueOf(inner.rate())),
             config.localSteps().count(),
+            config.localSteps().count() == 1 ? "step" : "steps",
             config.localSteps().schedule().name()));
     if (config.withoutServer()) {
       facts.put("strategy", config.strategy());
@@ -84,13 +85,14 @@ public final class TrainingOverview {
     return facts;
   }
 
+  private static String plain(BigDecimal number) {
+    return number.stripTrailingZeros().toPlainString();
+  }
+
   private String length(long size) {
     BigDecimal passes = BigDecimal.valueOf((double) config.tokens() / size);
     String count =
-        passes
-            .round(new MathContext(Math.max(2, passes.precision() - passes.scale() + 1)))
-            .stripTrailingZeros()
-            .toPlainString();
+        plain(passes.round(new MathContext(Math.max(2, passes.precision() - passes.scale() + 1))));
     return String.format(
         Locale.ROOT,
         "%s %s over the data: %,d %s in %,d steps",

@@ -197,12 +197,11 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%,d training %s of %,d tokens, %,d for validation (%s)",
+        "%,d training %s of %,d tokens, %,d for validation",
         examples.training().size() / sides,
         examples.paired() ? "pairs" : "examples",
         Arrays.stream(shardTokens).sum(),
-        examples.validation().size() / sides,
-        tokenizer);
+        examples.validation().size() / sides);
   }
 
   private Batch.Tokens check(Batch batch) {
