@@ -30,7 +30,7 @@ public record FineTuneResult(
     @Nullable String answer,
     @Nullable ValidationTime time) {
   /** Losses that differ by a smaller factor count as equal. */
-  private static final double NOTICEABLE = 1.02;
+  public static final double NOTICEABLE = 1.02;
 
   /** So do those that differ by less than this, which matters near 0. */
   private static final double TINY = 0.001;

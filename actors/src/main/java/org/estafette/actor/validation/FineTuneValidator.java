@@ -203,7 +203,7 @@ final class FineTuneValidator implements Validator {
 
   /**
    * A model that loses on the curve's few batches may win on more. So if it has more, the best one
-   * is measured on these too.
+   * is measured on these too, unless its lead is too small to be worth another pass.
    */
   private boolean beatsBest(List<BatchScore> scores, int curve, boolean idle) {
     BestModel rival = best;
@@ -211,7 +211,8 @@ final class FineTuneValidator implements Validator {
       return true;
     }
     int common = Math.min(rival.scores().size(), scores.size());
-    if (common >= curve && loss(scores, common) <= loss(rival.scores(), common)) {
+    double margin = common < scores.size() ? FineTuneResult.NOTICEABLE : 1;
+    if (common >= curve && loss(scores, common) <= margin * loss(rival.scores(), common)) {
       return true;
     }
     if (common < scores.size()) {

@@ -29,6 +29,11 @@ final class ValidationPlanTest {
   }
 
   @Test
+  void aVeryShortRunShouldStillCompareOnSeveralBatches() {
+    assertThat(ValidationPlan.of(DEFAULTS, 3000, PARAMETERS, 50, 200).whole()).isEqualTo(10);
+  }
+
+  @Test
   void aLongRunOrATinyModelShouldValidateAsConfigured() {
     assertThat(ValidationPlan.of(DEFAULTS, 10_000_000, PARAMETERS, 16, 512))
         .isEqualTo(new ValidationPlan(16, 16, 500_000, 200));
