@@ -21,7 +21,8 @@ public final class GgufExport {
    */
   public GgufExport(Path target) throws CheckpointException {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw new CheckpointException(target + " already exists (expected a new file)");
+      throw new CheckpointException(
+          target + " already exists (expected a new file); delete it, or choose another name");
     }
     this.target = target;
   }

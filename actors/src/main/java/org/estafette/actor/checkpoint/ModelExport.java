@@ -39,7 +39,8 @@ public record ModelExport(
 
   void write(Path folder, WeightWriter weights) throws IOException {
     if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
-      throw new CheckpointException(folder + " already exists (expected a new folder)");
+      throw new CheckpointException(
+          folder + " already exists (expected a new folder); delete it, or choose another name");
     }
     DurableFiles disk = new DurableFiles(CrashPoints.NONE);
     Path target = folder.toAbsolutePath().normalize();

@@ -13,6 +13,7 @@ import org.estafette.actor.run.ConfiguredLoss;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.HubModel;
 
 /** The settings that the loss implies for a new run, once its data is known. */
 final class LossSettings {
@@ -37,7 +38,7 @@ final class LossSettings {
 
   private static String digest(String adapter) {
     try {
-      return adapter.isEmpty() ? "" : FileDigests.ofModel(Path.of(adapter)).text();
+      return adapter.isEmpty() ? "" : FileDigests.ofModel(HubModel.folder(Path.of(adapter))).text();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

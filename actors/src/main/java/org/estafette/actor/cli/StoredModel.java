@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.record.RunFolder;
 import org.estafette.format.hub.HubName;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
@@ -51,7 +52,10 @@ final class StoredModel {
 
   /** Whether a path is a name on the Hub, or a model's folder that no run has written. */
   static boolean isExternal(Path path) {
-    return HubName.of(path) != null
+    // A run that has no best checkpoint is not to be looked for on the Hub.
+    boolean ofRun =
+        path.endsWith(RunFolder.BEST) && Files.isDirectory(path.resolveSibling("checkpoints"));
+    return (!ofRun && HubName.of(path) != null)
         || (ModelFolder.is(path) && !Files.exists(path.resolve("manifest.json")));
   }
 }

@@ -25,6 +25,7 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.model.FileDigests;
+import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
 
@@ -104,8 +105,9 @@ public final class ConfiguredLoss {
     if (digest.isEmpty()) {
       return;
     }
-    boolean exists = ModelFolder.hasAdapters(adapter);
-    if (!exists || !FileDigests.ofModel(adapter).equals(FileDigests.parse(digest))) {
+    Path files = HubModel.folder(adapter);
+    boolean exists = ModelFolder.hasAdapters(files);
+    if (!exists || !FileDigests.ofModel(files).equals(FileDigests.parse(digest))) {
       throw new ModelFileException(
           String.format(
               Locale.ROOT,

@@ -126,8 +126,8 @@ public final class InitialModel {
    * @param usual those of a model that is no part of a multimodal one
    */
   static UnaryOperator<String> moduleNames(ModelSection m, UnaryOperator<String> usual) {
-    Path init = Path.of(m.init());
     try {
+      Path init = HubModel.folder(Path.of(m.init()));
       ModelFolder folder = ModelFolder.is(init) ? ModelFolder.open(init) : null;
       return folder != null && folder.form().isNested() ? folder.form().moduleNames() : usual;
     } catch (IOException e) {

@@ -9,12 +9,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.BaseSettings;
+import org.estafette.format.gguf.GgufFile;
 import org.estafette.format.hub.LocalHub;
 import org.estafette.format.model.TinyFolders;
+import org.estafette.format.safetensors.WeightFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,6 +109,45 @@ final class ModelNamesTest {
     assertThat(hub.downloads()).containsOnlyOnce("model.safetensors");
     assertThat(InProcessCli.call(words("generate #/run --base org/tiny")).err())
         .contains("not the base model that training began with");
+  }
+
+  @Test
+  void adaptersOfAMultimodalModelShouldHaveTheNamesThatPeftLoads() throws IOException {
+    String gemma = "'model_type': 'gemma3_text', 'head_dim': 4, 'num_key_value_heads': 1";
+    Path whole = TinyFolders.model(dir.resolve("whole"), gemma);
+    TinyFolders.weights(whole, gemma, name -> "language_model." + name, 0);
+    Files.writeString(
+        whole.resolve("config.json"),
+        "{\"model_type\": \"gemma3\", \"text_config\": " + TinyFolders.config(gemma) + "}");
+    String revision = hub.publish("org/whole", "main", whole);
+    run(START + " --model org/whole --set model.lora.rank=2");
+    try (WeightFiles adapter = WeightFiles.open(CheckpointLocator.open(dir.resolve("run")).path())) {
+      assertThat(adapter.names()).allMatch(name -> name.contains(".language_model."));
+    }
+    run("checkpoint export #/run #/tuned.gguf --dtype f32");
+    run("checkpoint export #/run #/merged --dtype f32");
+    run("checkpoint export #/merged #/merged.gguf --dtype f32");
+    GgufFile tuned = GgufFile.read(dir.resolve("tuned.gguf"));
+    assertThat(tuned.floats()).isEqualTo(GgufFile.read(dir.resolve("merged.gguf")).floats());
+    assertThat(tuned.metadata().toString()).doesNotContain(revision);
+  }
+
+  @Test
+  void preferencesShouldTakeAnAdapterByName() throws IOException {
+    Path adapter =
+        TinyFolders.adapter(
+            dir.resolve("adapter"),
+            "'target_modules': ['q_proj'], 'base_model_name_or_path': 'org/tiny'",
+            TinyFolders.queries(2, 0, 1));
+    hub.publish("org/adapter", "main", adapter);
+    String pair = "{\"prompt\": \"Tom had %d.\", \"chosen\": \" Yes\", \"rejected\": \" No\"}";
+    Files.write(
+        dir.resolve("pairs.jsonl"),
+        IntStream.range(0, 40).mapToObj(i -> pair.replace("%d", "" + i)).toList());
+    String start = START.replace("text.txt", "pairs.jsonl").replace("context=16", "context=32");
+    assertThat(run(start + " --model org/adapter --set model.lora.rank=2")).contains("dpo");
+    hub.use(dir.resolve("other-home"));
+    run("evaluate #/run");
   }
 
   @Test

@@ -58,7 +58,9 @@ public final class Gemma3Family implements Family {
     IntPredicate sliding = model.sliding(layer -> (layer + 1) % pattern != 0);
     model.readWindows(sliding);
     ConfigJson ropes = c.section("rope_parameters");
-    if (!List.of(FULL, SLIDING).containsAll(ropes.keys())) {
+    // transformers may save keys beside the two sections, and reads none of them.
+    boolean both = ropes.has(FULL) && ropes.has(SLIDING);
+    if (!both && !List.of(FULL, SLIDING).containsAll(ropes.keys())) {
       throw c.unsupported("rope_parameters", "sections named " + FULL + " and " + SLIDING);
     }
     Rotation local =

@@ -39,7 +39,8 @@ final class LlamaServer implements AutoCloseable {
     List<String> command = new ArrayList<>(List.of("llama-server", "--model", model.toString()));
     command.addAll(List.of("--host", "127.0.0.1", "--port", String.valueOf(port), "--offline"));
     command.addAll(List.of("--threads", "1", "--parallel", "1", "--fit", "off", "--no-warmup"));
-    command.addAll(List.of("--flash-attn", "off"));
+    // A cache in f16 would add errors that are not the file's.
+    command.addAll(List.of("--flash-attn", "off", "-ctk", "f32", "-ctv", "f32"));
     Path log = Path.of(model + ".log");
     process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();

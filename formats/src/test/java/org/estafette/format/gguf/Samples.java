@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.format.model.ModelArchitecture;
 import org.estafette.format.model.ModelFolder;
@@ -39,16 +40,19 @@ final class Samples {
     Files.createDirectories(folder);
     String config = TinyFolders.config(SIZES + (more.isEmpty() ? "" : ", " + more));
     Files.writeString(folder.resolve("config.json"), config);
-    Layout layout = ModelArchitecture.parse(config).layout();
-    weights(folder, layout, random(layout));
+    ModelArchitecture form = ModelArchitecture.parse(config);
+    boolean zeroCentered = form.config() instanceof LlamaConfig c && c.variant().zeroCentered();
+    weights(folder, form.layout(), random(form.layout(), zeroCentered ? -0.2 : 0.8));
     return tokenizer(folder, new ByteTokenizer().files());
   }
 
   /**
    * Weights so large that attention is sharp and every tensor matters. Matrices have the levels of
    * q4_0, so that no type loses much of them.
+   *
+   * @param norm the mean of the norms' weights, to which some families add 1
    */
-  private static Float32Vector random(Layout layout) {
+  private static Float32Vector random(Layout layout, double norm) {
     Random random = new Random(1);
     Float32Vector values = Float32Vector.allocate(layout.length());
     for (TensorSpec tensor : layout.tensors()) {
@@ -57,7 +61,7 @@ final class Samples {
         if (tensor.shape().size() == 2) {
           value = (i % 32 == i / 32 % 32 ? -8 : random.nextInt(15) - 7) * 0.0301;
         } else {
-          value = (tensor.name().endsWith(".bias") ? 0 : 0.8) + 0.3 * random.nextGaussian();
+          value = (tensor.name().endsWith(".bias") ? 0 : norm) + 0.3 * random.nextGaussian();
         }
         values.set(tensor.offset() + i, value);
       }

@@ -153,6 +153,16 @@ class FamiliesTest {
         .isEqualTo(reader(family, "config.json").read());
   }
 
+  @Test
+  void keysBesideGemmasTwoRotationsShouldChangeNothing() {
+    String gemma =
+        "'model_type': 'gemma3_text', 'num_key_value_heads': 1, 'rope_parameters':"
+            + " {'full_attention': {'rope_theta': 7}, 'sliding_attention': {'rope_theta': 5}";
+    String stray = ", 'rope_theta': null, 'rope_type': 'default'";
+    assertThat(ModelArchitecture.parse(TinyFolders.config(gemma + stray + "}")).config())
+        .isEqualTo(ModelArchitecture.parse(TinyFolders.config(gemma + "}")).config());
+  }
+
   private static LlamaReader reader(String family, String file) throws IOException {
     String text = Files.readString(FOLDERS.resolve(family).resolve(file));
     return LlamaReader.of(new ConfigJson(ConfigJson.parse(text)));
