@@ -32,7 +32,11 @@ def test_the_loss_on_chats_is_that_of_the_assistants_tokens_in_transformers(
     # Longer than the usual context, which must grow for it.
     chats.append([{"role": "user", "content": "ab " * 200}, {"role": "assistant", "content": "c"}])
     data = tmp_path / "chats.jsonl"
-    data.write_text("".join(json.dumps({"messages": chat}) + "\n" for chat in chats))
+    records: list[dict[str, object]] = [{"messages": chat} for chat in chats]
+    # Plain texts become two turns.
+    records.append({"prompt": "1+2?", "completion": "3"})
+    chats.append([{"role": "user", "content": "1+2?"}, {"role": "assistant", "content": "3"}])
+    data.write_text("".join(json.dumps(record) + "\n" for record in records))
 
     shown = estafette.run("data", "show", "--model", folder, "--data", data, "-n", 9, "--json")
     ours = estafette.run("evaluate", folder, "--data", data, "--json").json()

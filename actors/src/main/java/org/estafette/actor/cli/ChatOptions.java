@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.algorithm.data.UnicodeText;
+import org.estafette.format.tokenizer.ChatTokenizer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -26,7 +27,9 @@ final class ChatOptions {
   @Option(
       names = "--chat-template",
       paramLabel = "FILE",
-      description = "A Jinja template for chats. Default: the model's own, or else a plain one.")
+      description =
+          "A Jinja template for chats, or none to join prompts and completions as they are."
+              + " Default: the model's own, or else a plain one.")
   @Nullable Path template;
 
   /** Read once, since the file may be a pipe. */
@@ -45,6 +48,9 @@ final class ChatOptions {
   }
 
   private static String read(Path file) {
+    if (file.toString().equals(ChatTokenizer.NO_TEMPLATE)) {
+      return ChatTokenizer.NO_TEMPLATE;
+    }
     String option = "--chat-template " + file;
     byte[] bytes;
     try (var in = Files.newInputStream(file)) {

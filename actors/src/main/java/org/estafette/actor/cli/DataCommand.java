@@ -8,10 +8,12 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
@@ -104,13 +106,18 @@ final class DataCommand {
       RunConfig config = config();
       PrintStream notes = json ? System.err : System.out;
       ReadProgressPrinter progress = new ReadProgressPrinter(System.err, plain);
-      try (ChatData found =
-          ChatSettings.open(config, false, progress, line -> notes.println("  " + line))
-              .orElse(null)) {
+      Set<String> said = new HashSet<>(); // Data that holds no chats is opened twice.
+      Consumer<String> once =
+          line -> {
+            if (said.add(line)) {
+              notes.println("  " + line);
+            }
+          };
+      try (ChatData found = ChatSettings.open(config, false, progress, once).orElse(null)) {
         if (found != null) {
           showChats(found, config.model().context());
         } else {
-          showText(TrainingParts.dataset(config, progress, line -> notes.println("  " + line)));
+          showText(TrainingParts.dataset(config, progress, once));
         }
       } catch (IllegalArgumentException e) {
         throw new ConfigException(String.valueOf(e.getMessage()), e);

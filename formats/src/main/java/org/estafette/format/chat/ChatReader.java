@@ -17,6 +17,8 @@ public final class ChatReader {
   /** More names than a notice shows. */
   private static final int MAX_NAMES = 32;
 
+  private static final FieldNames USUAL_NAMES = new FieldNames("");
+
   private final ChatTokenizer tokenizer;
   private final ChatEncoder encoder;
   private final FieldNames names;
@@ -28,6 +30,8 @@ public final class ChatReader {
   private boolean templated;
   private boolean untemplated;
   private long emptyAnswers;
+  private long spelledEnds;
+  private long withUsualNames;
 
   /** What one thread has made of a record. */
   private sealed interface Outcome {}
@@ -36,6 +40,7 @@ public final class ChatReader {
 
   private record Read(
       ChatShape shape,
+      boolean usualNames,
       ChatRecord content,
       EncodedRecord encoded,
       List<String> unusedFields,
@@ -73,14 +78,22 @@ public final class ChatReader {
   }
 
   private Outcome read(RawRecord record) {
-    RecordFields fields = new RecordFields(record, names);
+    // Validation data may have another shape than the data whose fields the user has named.
+    boolean usualNames = names.isGiven() && !record.isChat(names) && record.isChat(USUAL_NAMES);
+    RecordFields fields = new RecordFields(record, usualNames ? USUAL_NAMES : names);
     ChatShape shape = ChatShape.of(fields).orElse(null);
     if (shape == null) {
       return new Failed(unrecognised(fields));
     }
     try {
-      boolean asked = names.isGiven() || tokenizer.origin() == ChatTokenizer.Origin.USER;
-      ChatRecord content = shape.read(fields, asked);
+      ChatRecord content = shape.read(fields, templatesTexts(shape));
+      if (tokenizer.origin() == ChatTokenizer.Origin.NONE
+          && !(content instanceof ChatRecord.Untemplated)) {
+        return new Failed(
+            "the record needs a chat template, and data.chat-template is none (expected only a"
+                + " prompt with a completion or preferences, as texts); leave out --chat-template"
+                + " none");
+      }
       List<String> missing = new ArrayList<>();
       Chat chat = chat(content);
       EncodedRecord encoded =
@@ -88,10 +101,19 @@ public final class ChatReader {
               record.file() + ", " + record.position(),
               encoder.encode(content, context, missing::add),
               chat == null || chat.turns().stream().anyMatch(Chat.Turn::learned));
-      return new Read(shape, content, encoded, fields.unread(), missing);
+      return new Read(shape, usualNames, content, encoded, fields.unread(), missing);
     } catch (IllegalArgumentException e) {
       return new Failed(VisibleText.of(String.valueOf(e.getMessage())));
     }
+  }
+
+  /** Whether plain texts become turns. As in TRL, preferences do only if the user asks for it. */
+  private boolean templatesTexts(ChatShape shape) {
+    return switch (tokenizer.origin()) {
+      case NONE -> false;
+      case USER -> true;
+      case MODEL, DEFAULT -> shape != ChatShape.PREFERENCE || names.isGiven();
+    };
   }
 
   private static @Nullable Chat chat(ChatRecord content) {
@@ -136,6 +158,16 @@ public final class ChatReader {
     if (chat != null && chat.turns().stream().anyMatch(ChatReader::isEmptyAnswer)) {
       emptyAnswers++;
     }
+    if (chat != null && chat.turns().stream().anyMatch(this::spellsEndOfTurn)) {
+      spelledEnds++;
+    }
+    if (read.usualNames()) {
+      withUsualNames++;
+    }
+  }
+
+  private boolean spellsEndOfTurn(Chat.Turn turn) {
+    return !encoder.endOfTurn().isEmpty() && turn.text().contains(encoder.endOfTurn());
   }
 
   private static boolean isEmptyAnswer(Chat.Turn turn) {
@@ -164,10 +196,21 @@ public final class ChatReader {
                 case MODEL -> ", in the model's chat template";
                 case USER -> ", in the given chat template";
                 case DEFAULT -> ", in a plain chat template, because the model has none";
+                case NONE -> "";
               });
     }
     if (untemplated) {
-      lines.add(read + " as plain text; --fields prompt makes chats of such records");
+      boolean chosen = tokenizer.origin() == ChatTokenizer.Origin.NONE;
+      lines.add(
+          read + " as plain text" + (chosen ? "" : "; --fields prompt makes chats of such records"));
+    }
+    if (withUsualNames > 0) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "note      records that lack the fields of data.fields, and are read by the usual"
+                  + " names: %,d",
+              withUsualNames));
     }
     if (!unusedFields.isEmpty()) {
       lines.add("chats     unused fields: " + VisibleText.listed(unusedFields));
@@ -186,6 +229,15 @@ public final class ChatReader {
               Locale.ROOT,
               "caution   chats with an empty answer, which teaches the model to say nothing: %,d",
               emptyAnswers));
+    }
+    if (spelledEnds > 0) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "caution   chats with %s in a message, which the model reads as the end of a turn:"
+                  + " %,d",
+              VisibleText.of(encoder.endOfTurn()),
+              spelledEnds));
     }
     return lines;
   }

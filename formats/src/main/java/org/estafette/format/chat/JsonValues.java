@@ -34,6 +34,11 @@ public final class JsonValues {
         : Readers.PART.readValue(json);
   }
 
+  /** Whether a value is null, or the NaN that pandas has in an empty cell. */
+  public static boolean isMissing(@Nullable Object value) {
+    return value == null || (value instanceof Double number && number.isNaN());
+  }
+
   /** The list or object that a string spells; any other value as it is. */
   static @Nullable Object unpacked(@Nullable Object value) {
     if (value instanceof String text

@@ -66,8 +66,7 @@ final class RecordFields {
     if (value instanceof List || value instanceof Map) {
       throw wrong(usual, value, "a text");
     }
-    // Pandas writes NaN for an empty cell.
-    return value == null || value.equals(Double.NaN) ? "" : value.toString();
+    return value == null ? "" : value.toString();
   }
 
   /** A field's name in messages. */

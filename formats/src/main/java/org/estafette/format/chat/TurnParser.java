@@ -65,7 +65,7 @@ final class TurnParser {
     String roleKey = shareGpt ? "from" : names.of("role");
     String contentKey = given.get("value") != null && shareGpt ? "value" : names.of("content");
     given.forEach((key, value) -> {
-      if (value != null) {
+      if (!JsonValues.isMissing(value)) {
         String name = String.valueOf(key);
         fields.put(
             name.equals(roleKey) ? "role" : name.equals(contentKey) ? "content" : name, value);

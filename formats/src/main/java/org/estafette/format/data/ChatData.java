@@ -38,7 +38,8 @@ public final class ChatData implements AutoCloseable {
       Option.text(
           "chat-template",
           "",
-          "The text of a chat template; \"\": the model's own, or else a plain one.");
+          "The text of a chat template; \"\": the model's own, or else a plain one; \"none\""
+              + " joins prompts and completions as they are.");
   static final Option<String> DATE =
       Option.text(
           "chat-date",
@@ -98,9 +99,12 @@ public final class ChatData implements AutoCloseable {
   /** Whether the files are to be read as chats. */
   static boolean isIn(TextSources sources, DatasetRequest request, String textField) {
     FieldNames names = new FieldNames(request.get(FIELDS));
-    return names.isGiven()
-        || (!textField.isEmpty()
-            && new ChatFiles(sources.main(), names).holdChats(textField, request.notices()));
+    if (names.isGiven()) {
+      // A run that has named the fields of its chats can still be evaluated on plain text.
+      return !request.measuring() || sources.main().isMostlyRecords();
+    }
+    return !textField.isEmpty()
+        && new ChatFiles(sources.main(), names).holdChats(textField, request.notices());
   }
 
   private static LocalDate parsedDate(String given) {

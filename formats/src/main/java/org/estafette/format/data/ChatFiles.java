@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.estafette.format.chat.FieldNames;
+import org.estafette.format.chat.JsonValues;
 import org.estafette.format.chat.RawRecord;
 
 /** Reads the files of a corpus as records of chats. */
@@ -128,6 +129,7 @@ final class ChatFiles {
             for (String name : wanted) {
               values.compute(name, (field, none) -> records.value(field));
             }
+            values.values().removeIf(JsonValues::isMissing);
             // A JSON array may be all on one line.
             String position = records.position();
             String exact = position.equals(previous) ? position + ", record " + number : position;

@@ -19,6 +19,9 @@ import org.estafette.format.tokenizer.jinja.Rendering;
 
 /** A tokenizer with the chat template that a run trains with. Thread-safe. */
 public final class ChatTokenizer {
+  /** In place of a template: prompts and answers are joined as they are. */
+  public static final String NO_TEMPLATE = "none";
+
   private static final String GENERATION = "generation_config.json";
 
   /** For models without a template. BEGIN and END stand for expressions. */
@@ -52,7 +55,9 @@ public final class ChatTokenizer {
   public enum Origin {
     MODEL,
     USER,
-    DEFAULT
+    DEFAULT,
+    /** The user wants no template. */
+    NONE
   }
 
   private final Tokenizer original;
@@ -62,7 +67,8 @@ public final class ChatTokenizer {
   private final ChatTemplate template;
 
   /**
-   * @param given the user's template; empty for the model's own, or else a plain one
+   * @param given the user's template or {@link #NO_TEMPLATE}; empty for the model's own, or else a
+   *     plain one
    * @param date what the template takes for today
    * @throws IllegalArgumentException if the template cannot be read, or the tokenizer is of a
    *     format that has none
@@ -80,8 +86,13 @@ public final class ChatTokenizer {
     TokenizerSettings settings = new TokenizerSettings(tokenizer.files());
     settings.refuse("sanitize_control_tokens");
     String own = settings.chatTemplate();
-    this.origin = !given.isEmpty() ? Origin.USER : own != null ? Origin.MODEL : Origin.DEFAULT;
-    this.source = !given.isEmpty() ? given : own != null ? own : plain();
+    if (given.equals(NO_TEMPLATE)) {
+      this.origin = Origin.NONE;
+      this.source = plain(); // Unused, but unlike the model's own it can always be read.
+    } else {
+      this.origin = !given.isEmpty() ? Origin.USER : own != null ? Origin.MODEL : Origin.DEFAULT;
+      this.source = !given.isEmpty() ? given : own != null ? own : plain();
+    }
     Clock clock = Clock.fixed(date.atStartOfDay().toInstant(ZoneOffset.UTC), ZoneOffset.UTC);
     try {
       this.template = new ChatTemplate(source, tokenizer.specialByName(), clock);

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
@@ -13,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.Example;
 import org.estafette.algorithm.data.ExampleDataset;
@@ -105,10 +109,11 @@ class ChatDataTest {
             + """
             {'conversations':[{'from':'human','value':'Q'},{'from':'gpt','value':'A'}]}
             {'instruction':'Q','input':'','output':'A'}
+            {'prompt':'Q','completion':'A'}
             {'prompt':[{'role':'user','content':[{'type':'text','text':'Q'}]}],
              'completion':[{'role':'assistant','content':'A'}]}
             """;
-    assertThat(marked(json("a.jsonl", "\uFEFF" + shapes))).hasSize(4).containsOnly(PLAIN);
+    assertThat(marked(json("a.jsonl", "\uFEFF" + shapes))).hasSize(5).containsOnly(PLAIN);
     String cell = JSON.readTree(ONE.replace('\'', '"')).get("messages").toString();
     Path csv = data.write("a.csv", "id;messages\r\n1;\"" + cell.replace("\"", "\"\"") + "\"\r\n");
     assertThat(marked(csv)).containsExactly(PLAIN);
@@ -119,10 +124,86 @@ class ChatDataTest {
   }
 
   @Test
-  void plainCompletionsShouldGetNoTemplateUnlessAsked() throws IOException {
+  void plainCompletionsShouldGetTheTemplateUnlessNoneIsChosen() throws IOException {
     Path file = json("a.jsonl", "{'prompt':'Q','completion':'A'}");
-    assertThat(marked(file)).containsExactly("Q[A</s>]");
-    assertThat(marked(file, "fields", "prompt")).containsExactly(PLAIN);
+    assertThat(marked(file)).containsExactly(PLAIN);
+    assertThat(marked(file, "chat-template", "none")).containsExactly("Q[A</s>]");
+    assertThat(marked(file, "chat-template", "none", "fields", "prompt"))
+        .containsExactly("Q[A</s>]");
+    Path messages = json("b.jsonl", ONE);
+    assertThatThrownBy(() -> marked(messages, "chat-template", "none"))
+        .hasMessageContaining("line 1: the record needs a chat template");
+  }
+
+  /** As those of OLMo 2, Granite and SmolLM3 do, in this order. */
+  @Test
+  void templatesMayTreatTheLastTurnApartPromptInTheirLoopOrMarkTheHeader() throws IOException {
+    Path file =
+        json("a.jsonl", "{'instruction':'Q','output':'A','history':[['q</s>','']],'system':'S'}");
+    String header = "{% for m in messages %}{{ m.role + ':' + m.content }}";
+    String end =
+        "{% if loop.last and add_generation_prompt %}assistant:{% endif %}{% endfor %}";
+    String onlyAnswers =
+        "{% if m.role == 'assistant' %}{{ eos_token }}{{ '' if loop.last else ';' }}"
+            + "{% else %};{% endif %}";
+    assertThat(marked(file, "chat-template", header + onlyAnswers + end))
+        .containsExactly("system:S;user:q</s>;assistant:[</s>];user:Q;assistant:[A</s>]");
+    assertThat(String.join("\n", data.notices))
+        .containsPattern("chats with an empty answer.*: 1")
+        .containsPattern("chats with </s> in a message.*: 1");
+    assertThat(marked(file, "chat-template", header + "{{ eos_token }};" + end))
+        .containsExactly("system:S</s>;user:q</s></s>;assistant:[</s>];user:Q</s>;assistant:[A</s>];");
+    String marking =
+        "{% for m in messages %}{% if m.role == 'assistant' %}{% generation %}"
+            + "assistant:{{ m.content + eos_token }};{% endgeneration %}"
+            + "{% else %}{{ m.content }};{% endif %}";
+    assertThat(marked(file, "chat-template", marking + end))
+        .containsExactly("S;q</s>;[assistant:</s>;]Q;[assistant:A</s>;]");
+  }
+
+  @Test
+  void compressedShardsWithBlankLinesAndNullsShouldGiveTheSameChats() throws IOException {
+    String records =
+        """
+        \uFEFF{'messages':[{'role':'user','content':'Q','tool_calls':null,'weight':null},
+         {'role':'assistant','content':'A','tool_calls':[],'weight':1.0}],'prompt':null,'tools':null}
+
+        {'messages':null,'prompt':'Q','completion':'A','system':NaN,'tools':NaN}
+        """;
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(packed)) {
+      out.write(records.replace('\'', '"').replace("\n", "\r\n").getBytes(StandardCharsets.UTF_8));
+    }
+    data.write("set/train-00000-of-00002.jsonl.gz", packed.toByteArray());
+    Path shard = data.write("set/train-00001-of-00002.jsonl.gz", packed.toByteArray());
+    assertThat(marked(data.path.resolve("set"))).hasSize(4).containsOnly(PLAIN);
+    assertThat(marked(shard)).hasSize(2);
+    Path gap = json("a.jsonl", ONE + "\n{'prompt':'Q','completion':NaN}");
+    assertThatThrownBy(() -> marked(gap)).hasMessageContaining("line 3: the record has the fields");
+  }
+
+  @Test
+  void aFewChatsShouldLeaveOneForValidation() throws IOException {
+    for (int count : new int[] {2, 5}) {
+      Path file = json("a.jsonl", ONE.repeat(count));
+      Examples examples = ((ExampleDataset) open(file, false, 100)).examples();
+      assertThat(examples.training()).hasSize(count - 1);
+      assertThat(examples.validation()).hasSize(1);
+    }
+    Path one = json("a.jsonl", ONE);
+    assertThatThrownBy(() -> open(one, false, 100)).hasMessageContaining("only one example");
+  }
+
+  @Test
+  void namedFieldsShouldNotKeepOtherDataFromBeingMeasured() throws IOException {
+    Path file = json("a.jsonl", "{'question':'Q','answer':'A'}");
+    String heldOut = json("b.jsonl", ONE + ONE).toString();
+    String fields = "prompt=question,completion=answer";
+    Dataset both = open(file, false, 100, "fields", fields, "validation", heldOut);
+    assertThat(((ExampleDataset) both).examples().validation()).hasSize(2);
+    assertThat(data.notices).anyMatch(line -> line.endsWith("read by the usual names: 2"));
+    Path text = data.write("c.txt", "Once upon a time.\n".repeat(20));
+    assertThat(data.measure(text, "fields", fields)).isNotInstanceOf(ExampleDataset.class);
   }
 
   @Test
