@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
@@ -186,11 +187,17 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   /**
    * For a server in another process, which gets the settings that follow from the data. It prints
-   * the notices itself.
+   * the notices itself, but cannot know what a resume has changed.
    */
   private OpenedRun settled(OpenedRun run, PrintStream out) throws UnreadableDataException {
+    Consumer<String> notices =
+        line -> {
+          if (line.startsWith(EpochRules.RESUME_CAUTION)) {
+            out.println("  " + line);
+          }
+        };
     try (TrainingParts parts =
-        run.openParts(new ReadProgressPrinter(out, options.plain), line -> {})) {
+        run.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
       return run.with(parts);
     }
   }

@@ -2,6 +2,7 @@ package org.estafette.actor.run;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.estafette.actor.config.ConfigException;
@@ -10,6 +11,9 @@ import org.estafette.actor.config.RunConfig;
 
 /** Says which runs can go through their data in epochs, all workers together. */
 public final class EpochRules {
+  /** Begins the notices about a resume after which the epochs no longer hold. */
+  public static final String RESUME_CAUTION = "caution   --resume with ";
+
   /** A setting that rules epochs out, and why. */
   private record Conflict(String reason, Predicate<RunConfig> holds) {}
 
@@ -52,7 +56,8 @@ public final class EpochRules {
     return conflict(config).isEmpty();
   }
 
-  private static Optional<String> conflict(RunConfig config) {
+  /** The setting that rules epochs out, and why. */
+  static Optional<String> conflict(RunConfig config) {
     return CONFLICTS.stream().filter(c -> c.holds().test(config)).map(Conflict::reason).findFirst();
   }
 
@@ -87,41 +92,57 @@ public final class EpochRules {
   }
 
   /**
-   * Checks that a resumed run finds its place in the data, which it has saved as numbers of steps.
+   * The configuration of a resumed run, which goes by epochs if and only if it did before.
    *
-   * @throws ConfigException if those numbers would stand for other samples
+   * @throws ConfigException if the user asks for anything else
    */
-  public static void checkResume(RunConfig before, RunConfig now) {
-    if (before.epochs().off() != now.epochs().off()) {
-      throw new ConfigException(
-          before.epochs().off()
-              ? "--resume with --epochs: the run began by tokens, so it has no record of the"
-                  + " samples that it has seen (expected --tokens N)"
-              : "--resume with epochs = off: the run began by epochs (expected --epochs N or"
-                  + " --tokens N alone)");
+  public static RunConfig asBegun(RunConfig before, RunConfig now) {
+    if (before.epochs().off() == now.epochs().off()) {
+      return now;
     }
     if (now.epochs().off()) {
-      return;
+      throw new ConfigException(
+          "--resume with epochs = off: the run began by epochs (expected --epochs N or --tokens N"
+              + " alone)");
     }
-    checkSame(
-        "model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());
-    for (String key : STEP_KEYS) {
-      String path = "estafette." + key;
-      checkSame(key, before.source().getAnyRef(path), now.source().getAnyRef(path));
+    if (asksForEpochs(before, now)) {
+      throw new ConfigException(
+          "--resume with --epochs: the run began by tokens, so it has no record of the samples"
+              + " that it has seen (expected --tokens N)");
     }
+    return ConfigReader.with(now, Map.of("epochs", "off"));
   }
 
-  private static void checkSame(String key, Object before, Object now) {
-    if (!before.toString().equals(now.toString())) {
-      throw new ConfigException(
-          String.format(
-              Locale.ROOT,
-              "--resume with %s = %s (expected %s, as before): a run by epochs would repeat some"
-                  + " samples and leave out others; to change it, start a new run from the"
-                  + " checkpoint with --model",
-              key,
-              now,
-              before));
+  /** Whether a resume sets the length in epochs. As in a new run, tokens replace a file's. */
+  static boolean asksForEpochs(RunConfig before, RunConfig now) {
+    return now.typed("epochs")
+        || (!now.typed("tokens")
+            && !now.epochs().automatic()
+            && !now.epochs().equals(before.epochs()));
+  }
+
+  /**
+   * A run saves its place in the data as numbers of steps. This names a change after which they
+   * stand for other samples.
+   *
+   * @param size tokens of the training data now
+   */
+  static Optional<String> changeOfSteps(RunConfig before, RunConfig now, long size) {
+    Optional<String> change =
+        change(
+            "model.batch × model.accumulate", before.model().stepBatch(), now.model().stepBatch());
+    for (String key : STEP_KEYS) {
+      String path = "estafette." + key;
+      change =
+          change.or(
+              () -> change(key, before.source().getAnyRef(path), now.source().getAnyRef(path)));
     }
+    return change.or(() -> change("the training data's tokens", before.data().size(), size));
+  }
+
+  private static Optional<String> change(String key, Object before, Object now) {
+    return before.toString().equals(now.toString())
+        ? Optional.empty()
+        : Optional.of(String.format(Locale.ROOT, "%s = %s instead of %s", key, now, before));
   }
 }

@@ -3,6 +3,8 @@ package org.estafette.actor.run;
 import com.typesafe.config.Config;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -31,43 +33,108 @@ record SettledData(RunConfig config, Dataset dataset) {
   /**
    * Opens the data of a run that has recorded its settings.
    *
-   * @throws ConfigException if the data is not what the run's epochs were counted on
+   * @throws ConfigException if the examples are not those on which the run's epochs were counted
    */
-  static SettledData recorded(RunConfig config, Opener opener) throws UnreadableDataException {
+  static SettledData recorded(RunConfig config, Opener opener, Consumer<String> notices)
+      throws UnreadableDataException {
     Dataset dataset = opener.open(config, null);
     long size = ConfiguredBatches.size(config, dataset);
     if (EpochRules.apply(config) && size != config.data().size()) {
-      throw new ConfigException(
+      String difference =
           String.format(
               Locale.ROOT,
-              "the training data has %,d tokens (expected %,d, as when the run began): a run by"
-                  + " epochs needs the same data on every node and when it is resumed",
+              "the training data has %,d tokens (expected %,d, as when the run began): to take"
+                  + " each sample once, a run by epochs needs the same data on every node",
               size,
-              config.data().size()));
+              config.data().size());
+      if (dataset instanceof ExampleDataset) {
+        throw new ConfigException(difference);
+      }
+      notices.accept("caution   " + difference);
     }
     return new SettledData(config, dataset);
   }
 
-  /** Opens the data of a resumed run that is given another number of epochs. */
-  static SettledData lengthened(RunConfig config, Opener opener) throws UnreadableDataException {
-    checkOneLength(config);
-    Dataset dataset = recorded(config, opener).dataset();
-    String epochs = String.valueOf(config.epochs().of(config.data().size()));
-    return new SettledData(ConfigReader.with(config, Map.of("epochs", epochs)), dataset).counted();
+  /**
+   * Opens the data of a resumed run by epochs. Its epochs may be only a default, so unless the
+   * resume asks for some, a text goes on with every change that a run by tokens allows.
+   */
+  static SettledData resumed(
+      RunConfig before, RunConfig config, Opener opener, Consumer<String> notices)
+      throws UnreadableDataException {
+    boolean asked = EpochRules.asksForEpochs(before, config);
+    if (asked) {
+      checkOneLength(config);
+    }
+    Optional<String> conflict = EpochRules.conflict(config);
+    if (conflict.isPresent()) {
+      if (asked) {
+        throw EpochRules.refusal(config, conflict.get());
+      }
+      notices.accept(EpochRules.RESUME_CAUTION + conflict.get() + "; the run goes on by tokens");
+      RunConfig byTokens = byTokens(config);
+      return new SettledData(byTokens, opener.open(byTokens, null));
+    }
+    Dataset dataset = opener.open(config, null);
+    long size = ConfiguredBatches.size(config, dataset);
+    Optional<String> change = EpochRules.changeOfSteps(before, config, size);
+    if (change.isPresent() && (asked || dataset instanceof ExampleDataset)) {
+      throw new ConfigException(
+          "--resume with "
+              + change.get()
+              + " (expected no change): a run by epochs would repeat some samples and leave out"
+              + " others; to change it, start a new run from the checkpoint with --model");
+    }
+    if (change.isPresent()) {
+      notices.accept(
+          EpochRules.RESUME_CAUTION + change.get() + ": some samples are repeated or left out");
+    }
+    double epochs = asked ? config.epochs().of(size) : before.epochs().count();
+    Map<String, String> kept =
+        Map.of("epochs", String.valueOf(epochs), "data.size", String.valueOf(size));
+    SettledData data = new SettledData(ConfigReader.with(config, kept), dataset);
+    return asked ? data.counted(false) : data;
   }
 
   /** Opens the data of a new run, and settles what follows from it. */
-  static SettledData fresh(RunConfig given, ConfigSource source, Opener opener)
+  static SettledData fresh(
+      RunConfig given, ConfigSource source, Opener opener, Consumer<String> notices)
       throws UnreadableDataException {
     checkOneLength(given);
     boolean overridden = !given.epochs().off() && given.typed("tokens");
-    RunConfig first =
-        overridden ? ConfigReader.with(given, Map.of("epochs", "off", "data.size", "0")) : given;
+    if (!overridden && isChangedCopy(given)) {
+      overridden = true;
+      notices.accept(
+          "caution   the file's epochs do not fit its tokens or the other settings, so the run goes"
+              + " by tokens; to choose epochs, add --epochs N");
+    }
+    RunConfig first = overridden ? byTokens(given) : given;
     EpochRules.check(first);
     Dataset read = opener.open(first, null);
     RunConfig config = source.read(first, read, length(first, read, overridden));
     SettledData data = new SettledData(config, reopened(first, read, config, opener));
-    return EpochRules.apply(config) ? data.counted() : data;
+    return EpochRules.apply(config) ? data.counted(first.epochs().off()) : data;
+  }
+
+  private static RunConfig byTokens(RunConfig config) {
+    return ConfigReader.with(config, Map.of("epochs", "off", "data.size", "0"));
+  }
+
+  /**
+   * Whether it is a copy of a run's own config.conf, which has both epochs and tokens, and the
+   * epochs no longer hold.
+   */
+  private static boolean isChangedCopy(RunConfig config) {
+    long size = config.data().size();
+    if (config.epochs().off() || config.typed("epochs") || size == 0) {
+      return false;
+    }
+    double tokens = config.epochs().of(size) * size;
+    double round =
+        config.withoutServer() ? (double) config.workers().count() * config.localSteps().count() : 1;
+    // The run has rounded its epochs up to whole steps or rounds, and steps of examples vary.
+    double slack = 2 * round * config.model().stepBatch() * config.model().context() + tokens / 50;
+    return !EpochRules.allow(config) || Math.abs(config.tokens() - tokens) > slack;
   }
 
   private static void checkOneLength(RunConfig config) {
@@ -88,7 +155,7 @@ record SettledData(RunConfig config, Dataset dataset) {
   /**
    * The settings for the run's length.
    *
-   * @param overridden whether tokens on the command line have replaced the epochs of a file
+   * @param overridden whether tokens have replaced the epochs of a file
    */
   private static Map<String, String> length(RunConfig config, Dataset data, boolean overridden) {
     long size = ConfiguredBatches.size(config, data);
@@ -146,14 +213,18 @@ record SettledData(RunConfig config, Dataset dataset) {
         .withoutPath("pack-tokens");
   }
 
-  /** With the exact tokens of the epochs, so that the run ends at exactly 100 %. */
-  private SettledData counted() {
+  /**
+   * With the exact tokens of its steps, so that the run ends at exactly 100 %.
+   *
+   * @param ofTokens whether the length was given in tokens, and not in epochs
+   */
+  private SettledData counted(boolean ofTokens) {
     StepBudget budget = new StepBudget(config, dataset, new ConfiguredBatches(config, dataset));
     Map<String, String> exact =
         settings(
             String.valueOf(config.epochs().count()),
             ConfiguredBatches.size(config, dataset),
-            budget.tokensOfEpochs(config.epochs().count()));
+            ofTokens ? budget.tokensOfSteps() : budget.tokensOfEpochs(config.epochs().count()));
     return new SettledData(ConfigReader.with(config, exact), dataset);
   }
 }

@@ -1,6 +1,7 @@
 package org.estafette.actor.run;
 
 import java.util.Objects;
+import org.estafette.actor.config.Epochs;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.CountedEpochs;
 import org.estafette.algorithm.data.Dataset;
@@ -26,6 +27,9 @@ public final class StepBudget {
   /** Whether batches have padding, whose tokens don't count. */
   private final boolean padded;
 
+  /** Tokens of an epoch of shared steps. */
+  private final long size;
+
   /** The steps of {@link #tokens} if they are shared; finding them takes a pass over the data. */
   private final long sharedSteps;
 
@@ -42,9 +46,18 @@ public final class StepBudget {
             ? batches.shards() * ConfiguredPeers.plan(config, 0).steps()
             : 1;
     this.padded = dataset instanceof ExampleDataset;
-    this.sharedSteps = shared == null ? 0 : wholeRounds(shared.stepsOfTokens(0, tokens, batchSize));
+    this.size = shared == null ? 0 : ConfiguredBatches.size(config, dataset);
     // An underestimate is corrected later; an overestimate could end the run before that.
     this.tokensPerStep = measuresTokens ? 1 : meanTokens(dataset);
+    this.sharedSteps = shared == null ? 0 : countSteps(shared, tokens);
+  }
+
+  /** Counting packs every epoch of examples, so an endless run gets an estimate. */
+  private long countSteps(CountedEpochs data, long ofTokens) {
+    return wholeRounds(
+        padded && ofTokens / size > Epochs.MOST
+            ? (long) Math.ceil(ofTokens / tokensPerStep)
+            : data.stepsOfTokens(0, ofTokens, batchSize));
   }
 
   private double meanTokens(Dataset dataset) {
@@ -70,6 +83,11 @@ public final class StepBudget {
     return data.tokens(0, wholeRounds(data.stepsOfEpochs(0, epochs, batchSize)), batchSize);
   }
 
+  /** The tokens of the run's shared steps, which are the fewest that reach its budget. */
+  long tokensOfSteps() {
+    return Objects.requireNonNull(shared).tokens(0, sharedSteps, batchSize);
+  }
+
   /** Whether all workers go through the data together, in epochs. */
   public boolean byEpochs() {
     return shared != null;
@@ -93,9 +111,7 @@ public final class StepBudget {
   /** Local steps of a run of that many tokens. */
   public long steps(long tokens) {
     if (shared != null) {
-      return tokens == this.tokens
-          ? sharedSteps
-          : wholeRounds(shared.stepsOfTokens(0, tokens, batchSize));
+      return tokens == this.tokens ? sharedSteps : countSteps(shared, tokens);
     }
     return Math.max(1, (long) Math.ceil(tokens / tokensPerStep));
   }

@@ -120,7 +120,10 @@ public final class TrainingParts implements AutoCloseable {
     }
     EpochRules.check(config);
     return open(
-        config, notices, processes, () -> SettledData.recorded(config, opener(progress, notices)));
+        config,
+        notices,
+        processes,
+        () -> SettledData.recorded(config, opener(progress, notices), notices));
   }
 
   /**
@@ -131,19 +134,25 @@ public final class TrainingParts implements AutoCloseable {
       RunConfig config, ConfigSource source, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
     return open(
-        config, notices, null, () -> SettledData.fresh(config, source, opener(progress, notices)));
+        config,
+        notices,
+        null,
+        () -> SettledData.fresh(config, source, opener(progress, notices), notices));
   }
 
   /**
-   * Opens the parts of a resumed run that is given another number of epochs. Their {@link #config}
-   * has the tokens of these.
+   * Opens the parts of a resumed run by epochs. Their {@link #config} has its new length.
+   *
+   * @param before the configuration that the run had
    */
-  public static TrainingParts openLengthened(
-      RunConfig config, ReadProgress progress, Consumer<String> notices)
+  public static TrainingParts openResumed(
+      RunConfig before, RunConfig config, ReadProgress progress, Consumer<String> notices)
       throws UnreadableDataException {
-    EpochRules.check(config);
     return open(
-        config, notices, null, () -> SettledData.lengthened(config, opener(progress, notices)));
+        config,
+        notices,
+        null,
+        () -> SettledData.resumed(before, config, opener(progress, notices), notices));
   }
 
   /** Reads the data, which takes longest, and so waits until all else is checked. */

@@ -53,11 +53,11 @@ public record OpenedRun(
    */
   public static OpenedRun resumed(RunFolder folder, RunConfig config) throws IOException {
     PrivateResume.check(folder, config);
-    if (!config.epochs().off() || config.data().size() > 0) {
-      EpochRules.checkResume(ConfigReader.recorded(folder.config(), Map.of()), config);
-    }
+    boolean hasEpochs = !config.epochs().off() || config.data().size() > 0;
     return new OpenedRun(
-        config,
+        hasEpochs
+            ? EpochRules.asBegun(ConfigReader.recorded(folder.config(), Map.of()), config)
+            : config,
         folder,
         null,
         Files.readString(folder.config()),
@@ -79,15 +79,10 @@ public record OpenedRun(
     if (previousConfig == null) {
       return TrainingParts.openNew(config, source, progress, notices);
     }
-    return hasNewEpochs(previousConfig)
-        ? TrainingParts.openLengthened(config, progress, notices)
-        : TrainingParts.open(config, progress, notices);
-  }
-
-  private boolean hasNewEpochs(String before) {
-    return !config.epochs().off()
-        && (config.typed("epochs")
-            || !ConfigReader.parse(before, Map.of(), key -> {}).epochs().equals(config.epochs()));
+    return config.epochs().off()
+        ? TrainingParts.open(config, progress, notices)
+        : TrainingParts.openResumed(
+            ConfigReader.parse(previousConfig, Map.of(), key -> {}), config, progress, notices);
   }
 
   /** A copy with the configuration of its parts. */

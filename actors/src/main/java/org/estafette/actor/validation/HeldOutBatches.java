@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 
@@ -77,11 +78,22 @@ final class HeldOutBatches {
     return scores.subList(0, valid);
   }
 
+  /** A text that is shorter than the context fills no batch, and is measured as it is. */
+  private Batch read(int index) {
+    if (data instanceof CountedValidation counted && counted.validationSamples() == 0) {
+      Batch.Tokens tail = counted.validationTail().orElse(null);
+      if (tail != null) {
+        return tail;
+      }
+    }
+    data.fillValidation(batch, index);
+    return batch;
+  }
+
   private synchronized Contents contents(int index) {
     while (known.size() <= index) {
-      data.fillValidation(batch, known.size());
       known.add(
-          switch (batch) {
+          switch (read(known.size())) {
             case Batch.Tokens t ->
                 new Contents(
                     31 * Arrays.hashCode(t.inputs()) + Arrays.hashCode(t.targets()),
