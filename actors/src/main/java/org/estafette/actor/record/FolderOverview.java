@@ -131,7 +131,7 @@ public record FolderOverview(
             ? State.RUNNING
             : summary == null
                 ? State.UNFINISHED
-                : budget != null && summary.tokens() < budget ? State.STOPPED : State.FINISHED,
+                : stoppedEarly(summary, budget) ? State.STOPPED : State.FINISHED,
         Files.getLastModifiedTime(written).toInstant().truncatedTo(ChronoUnit.SECONDS).toString(),
         summary == null ? null : summary.strategy(),
         (long) figures.tokens(),
@@ -146,6 +146,13 @@ public record FolderOverview(
             : folder.path().resolve(summary.checkpoint()).toString(),
         settings,
         problems.isEmpty() ? null : String.join("; ", problems));
+  }
+
+  /** Steps of examples may fall a few tokens short of the budget; privacy ends a run earlier. */
+  private static boolean stoppedEarly(Summary summary, @Nullable Long budget) {
+    FineTuneResult fineTune = summary.fineTune();
+    boolean complete = fineTune != null && fineTune.complete() && summary.privacy() == null;
+    return !complete && budget != null && summary.tokens() < budget;
   }
 
   private static @Nullable Double finiteOrNull(@Nullable Double value) {
