@@ -98,6 +98,7 @@ final class Rules {
           "monitor",
           "process",
           "run",
+          "validation",
           // Training: nodes, and the actors on them.
           "discovery",
           "protocol",

@@ -37,8 +37,7 @@ import picocli.CommandLine.Option;
     synopsisSubcommandLabel = "COMMAND",
     footer = {"", "Example:", DataCommand.EXAMPLE})
 final class DataCommand {
-  static final String EXAMPLE =
-      "  estafette data show --model models/SmolLM2-135M-Instruct --data chats.jsonl";
+  static final String EXAMPLE = "  estafette data show --model Qwen/Qwen3-0.6B --data chats.jsonl";
 
   private DataCommand() {}
 

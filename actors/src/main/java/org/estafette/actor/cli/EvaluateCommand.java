@@ -47,8 +47,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  estafette evaluate runs/run-20261120-190000 --batches 200",
-      "  estafette evaluate models/SmolLM2-135M --data book.txt",
-      "  estafette evaluate models/SmolLM2-135M-Instruct --data chats.jsonl --json",
+      "  estafette evaluate HuggingFaceTB/SmolLM2-135M --data book.txt",
+      "  estafette evaluate Qwen/Qwen3-0.6B --data chats.jsonl --json",
     })
 final class EvaluateCommand implements Callable<Integer> {
   /** Batches that suffice for an estimate; a run's validation data may take hours. */

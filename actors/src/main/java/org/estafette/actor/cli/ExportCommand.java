@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  estafette checkpoint export runs/run-20261120-190000 my-model --dtype bfloat16",
-      "  estafette checkpoint export runs/run-20261120-190000 my-model.gguf --dtype q8_0",
+      "  estafette checkpoint export runs/run-20261120-190000 my.gguf --dtype q8_0",
     })
 final class ExportCommand implements Callable<Integer> {
   @Parameters(

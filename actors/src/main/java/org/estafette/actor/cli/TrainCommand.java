@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  estafette train",
       "  estafette train --data book.txt --workers 4 --tokens 6000000",
-      "  estafette train --model models/SmolLM2-135M --data notes.jsonl",
+      "  estafette train --model Qwen/Qwen3-0.6B --data chats.jsonl --lora",
       "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
       "  estafette train --processes --workers 4     one JVM per worker",
       "  estafette train --resume                    continue the newest run",

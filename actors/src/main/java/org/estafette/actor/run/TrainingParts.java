@@ -16,12 +16,12 @@ import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
 import org.estafette.algorithm.codec.PersistentMemory;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.data.Sampling;
 import org.estafette.format.data.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
 
@@ -221,7 +221,7 @@ public final class TrainingParts implements AutoCloseable {
                       notices,
                       validationOnly,
                       config.runFolder(),
-                      new Sampling(ConfiguredBatches.order(config), data.packTokens()))));
+                      new Batching(ConfiguredBatches.order(config), data.packTokens()))));
     } catch (UncheckedIOException e) {
       if (e.getCause() instanceof UnreadableDataException unreadable) {
         throw unreadable;

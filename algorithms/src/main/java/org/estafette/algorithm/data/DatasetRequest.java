@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param notices receives notices for the user, one sentence each
  * @param measuring whether the data is only for evaluation, so that all of it is validation data
  * @param folder where a dataset may keep files between runs; run folders are in it, too
- * @param sampling how batches are made of the samples: {@code data.order} and {@code
+ * @param batching how batches are made of the samples: {@code data.order} and {@code
  *     data.pack-tokens}
  */
 public record DatasetRequest(
@@ -35,13 +35,13 @@ public record DatasetRequest(
     Consumer<String> notices,
     boolean measuring,
     String folder,
-    Sampling sampling) {
+    Batching batching) {
   /** Copies the options. */
   public DatasetRequest {
     options = Map.copyOf(options);
   }
 
-  /** With the default sampling. */
+  /** With the default batching. */
   public DatasetRequest(
       Map<String, String> options,
       int shards,
@@ -64,7 +64,7 @@ public record DatasetRequest(
         notices,
         measuring,
         folder,
-        Sampling.DEFAULT);
+        Batching.DEFAULT);
   }
 
   /** For a dataset that declares no options and partitions the data in its own way. */

@@ -41,7 +41,7 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
     this.sides = examples.paired() ? 2 : 1;
     checkLengths(examples.training());
     checkLengths(examples.validation());
-    int wanted = request.sampling().packTokens();
+    int wanted = request.batching().packTokens();
     int limit = wanted == 0 ? length : Math.min(wanted, length);
     this.shards = new PackedShard[examples.training().isEmpty() ? 0 : request.shards()];
     this.shardTokens = new long[Math.max(1, shards.length)];
@@ -96,7 +96,7 @@ public final class ExampleDataset implements CountedValidation, CountedEpochs {
       int shard = s;
       int[] own = IntStream.range(0, count).filter(sample -> shardOf[sample] == shard).toArray();
       long seed = CounterRandom.key(request.seed(), shard);
-      shards[s] = new PackedShard(training, sides, own, limit, request.sampling().order(), seed);
+      shards[s] = new PackedShard(training, sides, own, limit, request.batching().order(), seed);
       shardTokens[s] = Arrays.stream(own).mapToLong(sample -> weights[sample]).sum();
     }
   }

@@ -40,7 +40,7 @@ final class LlamaConversion {
     conversion.check();
     conversion.putSizes();
     conversion.putContext(folder.form().positions(), cautions);
-    new Positions(config, target, out).describe();
+    new PositionMetadata(config, target, out).describe();
     conversion.addTensors();
     return out;
   }

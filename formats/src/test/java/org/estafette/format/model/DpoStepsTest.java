@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetRequest;
 import org.estafette.algorithm.data.Example;
@@ -17,7 +18,6 @@ import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.data.Examples;
 import org.estafette.algorithm.data.Partition;
 import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.algorithm.data.Sampling;
 import org.estafette.algorithm.loss.Dpo;
 import org.estafette.algorithm.loss.LossProvider;
 import org.estafette.algorithm.method.OptionValues;
@@ -101,7 +101,7 @@ class DpoStepsTest {
       answers.add(example(pair.get("prompt"), pair.get("chosen")));
       answers.add(example(pair.get("prompt"), pair.get("rejected")));
     }
-    Sampling unpackedInOrder = new Sampling((samples, seed) -> (epoch, position) -> position, 1);
+    Batching unpackedInOrder = new Batching((samples, seed) -> (epoch, position) -> position, 1);
     return new ExampleDataset(
         new Examples(answers, answers, true),
         folder.tokenizer(),

@@ -35,7 +35,7 @@ final class DocumentationTest {
       Pattern.compile(
           "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|/dev/shm|keys|ca|corrupt-version-…|\\.writing-)(/.*)?"
               + "|(config\\.conf|metrics\\.jsonl|summary\\.json|report\\.html|tables\\.md|figures\\.html"
-              + "|privacy\\.jsonl?"
+              + "|privacy\\.jsonl?|validation\\.json"
               + "|verdict\\.(md|json)|src\\.zip|lib/src\\.zip|data_batch_1\\.bin|test_batch\\.bin"
               + "|org/example|([a-z-]+\\.)+options|hs_err_pid|adapter_names\\.json|config\\.json|management\\.json|estafette\\.classpath)");
 

@@ -15,7 +15,7 @@ import org.estafette.format.model.GgufArchitecture;
 import org.estafette.format.model.GgufArchitecture.Trait;
 
 /** Tells llama.cpp how the blocks of a model like Llama see positions: rotations and windows. */
-final class Positions {
+final class PositionMetadata {
   /** llama.cpp rounds its context up to a multiple of this. */
   private static final int CONTEXT_STEP = 256;
 
@@ -26,7 +26,7 @@ final class Positions {
   /** The rotated elements of a head. */
   private final int width;
 
-  Positions(LlamaConfig config, GgufArchitecture target, Contents out) {
+  PositionMetadata(LlamaConfig config, GgufArchitecture target, Contents out) {
     this.config = config;
     this.target = target;
     this.out = out;

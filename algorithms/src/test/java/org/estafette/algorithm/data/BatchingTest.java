@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How examples, windows and their orders and transforms make batches. */
-final class SamplingTest {
+final class BatchingTest {
   private static final int CONTEXT = 32;
 
   /** All tokens of an example are its number. */
@@ -47,7 +47,7 @@ final class SamplingTest {
             notice -> {},
             false,
             "runs",
-            new Sampling(order, 16));
+            new Batching(order, 16));
     return new ExampleDataset(
         new Examples(examples(50), examples(14), paired), new ByteTokenizer(), request);
   }

@@ -7,7 +7,7 @@ package org.estafette.algorithm.data;
  * @param packTokens the tokens up to which a sequence is filled with examples; 0 for the context. A
  *     longer example gets a sequence of its own
  */
-public record Sampling(DataOrder order, int packTokens) {
+public record Batching(DataOrder order, int packTokens) {
   /** Shuffled, in full sequences. */
-  public static final Sampling DEFAULT = new Sampling(new ShuffledOrder(), 0);
+  public static final Batching DEFAULT = new Batching(new ShuffledOrder(), 0);
 }
