@@ -62,9 +62,11 @@ final class FineTuneDefaultsTest {
 
   @Test
   void twoWorkersShouldLearnAsMuchFromAnEpochAsOne() throws Exception {
-    double one = loss(simulate("--lora", "--workers", "1"));
-    double two = loss(simulate("--lora"));
-    double averaged = loss(simulate("--lora", "--set", "outer.weight=by-speed"));
+    // At the default rate, every run would learn these chats by heart.
+    String slow = "--set=inner.rate=0.0003";
+    double one = loss(simulate("--lora", slow, "--workers", "1"));
+    double two = loss(simulate("--lora", slow));
+    double averaged = loss(simulate("--lora", slow, "--set", "outer.weight=by-speed"));
     assertThat(Math.abs(two - one)).isLessThan((averaged - one) / 2);
   }
 
@@ -116,7 +118,7 @@ final class FineTuneDefaultsTest {
     assertThat(own.getInt("model.lora.rank")).isEqualTo(2);
     assertThat(own.getString("data.pack-tokens")).isEqualTo("context");
     assertThat(own.getDouble("inner.rate")).isEqualTo(0.01);
-    assertThat(own.getString("outer.weight")).isEqualTo("by-speed");
+    assertThat(own.getString("outer.weight")).isEqualTo("auto");
   }
 
   @Test
