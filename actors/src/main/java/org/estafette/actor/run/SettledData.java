@@ -131,7 +131,9 @@ record SettledData(RunConfig config, Dataset dataset) {
     }
     double tokens = config.epochs().of(size) * size;
     double round =
-        config.withoutServer() ? (double) config.workers().count() * config.localSteps().count() : 1;
+        config.withoutServer()
+            ? (double) config.workers().count() * config.localSteps().count()
+            : 1;
     // The run has rounded its epochs up to whole steps or rounds, and steps of examples vary.
     double slack = 2 * round * config.model().stepBatch() * config.model().context() + tokens / 50;
     return !EpochRules.allow(config) || Math.abs(config.tokens() - tokens) > slack;

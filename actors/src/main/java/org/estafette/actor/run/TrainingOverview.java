@@ -68,7 +68,9 @@ public final class TrainingOverview {
             "%s, %d local %s (%s)",
             config.model().external()
                 ? "as the processes do"
-                : ConfiguredMethods.optimizerName(config) + " at rate " + plain(BigDecimal.valueOf(inner.rate())),
+                : ConfiguredMethods.optimizerName(config)
+                    + " at rate "
+                    + plain(BigDecimal.valueOf(inner.rate())),
             config.localSteps().count(),
             config.localSteps().count() == 1 ? "step" : "steps",
             config.localSteps().schedule().name()));

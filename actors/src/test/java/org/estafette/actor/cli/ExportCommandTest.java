@@ -101,11 +101,10 @@ final class ExportCommandTest {
     Files.write(
         dir.resolve("chats.jsonl"),
         IntStream.range(0, 40)
-            .mapToObj(
-                i ->
-                    "{'messages': [{'role': 'user', 'content': 'Tom "
-                        + i
-                        + "?'}, {'role': 'assistant', 'content': 'A ball.'}]}")
+            .mapToObj(i ->
+                "{'messages': [{'role': 'user', 'content': 'Tom "
+                    + i
+                    + "?'}, {'role': 'assistant', 'content': 'A ball.'}]}")
             .map(line -> line.replace('\'', '"'))
             .toList());
     run(START + LORA + " --data @/chats.jsonl --tokens 500");

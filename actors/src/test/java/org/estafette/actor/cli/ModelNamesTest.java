@@ -121,7 +121,8 @@ final class ModelNamesTest {
         "{\"model_type\": \"gemma3\", \"text_config\": " + TinyFolders.config(gemma) + "}");
     String revision = hub.publish("org/whole", "main", whole);
     run(START + " --model org/whole --set model.lora.rank=2");
-    try (WeightFiles adapter = WeightFiles.open(CheckpointLocator.open(dir.resolve("run")).path())) {
+    try (WeightFiles adapter =
+        WeightFiles.open(CheckpointLocator.open(dir.resolve("run")).path())) {
       assertThat(adapter.names()).allMatch(name -> name.contains(".language_model."));
     }
     run("checkpoint export #/run #/tuned.gguf --dtype f32");

@@ -202,7 +202,9 @@ public final class ChatReader {
     if (untemplated) {
       boolean chosen = tokenizer.origin() == ChatTokenizer.Origin.NONE;
       lines.add(
-          read + " as plain text" + (chosen ? "" : "; --fields prompt makes chats of such records"));
+          read
+              + " as plain text"
+              + (chosen ? "" : "; --fields prompt makes chats of such records"));
     }
     if (withUsualNames > 0) {
       lines.add(

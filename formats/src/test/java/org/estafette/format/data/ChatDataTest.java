@@ -141,8 +141,7 @@ class ChatDataTest {
     Path file =
         json("a.jsonl", "{'instruction':'Q','output':'A','history':[['q</s>','']],'system':'S'}");
     String header = "{% for m in messages %}{{ m.role + ':' + m.content }}";
-    String end =
-        "{% if loop.last and add_generation_prompt %}assistant:{% endif %}{% endfor %}";
+    String end = "{% if loop.last and add_generation_prompt %}assistant:{% endif %}{% endfor %}";
     String onlyAnswers =
         "{% if m.role == 'assistant' %}{{ eos_token }}{{ '' if loop.last else ';' }}"
             + "{% else %};{% endif %}";
@@ -152,7 +151,8 @@ class ChatDataTest {
         .containsPattern("chats with an empty answer.*: 1")
         .containsPattern("chats with </s> in a message.*: 1");
     assertThat(marked(file, "chat-template", header + "{{ eos_token }};" + end))
-        .containsExactly("system:S</s>;user:q</s></s>;assistant:[</s>];user:Q</s>;assistant:[A</s>];");
+        .containsExactly(
+            "system:S</s>;user:q</s></s>;assistant:[</s>];user:Q</s>;assistant:[A</s>];");
     String marking =
         "{% for m in messages %}{% if m.role == 'assistant' %}{% generation %}"
             + "assistant:{{ m.content + eos_token }};{% endgeneration %}"

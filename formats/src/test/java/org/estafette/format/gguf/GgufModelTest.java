@@ -129,7 +129,10 @@ final class GgufModelTest {
     assertThat(text.split("\"\"\"", -1)).hasSize(3);
     assertThat(text)
         .contains(
-            "{{ \"\\u0022\" }}".repeat(3) + "\nSYSTEM " + "{{ \"\\u007b\" }}".repeat(2) + " .Prompt");
+            "{{ \"\\u0022\" }}".repeat(3)
+                + "\nSYSTEM "
+                + "{{ \"\\u007b\" }}".repeat(2)
+                + " .Prompt");
     assertThat(GgufFile.read(Samples.export(dir, GgufType.F16)).metadata())
         .containsEntry("tokenizer.chat_template", template);
   }
