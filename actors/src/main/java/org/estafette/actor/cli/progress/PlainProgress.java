@@ -25,10 +25,10 @@ final class PlainProgress implements ProgressDisplay {
 
   @Override
   public synchronized void update(Metric.ProgressPoint point) {
-    if (point.version() == 0) {
-      return; // There is no progress to log yet.
-    }
     ProgressView view = state.next(point);
+    if (point.version() == 0) {
+      return; // There is no progress to log yet, but the untrained model's loss is kept.
+    }
     pending = view;
     long now = nanos.getAsLong();
     if (!printed || now - printedAt >= EVERY_NANOS || point.validationLoss() != null) {
