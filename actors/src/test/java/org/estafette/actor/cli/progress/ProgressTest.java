@@ -150,6 +150,16 @@ class ProgressTest {
   }
 
   @Test
+  void aValidationBeforeTheFirstPushShouldBeInTheFirstPlainLine() {
+    ProgressDisplay display = ProgressDisplay.plain(out, 6_000_000, nanos::get);
+    display.update(
+        new Metric.ProgressPoint(
+            1, 0, 0, Double.NaN, 2.5, null, 0, 0, 4, Pushes.NONE, Staleness.NONE));
+    display.update(point(100_000, null));
+    assertThat(text().lines()).singleElement().asString().contains("validation 2.5000");
+  }
+
+  @Test
   void shouldPrintMessagesAboveTheLine() {
     ProgressDisplay display = terminal(() -> 60);
     display.message("before");
