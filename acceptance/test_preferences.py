@@ -53,7 +53,7 @@ def test_first_steps_equal_those_of_trl(estafette: Estafette, tmp_path: Path) ->
     run = RunFolder(tmp_path / "run")
     keys: dict[str, object] = {
         "model.lora.rank": 4, "model.batch": len(rows), "model.context": 128, "loss.beta": BETA,
-        "inner.rate": RATE, "inner.beta2": 0.999, "inner.weight-decay": 0,
+        "inner.rate": RATE, "inner.beta1": 0.9, "inner.beta2": 0.999, "inner.weight-decay": 0,
         "schedule.warmup": 0, "schedule.floor": 1, "compute.precision": "float32",
         "local-steps.count": 1, "local-steps.schedule": "fixed", "exchange.codec": "none",
         "exchange.overlap": "false", "evaluation.sample": 0,
