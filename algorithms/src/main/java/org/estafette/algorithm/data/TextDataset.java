@@ -142,9 +142,10 @@ public final class TextDataset extends WindowDataset {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%,d training tokens in %d shards, %,d validation tokens (bytes)",
+        "%,d training tokens in %d %s, %,d validation tokens (bytes)",
         Arrays.stream(shards).mapToLong(shard -> shard.length).sum(),
         shards.length,
+        shards.length == 1 ? "shard" : "shards",
         validation.length);
   }
 

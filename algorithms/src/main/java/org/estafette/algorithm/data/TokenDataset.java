@@ -200,9 +200,10 @@ public final class TokenDataset extends WindowDataset {
   public String toString() {
     return String.format(
         Locale.ROOT,
-        "%,d training tokens in %d shards, %,d validation tokens, %.2f bytes per token (%s)",
+        "%,d training tokens in %d %s, %,d validation tokens, %.2f bytes per token (%s)",
         Arrays.stream(shards).mapToLong(Shard::length).sum(),
         shards.length,
+        shards.length == 1 ? "shard" : "shards",
         corpus.validation().length(),
         bytesPerToken(),
         tokenizer);
