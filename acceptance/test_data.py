@@ -47,7 +47,7 @@ def test_a_data_set_has_the_splits_that_datasets_finds(
 
     screen = estafette.run("simulate", "--data", folder, "--tokens", 1000, "--plain", *TINY).screen
 
-    counts = re.search(r"([\d,]+) training tokens in \d+ shards, ([\d,]+) validation", screen)
+    counts = re.search(r"([\d,]+) training tokens in \d+ shards?, ([\d,]+) validation", screen)
     assert counts, screen
     assert [int(count.replace(",", "")) for count in counts.groups()] == [
         byte_tokens(found["train"]), byte_tokens(found["validation"])
