@@ -7,9 +7,6 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.estafette.actor.config.BundledFaultPlans;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -276,10 +273,7 @@ final class TrainingOptions {
   }
 
   private boolean hasLength() {
-    Set<String> typed =
-        settings().keySet().stream().map(ConfigReader::currentName).collect(Collectors.toSet());
-    return Stream.of("tokens", "epochs")
-        .anyMatch(key -> typed.contains(key) || (conf != null && ConfigReader.sets(conf, key)));
+    return tokens != null || epochs != null || userSets("tokens") || userSets("epochs");
   }
 
   /** Reads the configuration of a new run again, as a {@link ConfigSource}. */

@@ -174,7 +174,7 @@ final class TuningRules {
               "outer.weight",
               "by-steps",
               TuningRules::addsSteps,
-              "the workers' steps are added up, so that two need half the time"),
+              "the workers' steps are added up, so that each counts in full"),
           // A worker's momentum spans its own last steps, during which the others moved as well.
           choose("inner.beta1", 0.6, run -> isFineTuning(run) && usesAdamW(run), ""),
           choose(

@@ -227,8 +227,8 @@ final class FineTuneValidator implements Validator {
   }
 
   private void save() {
-    new ValidationFile(untrained, firstSample, samples.question(null), timed ? time.sum() : null)
-        .write(file);
+    HeldOutQuestion asked = firstSample == null ? null : samples.question(null);
+    new ValidationFile(untrained, firstSample, asked, timed ? time.sum() : null).write(file);
   }
 
   private Validation validation(Score score, @Nullable String sample, FineTuneResult result) {
@@ -239,7 +239,9 @@ final class FineTuneValidator implements Validator {
   private FineTuneResult result(@Nullable List<BatchScore> now, int count, boolean last) {
     BestModel lowest = best;
     Score after = now == null ? null : BatchScore.mean(now, count);
-    HeldOutQuestion question = samples.question(firstSample);
+    // Without samples, no text of the data is to reach the run's files or its dashboard.
+    boolean asked = firstSample != null || latestSample != null;
+    HeldOutQuestion question = asked ? samples.question(firstSample) : null;
     return new FineTuneResult(
         untrained.size() < count ? null : loss(untrained, count),
         after == null ? null : after.loss(),

@@ -128,6 +128,14 @@ final class FineTuneDefaultsTest {
   }
 
   @Test
+  void aRunWithoutSamplesShouldWriteNoHeldOutText() throws Exception {
+    Path run = simulate("--lora");
+    for (String file : List.of("summary.json", "validation.json", "metrics.jsonl", "report.html")) {
+      assertThat(Files.readString(run.resolve(file))).as(file).doesNotContain("red ball");
+    }
+  }
+
+  @Test
   void adaptersShouldNeedAModel() throws Exception {
     InProcessCli.Result result = InProcessCli.call(dir, "simulate", "--lora");
     assertThat(result.status()).isEqualTo(2);

@@ -16,6 +16,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
   protected final Device device;
   private final Layout layout;
   private final int vocabulary;
+  private final int width;
   private final int shortTexts;
 
   /** Receives the unused bias and norm gradients of a frozen model. */
@@ -34,7 +35,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
    * @param norm R×C: the input of the output layer
    * @param dNorm R×C: its gradient
    * @param spare R×C that are free between the forward and the backward pass
-   * @param outputRows the number of rows whose logits there is room for
+   * @param logits room for those of {@code outputRows} rows
    */
   public record Ends(
       DeviceVector inputs,
@@ -42,6 +43,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
       DeviceVector norm,
       DeviceVector dNorm,
       DeviceVector spare,
+      DeviceVector logits,
       int outputRows) {}
 
   protected DecoderPasses(
@@ -53,6 +55,7 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
     this.device = device;
     this.layout = layout;
     this.vocabulary = config.vocabulary();
+    this.width = config.width();
     this.shortTexts = config.shortTexts();
     this.discarded = allocator.next(TensorSlices.ofFrozen(layout));
     this.pack = new Pack(device, config, largest, allocator);
@@ -222,23 +225,40 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
   protected abstract void forward(T parameters, PassShape shape, @Nullable KeyValueCache cache);
 
   /** Sum of the losses of at most {@link Ends#outputRows} rows of the output layer's input. */
-  protected abstract double outputLoss(
-      DeviceVector norm, DeviceVector targets, int rows, T parameters);
+  protected final double outputLoss(DeviceVector norm, DeviceVector targets, int rows, T p) {
+    return device.crossEntropy(logits(norm, p, rows), targets, rows, vocabulary);
+  }
 
   /**
    * As {@link #outputLoss}, with the gradients of the output layer and of its input.
    *
    * @param dNorm overwritten; may be {@code norm}
    */
-  protected abstract double outputBackward(
+  protected final double outputBackward(
       DeviceVector norm,
       DeviceVector targets,
       DeviceVector dNorm,
       int rows,
-      T parameters,
-      T gradient,
+      T p,
+      T g,
       float scale,
-      boolean add);
+      boolean add) {
+    DeviceVector logits = logits(norm, p, rows);
+    double loss = device.crossEntropyBackward(logits, targets, rows, vocabulary, scale);
+    if (g.at.frozen() == null) {
+      device.multiply(true, false, vocabulary, width, rows, logits, norm, add, g.output());
+    }
+    device.multiply(false, false, rows, width, vocabulary, logits, p.output(), false, dNorm);
+    return loss;
+  }
+
+  /** The forward pass over sequences {@code first} …, as many as the shape has. */
+  protected final void read(Batch.Tokens tokens, int first, T p, PassShape shape) {
+    int from = first * tokens.length();
+    upload(tokens.inputs(), from, shape.rows(), ends().inputs);
+    upload(tokens.targets(), from, shape.rows(), ends().targets);
+    forward(p, shape, null);
+  }
 
   /**
    * From {@link Ends#dNorm} to the embedding.
@@ -270,11 +290,17 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
    *
    * @param cache of the tokens before; null if there are none
    */
-  protected abstract void logits(
-      int[] tokens,
-      int from,
-      T parameters,
-      PassShape shape,
-      @Nullable KeyValueCache cache,
-      float[] into);
+  final void logits(
+      int[] tokens, int from, T p, PassShape shape, @Nullable KeyValueCache cache, float[] into) {
+    int count = shape.tokens();
+    upload(tokens, from, count, ends().inputs);
+    forward(p, shape, cache);
+    DeviceVector last = ends().norm.slice((long) (count - 1) * width, width);
+    device.download(logits(last, p, 1), into, vocabulary);
+  }
+
+  private DeviceVector logits(DeviceVector norm, T p, int rows) {
+    device.multiply(false, true, rows, vocabulary, width, norm, p.output(), false, ends().logits);
+    return ends().logits;
+  }
 }

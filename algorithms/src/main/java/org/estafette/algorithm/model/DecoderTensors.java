@@ -40,6 +40,9 @@ public abstract class DecoderTensors {
     }
   }
 
+  /** [vocabulary, width]: the output matrix, which may be the token table. */
+  protected abstract DeviceVector output();
+
   /** Refreshes any working copies from the flat vector. */
   protected void gather(Device device) {}
 

@@ -24,7 +24,8 @@ final class GptPasses extends DecoderPasses<GptTensors> {
     this.config = config;
     this.recompute = recompute;
     this.a = new GptActivations(device, config, largest.block(0), recompute, allocator);
-    this.ends = new Ends(a.inputs, a.targets, a.norm, a.branch, a.dResidual, largest.rows());
+    this.ends =
+        new Ends(a.inputs, a.targets, a.norm, a.branch, a.dResidual, a.logits, largest.rows());
   }
 
   @Override
@@ -56,61 +57,6 @@ final class GptPasses extends DecoderPasses<GptTensors> {
     double loss = outputBackward(a.norm, a.targets, a.branch, shape.rows(), p, g, scale, add);
     backward(p, g, shape, add);
     return loss;
-  }
-
-  @Override
-  protected double outputLoss(DeviceVector norm, DeviceVector targets, int rows, GptTensors p) {
-    logits(norm, p, rows);
-    return device.crossEntropy(a.logits, targets, rows, config.vocabulary());
-  }
-
-  @Override
-  protected double outputBackward(
-      DeviceVector norm,
-      DeviceVector targets,
-      DeviceVector dNorm,
-      int rows,
-      GptTensors p,
-      GptTensors g,
-      float scale,
-      boolean add) {
-    int c = config.width();
-    int v = config.vocabulary();
-    logits(norm, p, rows);
-    double loss = device.crossEntropyBackward(a.logits, targets, rows, v, scale);
-    if (g.at.frozen() == null) {
-      device.multiply(true, false, v, c, rows, a.logits, norm, add, g.output);
-    }
-    device.multiply(false, false, rows, c, v, a.logits, p.output, false, dNorm);
-    return loss;
-  }
-
-  private void logits(DeviceVector norm, GptTensors p, int rows) {
-    device.multiply(
-        false, true, rows, config.vocabulary(), config.width(), norm, p.output, false, a.logits);
-  }
-
-  @Override
-  public void logits(
-      int[] tokens,
-      int from,
-      GptTensors p,
-      PassShape shape,
-      @Nullable KeyValueCache cache,
-      float[] into) {
-    int count = shape.tokens();
-    upload(tokens, from, count, a.inputs);
-    forward(p, shape, cache);
-    int width = config.width();
-    logits(a.norm.slice((long) (count - 1) * width, width), p, 1);
-    device.download(a.logits, into, config.vocabulary());
-  }
-
-  private void read(Batch.Tokens tokens, int first, GptTensors p, PassShape shape) {
-    int from = first * tokens.length();
-    upload(tokens.inputs(), from, shape.rows(), a.inputs);
-    upload(tokens.targets(), from, shape.rows(), a.targets);
-    forward(p, shape, null);
   }
 
   @Override

@@ -11,8 +11,7 @@ final class GptTensors extends DecoderTensors {
   final DeviceVector normGamma;
   final DeviceVector normBeta;
 
-  /** [vocabulary, width]: the output matrix, which may be the token table. */
-  final DeviceVector output;
+  private final DeviceVector output;
 
   GptTensors(GptConfig config, TensorSlices at) {
     super(at, t -> isAccumulated(t, config));
@@ -25,6 +24,11 @@ final class GptTensors extends DecoderTensors {
     normGamma = at.of("ln_f.weight");
     normBeta = at.of("ln_f.bias");
     output = config.tied() ? tokenTable : at.of("lm_head.weight");
+  }
+
+  @Override
+  protected DeviceVector output() {
+    return output;
   }
 
   /**

@@ -45,7 +45,8 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     this.epsilon = (float) config.epsilon();
     this.scales = config.variant().scales();
     this.a = new LlamaActivations(device, config, largest, recompute, allocator);
-    this.ends = new Ends(a.inputs, a.targets, a.norm, a.branch, a.dResidual, a.outputRows);
+    this.ends =
+        new Ends(a.inputs, a.targets, a.norm, a.branch, a.dResidual, a.logits, a.outputRows);
     this.rowAngles = allocator.next((long) largest.rows() * a.angles.width);
     TensorSlices anywhere = new TensorSlices(layout, new DeviceVector(0, layout.length()), null);
     long copies = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, false, c));
@@ -98,61 +99,6 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     }
     backward(p, g, shape, add);
     return loss;
-  }
-
-  @Override
-  protected double outputLoss(DeviceVector norm, DeviceVector targets, int rows, LlamaTensors p) {
-    logits(norm, p, rows);
-    return device.crossEntropy(a.logits, targets, rows, config.vocabulary());
-  }
-
-  @Override
-  protected double outputBackward(
-      DeviceVector norm,
-      DeviceVector targets,
-      DeviceVector dNorm,
-      int rows,
-      LlamaTensors p,
-      LlamaTensors g,
-      float scale,
-      boolean add) {
-    int c = config.width();
-    int v = config.vocabulary();
-    logits(norm, p, rows);
-    double loss = device.crossEntropyBackward(a.logits, targets, rows, v, scale);
-    if (g.at.frozen() == null) {
-      device.multiply(true, false, v, c, rows, a.logits, norm, add, g.output);
-    }
-    device.multiply(false, false, rows, c, v, a.logits, p.output, false, dNorm);
-    return loss;
-  }
-
-  private void logits(DeviceVector norm, LlamaTensors p, int rows) {
-    device.multiply(
-        false, true, rows, config.vocabulary(), config.width(), norm, p.output, false, a.logits);
-  }
-
-  @Override
-  public void logits(
-      int[] tokens,
-      int from,
-      LlamaTensors p,
-      PassShape shape,
-      @Nullable KeyValueCache cache,
-      float[] into) {
-    int count = shape.tokens();
-    upload(tokens, from, count, a.inputs);
-    forward(p, shape, cache);
-    int width = config.width();
-    logits(a.norm.slice((long) (count - 1) * width, width), p, 1);
-    device.download(a.logits, into, config.vocabulary());
-  }
-
-  private void read(Batch.Tokens tokens, int first, LlamaTensors p, PassShape shape) {
-    int from = first * tokens.length();
-    upload(tokens.inputs(), from, shape.rows(), a.inputs);
-    upload(tokens.targets(), from, shape.rows(), a.targets);
-    forward(p, shape, null);
   }
 
   @Override

@@ -17,8 +17,7 @@ final class LlamaTensors extends DecoderTensors {
   final Block[] blocks;
   final DeviceVector norm;
 
-  /** [vocabulary, width]: the output matrix, which may be the token table. */
-  final DeviceVector output;
+  private final DeviceVector output;
 
   private final List<JoinedTensors> joined = new ArrayList<>();
 
@@ -43,6 +42,11 @@ final class LlamaTensors extends DecoderTensors {
     }
     norm = factors(LlamaNames.NORM, allocator);
     output = config.tied() ? table : at.of(LlamaNames.HEAD);
+  }
+
+  @Override
+  protected DeviceVector output() {
+    return output;
   }
 
   private DeviceVector factors(String norm, SliceAllocator allocator) {
