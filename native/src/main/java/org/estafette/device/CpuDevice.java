@@ -5,6 +5,7 @@ import static org.estafette.device.OperandChecks.need;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
+import java.util.List;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.Gemm;
@@ -12,6 +13,7 @@ import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.RowKernels;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredMatrix;
 
 /**
  * The CPU: kernels with the Vector API, and matrix products of a native library. Computes on the
@@ -30,8 +32,8 @@ public final class CpuDevice implements Device {
   private static final OuterKernels FLAT = OuterKernels.best();
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-  private final Gemm gemm;
-  private final Gemm layers;
+  private final CpuProducts exact;
+  private final CpuProducts layers;
   private final RowKernels rows;
   private final CpuAttention attention;
   private final ImageOps images;
@@ -47,8 +49,8 @@ public final class CpuDevice implements Device {
    * convolutions stay in float32: their products are too small to pay for rounding the operands.
    */
   CpuDevice(Gemm gemm, Gemm layers, RowKernels rows) {
-    this.gemm = gemm;
-    this.layers = layers;
+    this.exact = new CpuProducts(gemm, rows);
+    this.layers = new CpuProducts(layers, rows);
     this.rows = rows;
     this.attention = new CpuAttention(gemm, rows);
     boolean scalar = rows == RowKernels.scalar();
@@ -188,7 +190,7 @@ public final class CpuDevice implements Device {
       DeviceVector b,
       boolean accumulate,
       DeviceVector c) {
-    multiply(layers, transA, transB, m, n, k, a, b, accumulate, c);
+    multiplyBlocks(transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, accumulate, c, n);
   }
 
   @Override
@@ -201,42 +203,29 @@ public final class CpuDevice implements Device {
       DeviceVector a,
       DeviceVector b,
       DeviceVector c) {
-    multiply(gemm, transA, transB, m, n, k, a, b, false, c);
+    exact.multiply(transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, false, c, n);
   }
 
-  private void multiply(
-      Gemm gemm,
+  @Override
+  public void multiplyBlocks(
       boolean transA,
       boolean transB,
       int m,
       int n,
       int k,
       DeviceVector a,
+      int aWidth,
       DeviceVector b,
+      int bWidth,
       boolean accumulate,
-      DeviceVector c) {
-    long left = need("a", a, (long) m * k);
-    long right = need("b", b, (long) k * n);
-    long to = need("c", c, (long) m * n);
-    int ld = transB ? k : n;
-    if (m == 1 && !accumulate) {
-      rows.multiplyRow(to, left, right, ld, k, n, transB);
-    } else {
-      gemm.sgemm(
-          transA,
-          transB,
-          m,
-          n,
-          k,
-          1f,
-          left,
-          transA ? m : k,
-          right,
-          ld,
-          accumulate ? 1f : 0f,
-          to,
-          n);
-    }
+      DeviceVector c,
+      int cWidth) {
+    layers.multiply(transA, transB, m, n, k, a, aWidth, b, bWidth, accumulate, c, cWidth);
+  }
+
+  @Override
+  public FrozenMatrix freeze(List<StoredMatrix> parts) {
+    return layers.freeze(this, parts);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package org.estafette.device;
 
+import java.util.List;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredMatrix;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -169,6 +171,50 @@ public interface Device extends AutoCloseable {
       DeviceVector b,
       DeviceVector c) {
     multiply(transA, transB, m, n, k, a, b, false, c);
+  }
+
+  /**
+   * As {@link #multiply}, for matrices that are blocks of wider ones. Each vector begins with its
+   * block's first element. The default implementation copies the blocks, and allocates.
+   *
+   * @param aWidth elements from one stored row of A to the next
+   * @param bWidth the same for B
+   * @param cWidth the same for C
+   */
+  default void multiplyBlocks(
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      DeviceVector a,
+      int aWidth,
+      DeviceVector b,
+      int bWidth,
+      boolean accumulate,
+      DeviceVector c,
+      int cWidth) {
+    try (DeviceArena left = allocate("a block", (long) m * k);
+        DeviceArena right = allocate("a block", (long) k * n);
+        DeviceArena product = allocate("a block", (long) m * n)) {
+      copyBlock(a, aWidth, left.all(), transA ? m : k, transA ? k : m, transA ? m : k);
+      copyBlock(b, bWidth, right.all(), transB ? k : n, transB ? n : k, transB ? k : n);
+      copyBlock(c, cWidth, product.all(), n, m, n);
+      multiply(transA, transB, m, n, k, left.all(), right.all(), accumulate, product.all());
+      copyBlock(product.all(), n, c, cWidth, m, n);
+      synchronize();
+    }
+  }
+
+  /**
+   * Makes matrices available as one, the rows of each below those of the one before. The default
+   * implementation copies them in float32.
+   *
+   * @param parts have the same number of columns, and are not written afterwards
+   * @throws DeviceMemoryException if the device has too little memory
+   */
+  default FrozenMatrix freeze(List<StoredMatrix> parts) {
+    return WidenedMatrix.of(this, parts);
   }
 
   /**

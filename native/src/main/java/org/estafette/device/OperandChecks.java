@@ -1,6 +1,8 @@
 package org.estafette.device;
 
+import java.util.List;
 import org.estafette.kernel.Windows;
+import org.estafette.memory.StoredMatrix;
 
 /** Operand sizes and argument checks shared by the implementations of {@link Device}. */
 public final class OperandChecks {
@@ -45,5 +47,15 @@ public final class OperandChecks {
       throw new IllegalArgumentException(
           "pooling with padding=" + windows.padding() + " (expected 0)");
     }
+  }
+
+  /** The rows of matrices that are to be used as one. */
+  public static int stackedRows(List<StoredMatrix> parts) {
+    List<Integer> columns = parts.stream().map(StoredMatrix::columns).distinct().toList();
+    if (columns.size() != 1) {
+      throw new IllegalArgumentException(
+          "matrices of " + columns + " columns (expected one or more of the same width)");
+    }
+    return parts.stream().mapToInt(StoredMatrix::rows).reduce(0, Math::addExact);
   }
 }

@@ -1,0 +1,26 @@
+package org.estafette.algorithm.model.lora;
+
+import java.util.List;
+import org.estafette.algorithm.model.FrozenBase;
+import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.device.Device;
+
+/** Puts a language model on frozen weights. */
+public final class FrozenModels {
+  private FrozenModels() {}
+
+  /**
+   * A model whose parameters are the adapters alone. It allocates nothing on the device yet.
+   *
+   * @param base is closed with the result
+   */
+  public static LoraModel adapted(
+      Device device, LanguageModel base, LoraLayout layout, FrozenBase weights) {
+    return new LoraModel(device, base, layout, weights.widened());
+  }
+
+  /** A model without parameters, to generate and evaluate with: it takes a vector of length 0. */
+  public static LoraModel plain(Device device, LanguageModel base, FrozenBase weights) {
+    return adapted(device, base, new LoraLayout(base.layout(), List.of(), List.of()), weights);
+  }
+}

@@ -1,0 +1,262 @@
+package org.estafette.kernel;
+
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The process's one pool of threads for matrix products and kernels.
+ *
+ * <p>Work is cut into pieces whose bounds depend on its size alone, so that results do not depend
+ * on the number of threads. The calling thread and any idle helpers each take the next piece when
+ * they have finished one, so a slow core takes fewer. Nobody waits for a helper that has not begun.
+ */
+public final class ComputeThreads {
+  /** Work that can be done in independent pieces. */
+  @FunctionalInterface
+  public interface Work {
+    /** Does the items {@code from} … {@code to − 1}. */
+    void run(long from, long to);
+  }
+
+  /** The time during which a thread has a limit of its own. */
+  public interface Scope extends AutoCloseable {
+    /** Restores the limit that the thread had before. */
+    @Override
+    void close();
+  }
+
+  /**
+   * Longer than the usual gap between two operations: waking a thread costs tens of microseconds.
+   */
+  private static final long SPIN_NANOS = 200_000;
+
+  /** After so many spins a waiting thread offers its core to others. */
+  private static final int SPINS_PER_YIELD = 256;
+
+  private static final ThreadLocal<Caller> CALLERS = ThreadLocal.withInitial(Caller::new);
+  private static volatile Helper[] helpers = new Helper[0];
+  private static volatile int defaultLimit = 1;
+
+  private ComputeThreads() {}
+
+  /** Sets how many threads work for a caller that has no limit of its own; at first, one. */
+  public static void setDefault(int threads) {
+    defaultLimit = provide(threads);
+  }
+
+  /** Sets how many threads work for the calling thread, itself included. */
+  public static Scope use(int threads) {
+    Caller caller = CALLERS.get();
+    int before = caller.limit;
+    caller.limit = provide(threads);
+    return () -> caller.limit = before;
+  }
+
+  /** The most threads that work for the calling thread, itself included. */
+  public static int limit() {
+    return CALLERS.get().threads();
+  }
+
+  /**
+   * Does the items 0 … {@code count − 1} in pieces of {@code grain}, and returns when all are done.
+   * It allocates nothing, so {@code work} should be an object that is used again. Work that is
+   * started within a piece stays on that piece's thread.
+   *
+   * @throws RuntimeException the first that a piece threw
+   */
+  public static void run(Work work, long count, long grain) {
+    if (count > grain) {
+      CALLERS.get().run(work, count, grain);
+    } else if (count > 0) {
+      work.run(0, count);
+    }
+  }
+
+  /** Starts a helper for every core but one, or more if {@code threads} exceeds the cores. */
+  private static synchronized int provide(int threads) {
+    if (threads < 1) {
+      throw new IllegalArgumentException("threads=" + threads + " (expected >= 1)");
+    }
+    int wanted = Math.max(threads, Runtime.getRuntime().availableProcessors()) - 1;
+    if (threads > 1 && helpers.length < wanted) {
+      Helper[] more = Arrays.copyOf(helpers, wanted);
+      for (int i = helpers.length; i < wanted; i++) {
+        more[i] = new Helper(i + 1);
+      }
+      helpers = more;
+    }
+    return threads;
+  }
+
+  private static void pause(int spins) {
+    if (spins % SPINS_PER_YIELD == 0) {
+      Thread.yield();
+    } else {
+      Thread.onSpinWait();
+    }
+  }
+
+  /** A thread's limit, and the work that it is sharing. */
+  private static final class Caller {
+    private static final Work NONE = (from, to) -> {};
+
+    private final AtomicLong next = new AtomicLong();
+
+    /** Helpers that were asked, and have neither finished nor been released. */
+    private final AtomicInteger asked = new AtomicInteger();
+
+    private volatile @Nullable Throwable failure;
+    private Work work = NONE;
+    private long count;
+    private long grain;
+    private boolean sharing;
+
+    /** 0 for the default. */
+    private int limit;
+
+    int threads() {
+      return sharing ? 1 : limit > 0 ? limit : defaultLimit;
+    }
+
+    void run(Work work, long count, long grain) {
+      int threads = threads();
+      if (threads == 1) {
+        for (long from = 0; from < count; from += grain) {
+          work.run(from, Math.min(count, from + grain));
+        }
+        return;
+      }
+      this.work = work;
+      this.count = count;
+      this.grain = grain;
+      next.set(0);
+      sharing = true;
+      Helper[] all = helpers;
+      int tried = ask(all, Math.min(threads, Math.ceilDiv(count, grain)) - 1);
+      takePieces();
+      release(all, tried);
+      sharing = false;
+      this.work = NONE;
+      rethrow();
+    }
+
+    /** Returns how many helpers it tried. */
+    private int ask(Helper[] all, long wanted) {
+      int i = 0;
+      for (long found = 0; i < all.length && found < wanted; i++) {
+        asked.incrementAndGet();
+        if (all[i].offer(this)) {
+          found++;
+        } else {
+          asked.decrementAndGet();
+        }
+      }
+      return i;
+    }
+
+    private void release(Helper[] all, int tried) {
+      for (int i = 0; i < tried; i++) {
+        if (all[i].withdraw(this)) {
+          asked.decrementAndGet();
+        }
+      }
+      for (int spins = 1; asked.get() > 0; spins++) {
+        pause(spins);
+      }
+    }
+
+    void takePieces() {
+      try {
+        for (long from = next.getAndAdd(grain); from < count; from = next.getAndAdd(grain)) {
+          work.run(from, Math.min(count, from + grain));
+        }
+      } catch (RuntimeException | Error e) {
+        next.set(count);
+        if (failure == null) {
+          failure = e;
+        }
+      }
+    }
+
+    private void rethrow() {
+      Throwable thrown = failure;
+      if (thrown != null) {
+        failure = null;
+        if (thrown instanceof Error error) {
+          throw error;
+        }
+        throw (RuntimeException) thrown;
+      }
+    }
+  }
+
+  /** A thread of the pool. */
+  private static final class Helper {
+    private static final Caller BUSY = new Caller();
+
+    /** Null if idle, the caller if it was asked, {@link #BUSY} once it has begun. */
+    private final AtomicReference<@Nullable Caller> state = new AtomicReference<>();
+
+    private final Thread thread;
+    private volatile boolean asleep;
+
+    Helper(int number) {
+      thread =
+          Thread.ofPlatform()
+              .daemon()
+              .inheritInheritableThreadLocals(false)
+              .name("estafette-compute-" + number)
+              .start(this::serve);
+    }
+
+    boolean offer(Caller caller) {
+      if (state.get() != null || !state.compareAndSet(null, caller)) {
+        return false;
+      }
+      if (asleep) {
+        LockSupport.unpark(thread);
+      }
+      return true;
+    }
+
+    boolean withdraw(Caller caller) {
+      return state.get() == caller && state.compareAndSet(caller, null);
+    }
+
+    private void serve() {
+      CALLERS.get().limit = 1;
+      while (true) {
+        Caller caller = await();
+        if (state.compareAndSet(caller, BUSY)) {
+          caller.takePieces();
+          // Idle first, so that the caller's next operation finds this helper.
+          state.set(null);
+          caller.asked.decrementAndGet();
+        }
+      }
+    }
+
+    private Caller await() {
+      long since = System.nanoTime();
+      for (int spins = 1; ; spins++) {
+        Caller caller = state.get();
+        if (caller != null) {
+          return caller;
+        }
+        pause(spins);
+        if (spins % SPINS_PER_YIELD == 0 && System.nanoTime() - since > SPIN_NANOS) {
+          asleep = true;
+          if (state.get() == null) {
+            LockSupport.park(this);
+          }
+          asleep = false;
+          since = System.nanoTime();
+        }
+      }
+    }
+  }
+}
