@@ -16,6 +16,8 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.device.HostMemory;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the trainers of a node: on its devices, or in external processes. */
@@ -89,6 +91,29 @@ public final class ConfiguredTrainers {
         (VALIDATOR_VECTORS * model.layout().length() + model.validatedActivations()) * Float.BYTES;
     return Math.clamp(
         1 + HostMemory.available() / 2 / bytes, 1, Runtime.getRuntime().availableProcessors());
+  }
+
+  /** What one worker holds at its peak, activations included; computed without allocating. */
+  public Footprint workerFootprint() {
+    long vector = model.layout().length() * Float.BYTES;
+    Footprint exchanged = Footprint.of("worker", "start and push", Place.HOST, 2 * vector);
+    if (processes != null) {
+      return exchanged;
+    }
+    TrainerOptions options = ConfiguredMethods.trainer(config, 1, null);
+    int vectors = 3 + options.optimizer().moments() + (options.steps() > 0 ? 1 : 0);
+    return exchanged.plus(footprint("worker", vectors, model.activations()));
+  }
+
+  /** What the validator holds at its peak, without the parameters that it is given. */
+  public Footprint validatorFootprint() {
+    return footprint("validation", 3, model.validatedActivations());
+  }
+
+  private Footprint footprint(String holder, int vectors, long activations) {
+    long vector = model.layout().length() * Float.BYTES;
+    return Footprint.of(holder, "parameters, gradient and moments", Place.DEVICE, vectors * vector)
+        .plus(Footprint.of(holder, "activations", Place.DEVICE, activations * Float.BYTES));
   }
 
   /** Measures gradients at these parameters, on that many batches of validation data. */
