@@ -2,6 +2,7 @@ package org.estafette.algorithm.model;
 
 import org.estafette.device.Device;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
 import org.estafette.memory.StoredWeights;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,11 @@ public final class FrozenBase implements AutoCloseable {
   /** The tensors. */
   public Layout layout() {
     return weights.layout();
+  }
+
+  /** What is put on the device, besides the stored weights themselves. */
+  public Footprint footprint() {
+    return Footprint.NONE;
   }
 
   /** All weights in float32 on the host, for models that need them in one vector. */

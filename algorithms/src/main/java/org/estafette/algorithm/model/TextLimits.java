@@ -10,8 +10,9 @@ import java.util.Locale;
  * @param length maximum tokens per sequence
  * @param recompute whether to compute activations again for the gradient instead of keeping them:
  *     takes a third more time, and memory for one block only
+ * @param gradients whether the model is asked for gradients; if not, it needs no memory for them
  */
-public record TextLimits(int batch, int atOnce, int length, boolean recompute) {
+public record TextLimits(int batch, int atOnce, int length, boolean recompute, boolean gradients) {
   /**
    * @throws IllegalArgumentException if a number is below 1
    */
@@ -27,6 +28,11 @@ public record TextLimits(int batch, int atOnce, int length, boolean recompute) {
     }
   }
 
+  /** For a model that is trained. */
+  public TextLimits(int batch, int atOnce, int length, boolean recompute) {
+    this(batch, atOnce, length, recompute, true);
+  }
+
   /** Keeps the activations of the whole batch in memory. */
   public static TextLimits of(int batch, int length) {
     return new TextLimits(batch, batch, length, false);
@@ -34,7 +40,12 @@ public record TextLimits(int batch, int atOnce, int length, boolean recompute) {
 
   /** For generating a single text. */
   public static TextLimits ofOneText(int length) {
-    return new TextLimits(1, 1, length, true);
+    return new TextLimits(1, 1, length, true).withoutGradients();
+  }
+
+  /** For a model that only validates or generates: it holds the activations of one block. */
+  public TextLimits withoutGradients() {
+    return new TextLimits(batch, atOnce, length, true, false);
   }
 
   /**

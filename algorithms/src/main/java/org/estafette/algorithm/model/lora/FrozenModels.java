@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model.lora;
 
 import java.util.List;
+import org.estafette.algorithm.model.Decoder;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.device.Device;
@@ -8,6 +9,14 @@ import org.estafette.device.Device;
 /** Puts a language model on frozen weights. */
 public final class FrozenModels {
   private FrozenModels() {}
+
+  /**
+   * Whether a model cannot compute on stored weights, as a user's own cannot. It then takes {@link
+   * FrozenBase#widened}, and a merged copy of that for each instance.
+   */
+  public static boolean needsWidening(LanguageModel base) {
+    return !(base instanceof Decoder<?>);
+  }
 
   /**
    * A model whose parameters are the adapters alone. It allocates nothing on the device yet.
