@@ -67,6 +67,7 @@ public final class Training implements AutoCloseable {
     OpenedRun run = config.open();
     TrainingParts parts = run.openParts(ReadProgress.NONE, config::report);
     try {
+      parts.threads().divide(run.config().workers().count());
       parts.memory().check(run.config().workers().count(), true);
       RunFolder folder = run.with(parts).begin();
       try {

@@ -159,7 +159,7 @@ final class DoctorCommand implements Callable<Integer> {
         true,
         "processors",
         Runtime.getRuntime().availableProcessors()
-            + ", heap at most "
+            + ", which the workers share; heap at most "
             + (Runtime.getRuntime().maxMemory() >> 20)
             + " MiB");
   }

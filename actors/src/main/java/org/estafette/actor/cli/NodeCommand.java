@@ -18,7 +18,9 @@ import org.estafette.actor.cluster.RejoinLoop;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.Processors;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -82,6 +84,12 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       paramLabel = "N",
       description = "Workers on this machine. Default: ${DEFAULT-VALUE}.")
   int workers = 1;
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Threads of each worker. Default: the cores, divided among the workers.")
+  @Nullable Integer threads;
 
   @Option(
       names = "--data",
@@ -166,6 +174,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (device != null) {
       overrides.put("device", TrainingOptions.quoted(device));
     }
+    if (threads != null) {
+      overrides.put("compute.threads", threads.toString());
+    }
     if (keys != null) {
       overrides.put("security.keys", TrainingOptions.absolute(keys));
     }
@@ -189,7 +200,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
             index,
             overrides,
             System.out::println,
-            program.given() ? run -> processes(name, log, run) : run -> null);
+            program.given() ? run -> processes(name, log, run, overrides) : run -> null);
     System.out.println("  joining   " + where + " as " + name);
     if (log != null) {
       System.out.println("  log       " + log);
@@ -198,14 +209,16 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** The training processes, whose output goes next to this node's log. */
-  private Processes processes(String name, @Nullable Path log, long run) {
+  private Processes processes(
+      String name, @Nullable Path log, long run, Map<String, String> overrides) {
     String own = System.getProperty("estafette.log");
     Path logFile = log != null ? log : Path.of(own != null ? own : "estafette.log");
     Path folder = logFile.toAbsolutePath().resolveSibling("");
     // Under a launcher the folder is the run's; otherwise later runs may share it.
     String prefix =
         own != null && log == null ? name : "node-" + name + "-" + Long.toHexString(run);
-    return program.processes(folder, prefix + "-", workers, device == null ? "auto" : device);
+    Processors machine = ConfigReader.read(null, overrides).device();
+    return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers, index));
   }
 
   private static int joinOnce(WorkerRole.Plan plan) throws Exception {

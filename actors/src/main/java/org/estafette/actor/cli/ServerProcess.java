@@ -67,6 +67,7 @@ record ServerProcess(
     RunConfig config = ConfigReader.recorded(folder.config(), overrides);
     List<String> notices = new CopyOnWriteArrayList<>();
     try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notices::add)) {
+      parts.threads().divide(0);
       StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
       Takeover takeover = new Takeover(folder, parts, hocon, checkpoints, plain, out);
       ServerOutput output = new ServerOutput(folder, config, out, json);

@@ -50,6 +50,7 @@ final class SimulateCommand implements Callable<Integer> {
         run.openParts(
             new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
       ConfiguredMailbox.check(parts.config());
+      parts.threads().divide(0); // The workers take turns.
       RunFolder folder = run.with(parts).begin();
       try {
         return simulate(folder, parts.config(), parts, out);

@@ -14,6 +14,7 @@ import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.EpochRules;
@@ -209,7 +210,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     RunFolder folder = known.begin();
     int workers = run.config().workers().count();
     try (Processes trainers =
-        program.processes(folder.logs(), "", workers, known.config().device().names())) {
+        program.processes(
+            folder.logs(), "", ProcessShare.of(known.config().device(), workers, 0))) {
       RunConfig config = known.config();
       if (here) {
         config = model(trainers, config, folder, out);
@@ -232,7 +234,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private OpenedRun probeModel(OpenedRun run, PrintStream out) throws Exception {
     RunFolder folder = run.begin();
     try (Processes one =
-        program.processes(folder.logs(), "first-", 1, run.config().device().names())) {
+        program.processes(folder.logs(), "first-", ProcessShare.of(run.config().device(), 1, 0))) {
       return run.with(model(one, run.config(), folder, out), folder);
     } catch (Exception e) {
       run.rollBack(folder);
@@ -257,6 +259,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
+    parts.threads().divide(nodesOnly ? 0 : workers);
     try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
         RecordedRun run =
             RecordedRun.open(

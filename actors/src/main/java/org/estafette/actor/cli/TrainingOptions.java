@@ -78,6 +78,12 @@ final class TrainingOptions {
   @Nullable Integer workers;
 
   @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Threads of each worker. Default: the cores, divided among the workers.")
+  @Nullable Integer threads;
+
+  @Option(
       names = "--tokens",
       paramLabel = "N",
       description = "Tokens to train on, over all workers.")
@@ -170,6 +176,7 @@ final class TrainingOptions {
     put(settings, "data.tokenizer", tokenizer == null ? null : nameOrPath(tokenizer));
     put(settings, "loss.kind", loss == null ? null : quoted(loss));
     put(settings, "workers.count", workers);
+    put(settings, "compute.threads", threads);
     put(settings, "tokens", tokens);
     put(settings, "epochs", epochs);
     put(settings, "seed", seed);

@@ -11,6 +11,7 @@ import java.util.Stack;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.InitialModel;
@@ -61,12 +62,10 @@ final class TrainingProgram {
    *
    * @param folder for their output
    * @param prefix of the files there
-   * @param workers of this node
-   * @param devices {@code estafette.device}
    */
-  Processes processes(Path folder, String prefix, int workers, String devices) {
+  Processes processes(Path folder, String prefix, ProcessShare share) {
     Path home = Path.of(System.getProperty("estafette.home", "."));
-    return new Processes(command, home, folder, prefix, workers, devices);
+    return new Processes(command, home, folder, prefix, share);
   }
 
   /** The settings of a run whose model and data come from its processes. */

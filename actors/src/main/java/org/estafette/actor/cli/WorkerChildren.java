@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.ConfiguredThreads;
 
 /**
  * Runs one JVM for each worker. A worker that dies is restarted with the same key, so that its
@@ -171,7 +172,11 @@ final class WorkerChildren implements AutoCloseable {
             "--set",
             "history.folder=" + logs.resolveSibling("history").toAbsolutePath()));
     command.addAll(ChildJvm.clusterOptions(config));
+    int threads =
+        config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.cores());
+    command.addAll(List.of("--threads", Integer.toString(threads)));
     if (!program.isEmpty()) {
+      command.addAll(List.of("--device", config.device().names()));
       command.add("--");
       command.addAll(program);
     }

@@ -63,6 +63,7 @@ record NodeResources(
           e.getMessage() + "; on this node, give its location with --data PATH");
     }
     try {
+      parts.threads().divide(plan.workers());
       parts.memory().check(plan.workers(), false);
       String name = "node-" + plan.key();
       var channel =

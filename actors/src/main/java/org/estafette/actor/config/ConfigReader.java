@@ -25,6 +25,9 @@ public final class ConfigReader {
   /** Begins the origin of a value from the command line. */
   private static final String TYPED = "--set ";
 
+  /** Keys that describe a machine. They are not even sent, as older releases do not know them. */
+  private static final List<String> MACHINE = List.of("compute.threads", "compute.memory");
+
   /** Keys that concern one node only, such as its addresses; other nodes have their own values. */
   private static final List<String> NODE_LOCAL =
       List.of(
@@ -219,6 +222,9 @@ public final class ConfigReader {
           || FormerDefaults.mustBeSent(e.getKey(), all)) {
         sent = sent.withValue(e.getKey(), e.getValue());
       }
+    }
+    for (String key : MACHINE) {
+      sent = sent.withoutPath(ROOT + "." + key);
     }
     return render(RenamedKeys.ALL.forOlderReleases(Tuning.isolateChoices(sent)));
   }

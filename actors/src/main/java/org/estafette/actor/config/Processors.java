@@ -1,17 +1,22 @@
 package org.estafette.actor.config;
 
 import java.util.List;
+import java.util.Optional;
 import org.estafette.algorithm.method.Option;
+import org.estafette.algorithm.method.Range;
 import org.estafette.device.ComputePrecision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where models are computed.
+ * Where models are computed, and how much of the machine that may take.
  *
  * @param names {@code estafette.device}: one or more devices, assigned to a node's workers in turn
  * @param precision {@code estafette.compute.precision}; null for each device's fastest
+ * @param threads {@code estafette.compute.threads}; 0 for an equal share of the cores
+ * @param memory {@code estafette.compute.memory} in bytes; 0 for what is available
  */
-public record Processors(String names, @Nullable ComputePrecision precision) {
+public record Processors(
+    String names, @Nullable ComputePrecision precision, int threads, long memory) {
   /** The CPU alone. */
   public static final Processors CPU = new Processors("cpu", ComputePrecision.FLOAT32);
 
@@ -29,11 +34,46 @@ public record Processors(String names, @Nullable ComputePrecision precision) {
           "Of matrix products: \"float32\", \"bfloat16\", or \"auto\" for the faster one"
               + " (docs/models.md).");
 
-  static final Keys KEYS = new Keys().add(DEVICE, PRECISION);
+  private static final Option<Optional<Integer>> THREADS =
+      Option.integer(
+              "compute.threads",
+              1,
+              Range.within(1, 1024),
+              "Threads of each worker on this machine; \"auto\" divides the cores among the workers"
+                  + " (docs/memory.md).")
+          .or("auto");
+  private static final Option<Optional<Long>> MEMORY =
+      Option.bytes(
+              "compute.memory",
+              "1GB",
+              "Main memory that the run may plan with on this machine; \"auto\" for what is"
+                  + " available (docs/memory.md).")
+          .where("a size above 0, for example 6GB", bytes -> bytes > 0)
+          .or("auto");
+
+  static final Keys KEYS = new Keys().add(DEVICE, PRECISION, THREADS, MEMORY);
+
+  /** These devices, with all of the machine's cores and memory. */
+  public Processors(String names, @Nullable ComputePrecision precision) {
+    this(names, precision, 0, 0);
+  }
 
   static Processors read(SectionReader v) {
     String precision = v.get(PRECISION);
     return new Processors(
-        v.get(DEVICE), precision.equals("auto") ? null : ComputePrecision.of(precision));
+        v.get(DEVICE),
+        precision.equals("auto") ? null : ComputePrecision.of(precision),
+        v.get(THREADS).orElse(0),
+        v.get(MEMORY).orElse(0L));
+  }
+
+  /** The threads of each worker, if that many of them share these cores. */
+  public int threadsOfEach(int workers, int cores) {
+    return threads > 0 ? threads : Math.max(1, cores / Math.max(1, workers));
+  }
+
+  /** The threads for what is done once for all workers, such as the outer step and validation. */
+  public int threadsOfAll(int workers, int cores) {
+    return threads > 0 ? Math.max(threads, Math.min(cores, threads * workers)) : cores;
   }
 }

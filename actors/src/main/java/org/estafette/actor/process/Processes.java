@@ -11,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
@@ -23,14 +22,11 @@ public final class Processes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Processes.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private static final Pattern GPU = Pattern.compile("cuda:(\\d+)");
-
   private final List<String> command;
   private final Path home;
   private final Path folder;
   private final String prefix;
-  private final int workers;
-  private final List<String> gpus;
+  private final ProcessShare share;
   private final Map<Integer, StartingProcess> starting = new HashMap<>();
   private final Map<Integer, JoinedProcess> joined = new HashMap<>();
   private boolean closed;
@@ -40,17 +36,15 @@ public final class Processes implements AutoCloseable {
    * @param home folder of Estafette, whose Python client the processes can import
    * @param folder for their output and saved state
    * @param prefix of the files there
-   * @param workers of this node, which share its cores
-   * @param devices {@code estafette.device}; its GPUs are assigned round-robin, one per process
+   * @param share their number, and what each gets of the machine
    */
   public Processes(
-      List<String> command, Path home, Path folder, String prefix, int workers, String devices) {
+      List<String> command, Path home, Path folder, String prefix, ProcessShare share) {
     this.command = List.copyOf(command);
     this.home = home;
     this.folder = folder;
     this.prefix = prefix;
-    this.workers = workers;
-    this.gpus = GPU.matcher(devices).results().map(m -> m.group(1)).toList();
+    this.share = share;
   }
 
   /**
@@ -68,7 +62,7 @@ public final class Processes implements AutoCloseable {
    * @throws ProcessFailure if it ends before it joins, or has no tensors
    */
   public FirstModel begin() {
-    for (int i = 0; i < workers; i++) {
+    for (int i = 0; i < share.workers(); i++) {
       start(i);
     }
     JoinedProcess first = join(0);
@@ -124,13 +118,7 @@ public final class Processes implements AutoCloseable {
     String client = home.resolve("python").toAbsolutePath().toString();
     own.put("PYTHONPATH", path == null || path.isEmpty() ? client : client + ":" + path);
     own.put("PYTHONUNBUFFERED", "1"); // Keeps a killed process's last lines.
-    if (System.getenv("OMP_NUM_THREADS") == null) {
-      int cores = Math.max(1, Runtime.getRuntime().availableProcessors() / workers);
-      own.put("OMP_NUM_THREADS", Integer.toString(cores));
-    }
-    if (!gpus.isEmpty()) {
-      own.put("CUDA_VISIBLE_DEVICES", gpus.get(index % gpus.size()));
-    }
+    own.putAll(share.environment(index, System.getenv()));
     return own;
   }
 

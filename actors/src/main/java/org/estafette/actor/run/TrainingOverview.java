@@ -21,6 +21,7 @@ public final class TrainingOverview {
   private final StepBudget budget;
   private final ConfiguredModel model;
   private final WorkerDevices devices;
+  private final ConfiguredThreads threads;
   private final @Nullable Processes processes;
 
   TrainingOverview(
@@ -29,12 +30,14 @@ public final class TrainingOverview {
       StepBudget budget,
       ConfiguredModel model,
       WorkerDevices devices,
+      ConfiguredThreads threads,
       @Nullable Processes processes) {
     this.config = config;
     this.dataset = dataset;
     this.budget = budget;
     this.model = model;
     this.devices = devices;
+    this.threads = threads;
     this.processes = processes;
   }
 
@@ -57,6 +60,7 @@ public final class TrainingOverview {
     model.loss().describe().ifPresent(loss -> facts.put("loss", loss));
     if (processes == null) {
       facts.put("device", devices.describe());
+      facts.put("compute", threads.describe());
     } else {
       facts.put("process", processes.toString());
     }

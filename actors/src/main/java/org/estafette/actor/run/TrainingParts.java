@@ -42,6 +42,7 @@ public final class TrainingParts implements AutoCloseable {
   private final PrivacyBudget privacy;
   private final ConfiguredCodecs codecs;
   private final ConfiguredTrainers trainers;
+  private final ConfiguredThreads threads;
 
   private TrainingParts(
       RunConfig config,
@@ -53,6 +54,7 @@ public final class TrainingParts implements AutoCloseable {
     this.dataset = dataset;
     this.devices = devices;
     this.processes = processes;
+    this.threads = new ConfiguredThreads(config.device());
     ProcessUsage usage = new ProcessUsage(processes != null, devices::uses);
     this.model = new ConfiguredModel(config, dataset, devices.of(0), notices);
     ConfiguredMethods.checkGradients(config, () -> model.create(devices.of(0)));
@@ -286,6 +288,11 @@ public final class TrainingParts implements AutoCloseable {
     return trainers;
   }
 
+  /** Divides the cores. */
+  public ConfiguredThreads threads() {
+    return threads;
+  }
+
   /** Makes servers. */
   public ConfiguredServers servers() {
     return new ConfiguredServers(config, dataset, model.layout(), budget, privacy, codecs);
@@ -303,7 +310,7 @@ public final class TrainingParts implements AutoCloseable {
 
   /** Describes the run to users. */
   public TrainingOverview overview() {
-    return new TrainingOverview(config, dataset, budget, model, devices, processes);
+    return new TrainingOverview(config, dataset, budget, model, devices, threads, processes);
   }
 
   /**

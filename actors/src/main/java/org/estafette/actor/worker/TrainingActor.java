@@ -89,11 +89,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     PushEncoder encoder = setup.factory().newEncoder(errors);
     this.thread =
         new TrainingThread(
-            "estafette-" + key,
-            () -> setup.trainers().newLocalTrainer(setup.index(), encoder),
-            port::lease,
-            faults,
-            inbox::add);
+            "estafette-" + key, () -> setup.newTrainer(encoder), port::lease, faults, inbox::add);
     setup.threads().start(thread);
     this.server = new ServerRegistration(context, timers, setup);
     this.slot = new WorkerSlot(setup, thread, faults);

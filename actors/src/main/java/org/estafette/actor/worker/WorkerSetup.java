@@ -6,6 +6,10 @@ import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.ConfiguredWorkers;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.TensorPort;
+import org.estafette.algorithm.codec.PushEncoder;
+import org.estafette.algorithm.train.LocalTrainer;
+import org.estafette.kernel.ComputeThreads;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a worker's actor needs.
@@ -19,6 +23,7 @@ import org.estafette.actor.transport.TensorPort;
  * @param factory makes the participant and its encoder
  * @param port for tensors
  * @param threads keeps track of the training thread, which may outlive the actor by a step
+ * @param computeThreads how many threads compute its steps
  */
 public record WorkerSetup(
     String key,
@@ -29,7 +34,8 @@ public record WorkerSetup(
     ConfiguredTrainers trainers,
     ConfiguredWorkers factory,
     TensorPort port,
-    TrainingThreads threads) {
+    TrainingThreads threads,
+    int computeThreads) {
   /** Takes from a node's parts those that a worker needs. */
   public WorkerSetup(
       String key,
@@ -47,6 +53,13 @@ public record WorkerSetup(
         parts.trainers(),
         parts.workers(),
         port,
-        threads);
+        threads,
+        parts.threads().each());
+  }
+
+  /** Makes the trainer on the worker's own thread, which keeps its share of the cores for good. */
+  LocalTrainer newTrainer(@Nullable PushEncoder encoder) {
+    ComputeThreads.use(computeThreads);
+    return trainers.newLocalTrainer(index, encoder);
   }
 }

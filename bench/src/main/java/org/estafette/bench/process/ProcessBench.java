@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.process.TrainerPlan;
 import org.estafette.algorithm.train.LearningRate;
@@ -65,8 +66,7 @@ public final class ProcessBench {
                 Path.of(System.getProperty("estafette.home", ".")),
                 folder,
                 "",
-                1,
-                "cpu");
+                new ProcessShare(1, 1, "cpu", 0));
         LocalTrainer trainer = processes.newTrainer(0, plan)) {
       Float32Vector parameters = Float32Vector.allocate(trainer.dimension());
       Float32Vector delta = Float32Vector.allocate(trainer.dimension());

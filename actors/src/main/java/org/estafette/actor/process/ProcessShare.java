@@ -1,0 +1,58 @@
+package org.estafette.actor.process;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.estafette.actor.config.Processors;
+import org.estafette.device.Devices;
+
+/**
+ * The cores and GPUs that a node's training processes get.
+ *
+ * @param workers of this node
+ * @param threads of each process
+ * @param devices {@code estafette.device}; its GPUs are assigned in turn, one to a process
+ * @param first number of this node's first worker on its machine
+ */
+public record ProcessShare(int workers, int threads, String devices, int first) {
+  private static final Pattern GPU = Pattern.compile("cuda:(\\d+)");
+  private static final String THREADS = "OMP_NUM_THREADS";
+  private static final String VISIBLE = "CUDA_VISIBLE_DEVICES";
+
+  /** The share of that many workers on this machine. */
+  public static ProcessShare of(Processors config, int workers, int first) {
+    int cores = Runtime.getRuntime().availableProcessors();
+    return new ProcessShare(workers, config.threadsOfEach(workers, cores), config.names(), first);
+  }
+
+  /**
+   * The variables that tell a process its share.
+   *
+   * @param index of its worker at this node
+   * @param inherited the variables that it gets anyway
+   */
+  Map<String, String> environment(int index, Map<String, String> inherited) {
+    Map<String, String> own = new LinkedHashMap<>();
+    if (!inherited.containsKey(THREADS)) {
+      own.put(THREADS, Integer.toString(threads));
+    }
+    List<String> gpus = gpus(inherited.getOrDefault(VISIBLE, ""));
+    if (!gpus.isEmpty()) {
+      own.put(VISIBLE, gpus.get((first + index) % gpus.size()));
+    }
+    return own;
+  }
+
+  private List<String> gpus(String visible) {
+    if (devices.contains("cuda:*") && !visible.isBlank()) {
+      return List.of(visible.strip().split("\\s*,\\s*"));
+    }
+    try {
+      String named = String.join(",", Devices.named(devices));
+      return GPU.matcher(named).results().map(m -> m.group(1)).toList();
+    } catch (IllegalArgumentException e) {
+      return List.of(); // The process may find GPUs of another make, or says itself that none is.
+    }
+  }
+}
