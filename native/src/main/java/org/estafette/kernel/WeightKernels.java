@@ -1,57 +1,89 @@
 package org.estafette.kernel;
 
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
 
 /**
  * Kernels for weights in a {@link WeightFormat}, at absolute addresses that need no alignment.
- * Counts are whole blocks. They run on the calling thread.
+ * Counts are whole blocks. They run on the calling thread, and no result depends on how a matrix is
+ * divided among calls.
  */
 public final class WeightKernels {
+  static final boolean VECTORIZED =
+      VectorModule.refusal().isEmpty() && WeightKernelsVector.supported();
+
   private WeightKernels() {}
 
   /** Writes n weights as float32. */
   public static void widen(WeightFormat format, long from, long to, int n) {
-    for (int i = 0; i < n; i++) {
-      RawMemory.set(to + 4L * i, weight(format, from, i));
+    int done = whole(n);
+    if (format == WeightFormat.FLOAT32) {
+      copy(from, to, 4L * n);
+      return;
+    } else if (done > 0) {
+      switch (format) {
+        case BFLOAT16 -> WeightKernelsVector.widenBfloat16(from, to, done);
+        case FLOAT16 -> WeightKernelsVector.widenFloat16(from, to, done);
+        case Q8_0 -> WeightKernelsVector.widenQ8(from, to, done);
+        default -> WeightKernelsVector.widenQ4(from, to, done);
+      }
     }
+    WeightKernelsScalar.widen(format, from + format.bytes(done), to + 4L * done, n - done);
   }
 
   /** Writes n weights as bfloat16, rounded to the nearest. */
   public static void toBfloat16(WeightFormat format, long from, long to, int n) {
-    for (int i = 0; i < n; i++) {
-      short half = (short) (Bfloat16.bits(weight(format, from, i)) >>> 16);
-      RawMemory.ALL.set(ValueLayout.JAVA_SHORT, to + 2L * i, half);
+    int done = whole(n);
+    if (format == WeightFormat.BFLOAT16) {
+      copy(from, to, 2L * n);
+      return;
+    } else if (done > 0) {
+      switch (format) {
+        case FLOAT32 -> Bfloat16Vector.narrow(from, to, done);
+        case FLOAT16 -> WeightKernelsVector.narrowFloat16(from, to, done);
+        case Q8_0 -> WeightKernelsVector.narrowQ8(from, to, done);
+        default -> WeightKernelsVector.narrowQ4(from, to, done);
+      }
     }
+    WeightKernelsScalar.toBfloat16(format, from + format.bytes(done), to + 2L * done, n - done);
   }
 
-  /** Stores n finite float32 weights in the format. */
+  /** Stores n finite float32 weights in the format; blocks as {@link WeightQuantizer} does. */
   public static void store(WeightFormat format, long from, long to, int n) {
-    MemorySegment target = RawMemory.ALL.asSlice(to, format.bytes(n));
-    float[] x = RawMemory.ALL.asSlice(from, 4L * n).toArray(ValueLayout.JAVA_FLOAT_UNALIGNED);
-    switch (format) {
-      case FLOAT32 -> target.copyFrom(MemorySegment.ofArray(x));
-      case BFLOAT16 -> toBfloat16(WeightFormat.FLOAT32, from, to, n);
-      case FLOAT16 -> {
-        for (int i = 0; i < n; i++) {
-          target.setAtIndex(ValueLayout.JAVA_SHORT_UNALIGNED, i, Float.floatToFloat16(x[i]));
-        }
-      }
-      case Q8_0 -> WeightQuantizer.Q8_0.quantize(x, target);
-      case Q4_0 -> WeightQuantizer.Q4_0.quantize(x, target);
+    if (format == WeightFormat.BFLOAT16) {
+      toBfloat16(WeightFormat.FLOAT32, from, to, n);
+    } else if (format == WeightFormat.Q8_0 && whole(n) == n && n > 0) {
+      WeightKernelsVector.storeQ8(from, to, n);
+    } else if (format == WeightFormat.Q4_0 && whole(n) == n && n > 0) {
+      WeightKernelsVector.storeQ4(from, to, n);
+    } else {
+      WeightKernelsScalar.store(format, from, to, n);
     }
   }
 
   /** out[r] = W[r]·x, for each row r of the dense matrix W; x and out are float32. */
   public static void dotRows(
       WeightFormat format, long weights, int rows, int columns, long x, long out) {
+    int done = whole(columns);
+    if (done == 0) {
+      WeightKernelsScalar.dotRows(format, weights, rows, columns, x, out);
+      return;
+    }
+    long stride = format.bytes(columns);
+    long rest = format.bytes(done);
     for (int r = 0; r < rows; r++) {
-      long row = weights + r * format.bytes(columns);
-      float sum = 0;
-      for (int c = 0; c < columns; c++) {
-        sum += weight(format, row, c) * RawMemory.get(x + 4L * c);
+      long row = weights + r * stride;
+      float sum =
+          switch (format) {
+            case FLOAT32 -> WeightKernelsVector.dotFloat32(row, x, done);
+            case BFLOAT16 -> WeightKernelsVector.dotBfloat16(row, x, done);
+            case FLOAT16 -> WeightKernelsVector.dotFloat16(row, x, done);
+            case Q8_0 -> WeightKernelsVector.dotQ8(row, x, done);
+            case Q4_0 -> WeightKernelsVector.dotQ4(row, x, done);
+          };
+      if (done < columns) {
+        sum += WeightKernelsScalar.dot(format, row + rest, x + 4L * done, columns - done);
       }
-      RawMemory.set(out + 4L * r, sum);
+      WeightKernelsScalar.set(out + 4L * r, sum);
     }
   }
 
@@ -62,30 +94,33 @@ public final class WeightKernels {
    */
   public static void sumRows(
       WeightFormat format, long weights, long stride, int rows, int columns, long x, long out) {
-    for (int c = 0; c < columns; c++) {
-      float sum = 0;
-      for (int r = 0; r < rows; r++) {
-        sum += weight(format, weights + r * stride, c) * RawMemory.get(x + 4L * r);
-      }
-      RawMemory.set(out + 4L * c, sum);
+    int done = whole(columns);
+    if (done == 0) {
+      WeightKernelsScalar.sumRows(format, weights, stride, rows, columns, x, out);
+      return;
     }
+    WeightKernelsVector.clear(out, done);
+    for (int r = 0; r < rows; r++) {
+      long row = weights + r * stride;
+      float factor = WeightKernelsScalar.get(x + 4L * r);
+      switch (format) {
+        case FLOAT32 -> WeightKernelsVector.addFloat32(row, factor, out, done);
+        case BFLOAT16 -> WeightKernelsVector.addBfloat16(row, factor, out, done);
+        case FLOAT16 -> WeightKernelsVector.addFloat16(row, factor, out, done);
+        case Q8_0 -> WeightKernelsVector.addQ8(row, factor, out, done);
+        case Q4_0 -> WeightKernelsVector.addQ4(row, factor, out, done);
+      }
+    }
+    WeightKernelsScalar.sumRows(
+        format, weights + format.bytes(done), stride, rows, columns - done, x, out + 4L * done);
   }
 
-  private static float weight(WeightFormat format, long from, int i) {
-    return switch (format) {
-      case FLOAT32 -> RawMemory.ALL.get(ValueLayout.JAVA_FLOAT_UNALIGNED, from + 4L * i);
-      case BFLOAT16 -> Float.intBitsToFloat(half(from + 2L * i) << 16);
-      case FLOAT16 -> Float.float16ToFloat(half(from + 2L * i));
-      case Q8_0 -> quantized(WeightQuantizer.Q8_0, from + format.bytes(i & -32), i & 31);
-      case Q4_0 -> quantized(WeightQuantizer.Q4_0, from + format.bytes(i & -32), i & 31);
-    };
+  /** How many of n weights the vector loops take. */
+  private static int whole(int n) {
+    return VECTORIZED ? n & -WeightQuantizer.BLOCK : 0;
   }
 
-  private static float quantized(WeightQuantizer quantizer, long block, int i) {
-    return Float.float16ToFloat(half(block)) * quantizer.level(RawMemory.ALL, block, i);
-  }
-
-  private static short half(long address) {
-    return RawMemory.ALL.get(ValueLayout.JAVA_SHORT_UNALIGNED, address);
+  private static void copy(long from, long to, long bytes) {
+    MemorySegment.copy(RawMemory.ALL, from, RawMemory.ALL, to, bytes);
   }
 }

@@ -118,7 +118,7 @@ public enum WeightQuantizer {
   }
 
   /** 0 for a scale too small to have an inverse; in float16 it is zero anyway. */
-  private static float inverse(float d) {
+  static float inverse(float d) {
     return Float.isFinite(1 / d) ? 1 / d : 0;
   }
 }

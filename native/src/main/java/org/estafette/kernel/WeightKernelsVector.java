@@ -1,0 +1,267 @@
+package org.estafette.kernel;
+
+import static jdk.incubator.vector.VectorOperators.LSHL;
+import static jdk.incubator.vector.VectorOperators.MAX;
+import static jdk.incubator.vector.VectorOperators.XOR;
+import static org.estafette.kernel.Lanes.L;
+import static org.estafette.kernel.Lanes.all;
+import static org.estafette.kernel.Lanes.load;
+import static org.estafette.kernel.Lanes.store;
+import static org.estafette.kernel.WeightLanes.INTS;
+import static org.estafette.kernel.WeightLanes.bfloat16;
+import static org.estafette.kernel.WeightLanes.bytes;
+import static org.estafette.kernel.WeightLanes.float16;
+import static org.estafette.kernel.WeightLanes.highLevels;
+import static org.estafette.kernel.WeightLanes.lowLevels;
+import static org.estafette.kernel.WeightLanes.scale;
+import static org.estafette.kernel.WeightLanes.storeBfloat16;
+import static org.estafette.kernel.WeightLanes.storeBytes;
+import static org.estafette.kernel.WeightLanes.toFloat;
+import static org.estafette.kernel.WeightLanes.toInt;
+
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import jdk.incubator.vector.FloatVector;
+import jdk.incubator.vector.IntVector;
+
+/**
+ * The loops of {@link WeightKernels}, over multiples of 32 weights. Each format has its own, so
+ * that the JIT compiles only those in use, and vectors never meet a branch.
+ */
+final class WeightKernelsVector {
+  private static final int BLOCK = WeightQuantizer.BLOCK;
+  private static final int HALF = BLOCK / 2;
+  private static final int Q8_BYTES = 34;
+  private static final int Q4_BYTES = 18;
+  private static final int SIGN = 0x80000000;
+
+  /** Adding 0.5 would round the float just below it up to 1. */
+  private static final int ALMOST_HALF = Float.floatToRawIntBits(Math.nextDown(0.5f));
+
+  private WeightKernelsVector() {}
+
+  static boolean supported() {
+    return L >= 4 && L <= HALF && ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
+  }
+
+  static void widenBfloat16(long from, long to, int n) {
+    for (int i = 0; i < n; i += L) {
+      store(bfloat16(from + 2L * i), to + 4L * i);
+    }
+  }
+
+  static void widenFloat16(long from, long to, int n) {
+    for (int i = 0; i < n; i += L) {
+      store(float16(from + 2L * i), to + 4L * i);
+    }
+  }
+
+  static void widenQ8(long from, long to, int n) {
+    long block = from;
+    for (int i = 0; i < n; i += BLOCK, block += Q8_BYTES) {
+      FloatVector scale = scale(block);
+      for (int j = 0; j < BLOCK; j += L) {
+        store(toFloat(bytes(block + 2 + j)).mul(scale), to + 4L * i + 4L * j);
+      }
+    }
+  }
+
+  static void widenQ4(long from, long to, int n) {
+    long block = from;
+    for (int i = 0; i < n; i += BLOCK, block += Q4_BYTES) {
+      FloatVector scale = scale(block);
+      for (int j = 0; j < HALF; j += L) {
+        IntVector both = bytes(block + 2 + j);
+        store(lowLevels(both).mul(scale), to + 4L * i + 4L * j);
+        store(highLevels(both).mul(scale), to + 4L * i + 4L * (HALF + j));
+      }
+    }
+  }
+
+  static void narrowFloat16(long from, long to, int n) {
+    for (int i = 0; i < n; i += L) {
+      storeBfloat16(float16(from + 2L * i), to + 2L * i);
+    }
+  }
+
+  static void narrowQ8(long from, long to, int n) {
+    long block = from;
+    for (int i = 0; i < n; i += BLOCK, block += Q8_BYTES) {
+      FloatVector scale = scale(block);
+      for (int j = 0; j < BLOCK; j += L) {
+        storeBfloat16(toFloat(bytes(block + 2 + j)).mul(scale), to + 2L * i + 2L * j);
+      }
+    }
+  }
+
+  static void narrowQ4(long from, long to, int n) {
+    long block = from;
+    for (int i = 0; i < n; i += BLOCK, block += Q4_BYTES) {
+      FloatVector scale = scale(block);
+      for (int j = 0; j < HALF; j += L) {
+        IntVector both = bytes(block + 2 + j);
+        storeBfloat16(lowLevels(both).mul(scale), to + 2L * i + 2L * j);
+        storeBfloat16(highLevels(both).mul(scale), to + 2L * i + 2L * (HALF + j));
+      }
+    }
+  }
+
+  static void clear(long to, int n) {
+    for (int i = 0; i < n; i += L) {
+      store(Lanes.zero(), to + 4L * i);
+    }
+  }
+
+  static void addFloat32(long from, float factor, long to, int n) {
+    for (int i = 0; i < n; i += L) {
+      Lanes.addScaled(load(from + 4L * i), factor, to + 4L * i);
+    }
+  }
+
+  static void addBfloat16(long from, float factor, long to, int n) {
+    for (int i = 0; i < n; i += L) {
+      Lanes.addScaled(bfloat16(from + 2L * i), factor, to + 4L * i);
+    }
+  }
+
+  static void addFloat16(long from, float factor, long to, int n) {
+    for (int i = 0; i < n; i += L) {
+      Lanes.addScaled(float16(from + 2L * i), factor, to + 4L * i);
+    }
+  }
+
+  static void addQ8(long from, float factor, long to, int n) {
+    long block = from;
+    for (int i = 0; i < n; i += BLOCK, block += Q8_BYTES) {
+      FloatVector scale = scale(block);
+      for (int j = 0; j < BLOCK; j += L) {
+        Lanes.addScaled(toFloat(bytes(block + 2 + j)).mul(scale), factor, to + 4L * i + 4L * j);
+      }
+    }
+  }
+
+  static void addQ4(long from, float factor, long to, int n) {
+    long block = from;
+    for (int i = 0; i < n; i += BLOCK, block += Q4_BYTES) {
+      FloatVector scale = scale(block);
+      for (int j = 0; j < HALF; j += L) {
+        IntVector both = bytes(block + 2 + j);
+        Lanes.addScaled(lowLevels(both).mul(scale), factor, to + 4L * i + 4L * j);
+        Lanes.addScaled(highLevels(both).mul(scale), factor, to + 4L * i + 4L * (HALF + j));
+      }
+    }
+  }
+
+  static float dotFloat32(long from, long x, int n) {
+    FloatVector even = Lanes.zero();
+    FloatVector odd = Lanes.zero();
+    for (int i = 0; i < n; i += 2 * L) {
+      even = load(from + 4L * i).fma(load(x + 4L * i), even);
+      odd = load(from + 4L * (i + L)).fma(load(x + 4L * (i + L)), odd);
+    }
+    return Lanes.sum(even.add(odd));
+  }
+
+  static float dotBfloat16(long from, long x, int n) {
+    FloatVector even = Lanes.zero();
+    FloatVector odd = Lanes.zero();
+    for (int i = 0; i < n; i += 2 * L) {
+      even = bfloat16(from + 2L * i).fma(load(x + 4L * i), even);
+      odd = bfloat16(from + 2L * (i + L)).fma(load(x + 4L * (i + L)), odd);
+    }
+    return Lanes.sum(even.add(odd));
+  }
+
+  static float dotFloat16(long from, long x, int n) {
+    FloatVector even = Lanes.zero();
+    FloatVector odd = Lanes.zero();
+    for (int i = 0; i < n; i += 2 * L) {
+      even = float16(from + 2L * i).fma(load(x + 4L * i), even);
+      odd = float16(from + 2L * (i + L)).fma(load(x + 4L * (i + L)), odd);
+    }
+    return Lanes.sum(even.add(odd));
+  }
+
+  static float dotQ8(long from, long x, int n) {
+    FloatVector sum = Lanes.zero();
+    long block = from;
+    for (long at = x, end = x + 4L * n; at < end; at += 4 * BLOCK, block += Q8_BYTES) {
+      FloatVector part = toFloat(bytes(block + 2)).mul(load(at));
+      for (int j = L; j < BLOCK; j += L) {
+        part = toFloat(bytes(block + 2 + j)).fma(load(at + 4L * j), part);
+      }
+      sum = part.fma(scale(block), sum);
+    }
+    return Lanes.sum(sum);
+  }
+
+  static float dotQ4(long from, long x, int n) {
+    FloatVector sum = Lanes.zero();
+    long block = from;
+    for (long at = x, end = x + 4L * n; at < end; at += 4 * BLOCK, block += Q4_BYTES) {
+      FloatVector part = Lanes.zero();
+      for (int j = 0; j < HALF; j += L) {
+        IntVector both = bytes(block + 2 + j);
+        part = lowLevels(both).fma(load(at + 4L * j), part);
+        part = highLevels(both).fma(load(at + 4L * (HALF + j)), part);
+      }
+      sum = part.fma(scale(block), sum);
+    }
+    return Lanes.sum(sum);
+  }
+
+  static void storeQ8(long from, long to, int n) {
+    long block = to;
+    for (long at = from, end = from + 4L * n; at < end; at += 4 * BLOCK, block += Q8_BYTES) {
+      IntVector largest = IntVector.zero(INTS);
+      for (int j = 0; j < BLOCK; j += L) {
+        largest = largest.max(load(at + 4L * j).reinterpretAsInts().and(~SIGN));
+      }
+      float d = Float.intBitsToFloat(largest.reduceLanes(MAX)) / 127;
+      RawMemory.ALL.set(ValueLayout.JAVA_SHORT_UNALIGNED, block, Float.floatToFloat16(d));
+      FloatVector inverse = all(WeightQuantizer.inverse(d));
+      for (int j = 0; j < BLOCK; j += L) {
+        FloatVector scaled = load(at + 4L * j).mul(inverse);
+        FloatVector away =
+            scaled.reinterpretAsInts().and(SIGN).or(ALMOST_HALF).reinterpretAsFloats();
+        storeBytes(toInt(scaled.add(away)), block + 2 + j);
+      }
+    }
+  }
+
+  static void storeQ4(long from, long to, int n) {
+    long block = to;
+    for (long at = from, end = from + 4L * n; at < end; at += 4 * BLOCK, block += Q4_BYTES) {
+      float d = extreme(at) / -8;
+      RawMemory.ALL.set(ValueLayout.JAVA_SHORT_UNALIGNED, block, Float.floatToFloat16(d));
+      FloatVector inverse = all(WeightQuantizer.inverse(d));
+      for (int j = 0; j < HALF; j += L) {
+        IntVector low = toInt(load(at + 4L * j).mul(inverse).add(8.5f)).min(15);
+        IntVector high = toInt(load(at + 4L * (HALF + j)).mul(inverse).add(8.5f)).min(15);
+        storeBytes(low.or(high.lanewise(LSHL, 4)), block + 2 + j);
+      }
+    }
+  }
+
+  /** The first of a block's weights that has the largest magnitude. */
+  private static float extreme(long block) {
+    // Floats of one sign are ordered as their bits are.
+    IntVector positives = IntVector.zero(INTS);
+    IntVector negatives = IntVector.zero(INTS);
+    for (int j = 0; j < BLOCK; j += L) {
+      IntVector bits = load(block + 4L * j).reinterpretAsInts();
+      positives = positives.max(bits);
+      negatives = negatives.max(bits.lanewise(XOR, SIGN));
+    }
+    int positive = positives.reduceLanes(MAX);
+    int negative = negatives.reduceLanes(MAX);
+    if (positive != negative || positive == 0) {
+      return Float.intBitsToFloat(Math.max(positive, negative) | ((positive - negative) & SIGN));
+    }
+    long at = block;
+    while ((Lanes.getInt(at) & ~SIGN) != positive) {
+      at += 4;
+    }
+    return Lanes.get(at);
+  }
+}
