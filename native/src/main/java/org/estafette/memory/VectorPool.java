@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A pool of reusable vectors of one length and precision, so that exchanging updates allocates no
- * vectors in steady state. Vectors are created on demand, up to the capacity, and never freed. A
- * leased vector still contains the values of its previous use.
+ * vectors in steady state. Vectors are created on demand, up to the capacity. A large one takes
+ * memory only while it is leased (see {@link Pages}). The values of a new lease are undefined.
  *
  * <p>Thread-safe. Leasing and returning take constant time.
  */
@@ -118,6 +118,7 @@ public final class VectorPool {
     if (detection != null) {
       detection.closed(lease);
     }
+    Pages.release(vector);
     synchronized (lock) {
       outstanding--;
       free.add(vector);

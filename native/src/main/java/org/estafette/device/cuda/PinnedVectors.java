@@ -3,6 +3,7 @@ package org.estafette.device.cuda;
 import java.util.ArrayList;
 import java.util.List;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,6 +138,7 @@ final class PinnedVectors {
       }
       return null;
     }
+    Pages.pinned(vector);
     return new Pinned(vector, gpu);
   }
 
@@ -155,6 +157,7 @@ final class PinnedVectors {
   private void unpin(Pinned p) {
     p.owner.makeCurrent();
     driver.unregisterHost(p.vector.address());
+    Pages.unpinned(p.vector);
   }
 
   /** Unpins the vectors that this GPU has pinned, as soon as they are not being copied. */
