@@ -158,7 +158,7 @@ public record ChannelConfig(
   }
 
   /** Maximum bytes of /dev/shm that a stream uses, over shared memory or UDP. */
-  static long streamBytes(int termLength) {
+  public static long streamBytes(int termLength) {
     long ipc =
         3L * Math.min(termLength, MAX_IPC_TERM) + RingFile.bytes(ring(DEFAULT_RING, termLength));
     return Math.max(3L * termLength, ipc);

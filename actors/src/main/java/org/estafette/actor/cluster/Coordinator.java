@@ -19,6 +19,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
@@ -137,12 +138,11 @@ public final class Coordinator extends Role implements AutoCloseable {
               + WorkerMessage.LiveWorkers.MAX_WORKERS
               + " because each worker must know all others; a simulated run may have more)");
     }
-    int expected =
-        WorkerSpawner.expectedUpdates(
-            config, plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
+    PortPlan port =
+        plan.parts().servers().port(plan.localWorkers(), plan.localWorkers() + plan.moreWorkers());
     String name = "run-" + Long.toHexString(plan.run());
     return new Coordinator(
-        plan, new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, null, expected));
+        plan, new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, null, port));
   }
 
   @Override

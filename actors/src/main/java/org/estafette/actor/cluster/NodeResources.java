@@ -12,7 +12,6 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
-import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
 import org.slf4j.LoggerFactory;
@@ -76,7 +75,7 @@ record NodeResources(
               own.channel().advertise(),
               config.faults().enabled() ? new NodeFaults(name) : null,
               parts.codecs().payloads(),
-              WorkerSpawner.expectedUpdates(config, plan.workers(), 0),
+              parts.servers().port(plan.workers(), 0),
               why -> lost.accept("the tensor channel ended: " + why));
       try {
         port.history().begin(config, run.run(), plan.key(), null);

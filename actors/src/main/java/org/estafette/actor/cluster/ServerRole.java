@@ -29,6 +29,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.ConfiguredMailbox;
 import org.estafette.actor.run.PausableClock;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.FaultHooks;
@@ -68,7 +69,7 @@ final class ServerRole extends Role {
    *
    * @param name of the tensor channel
    * @param driver directory of a shared media driver; null to start one
-   * @param capacity maximum number of received updates held at once
+   * @param plan how the port spends memory
    */
   ServerRole(
       long run,
@@ -76,7 +77,7 @@ final class ServerRole extends Role {
       StateCheckpoints checkpoints,
       String name,
       @Nullable Path driver,
-      int capacity) {
+      PortPlan plan) {
     this.run = run;
     this.parts = parts;
     this.checkpoints = checkpoints;
@@ -92,7 +93,7 @@ final class ServerRole extends Role {
             config.channel().advertise(),
             faults == null ? null : faults.activeFaults(),
             parts.codecs().payloads(),
-            capacity,
+            plan,
             why ->
                 result.completeExceptionally(
                     new ChannelException("the tensor channel ended: " + why, null)));

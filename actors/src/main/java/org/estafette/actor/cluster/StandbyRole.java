@@ -23,12 +23,12 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.ResumePosition;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
-import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.server.ServerState;
 import org.jspecify.annotations.Nullable;
 
@@ -114,9 +114,9 @@ public final class StandbyRole extends Role {
   public static Node start(Plan plan) {
     RunConfig config = plan.parts().config();
     String name = "server-" + Long.toHexString(plan.run()) + "-" + ProcessHandle.current().pid();
-    int expected = WorkerSpawner.expectedUpdates(config, 0, config.workers().count());
+    PortPlan port = plan.parts().servers().port(0, config.workers().count());
     ServerRole server =
-        new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, plan.driver(), expected);
+        new ServerRole(plan.run(), plan.parts(), plan.checkpoints(), name, plan.driver(), port);
     try {
       Path history = plan.checkpoints().folder().toAbsolutePath().resolveSibling("history");
       server.port.history().begin(config, plan.run(), "server", history);

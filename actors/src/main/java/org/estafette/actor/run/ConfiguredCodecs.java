@@ -15,6 +15,7 @@ import org.estafette.algorithm.codec.CodecProvider;
 import org.estafette.algorithm.codec.Encoding;
 import org.estafette.algorithm.codec.FeedbackUse;
 import org.estafette.algorithm.codec.PersistentMemory;
+import org.estafette.algorithm.codec.PushCodec;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.method.OptionValues;
 import org.estafette.algorithm.server.EncodingServer;
@@ -71,6 +72,20 @@ public final class ConfiguredCodecs {
   /** A server that encodes its answers as its workers encode their pushes. */
   Server encoding(Server plain) {
     return new EncodingServer(plain, this::answers);
+  }
+
+  /** Bytes of an encoded answer at most; 0 if only the answers on slow links are encoded. */
+  long answerBytes() {
+    if (!alwaysEncodes() || config.withoutServer()) {
+      return 0;
+    }
+    return MethodKind.CODEC.make(
+        choice, p -> p.createForAnswers(request(p)).map(PushCodec::maxBytes).orElse(0L));
+  }
+
+  /** Whether every push is encoded, however fast the link is. */
+  boolean alwaysEncodes() {
+    return !choice.name().equals("auto") && !choice.name().equals("none");
   }
 
   /** A new encoder for the answers to one worker whose pushes arrive in that encoding. */

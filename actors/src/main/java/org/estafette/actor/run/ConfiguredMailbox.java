@@ -50,7 +50,7 @@ public final class ConfiguredMailbox {
   public static void check(RunConfig config) {
     ConfiguredPeers.checkMailbox(config, create(config));
     String name = name(config);
-    if (!config.mailbox().section(name).containsKey(POLICY)
+    if (!usersOwn(config)
         && !MethodKind.MAILBOXES
             .get(name)
             .methodInfo()
@@ -62,6 +62,11 @@ public final class ConfiguredMailbox {
               + "; expected "
               + MethodKind.expectedFor(config.strategyKind(), MethodKind.MAILBOXES));
     }
+  }
+
+  /** Whether the policy is a user's class. */
+  static boolean usersOwn(RunConfig config) {
+    return config.mailbox().section(name(config)).containsKey(POLICY);
   }
 
   private static String name(RunConfig config) {

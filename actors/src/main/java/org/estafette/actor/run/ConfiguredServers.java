@@ -14,6 +14,7 @@ import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Precision;
 
@@ -56,6 +57,35 @@ public final class ConfiguredServers {
     Server plain = plainServer(run, parameters, key);
     return codecs.encoding(
         config.privacy().masked() ? new MaskingServer(plain, config.privacy().range()) : plain);
+  }
+
+  /**
+   * What the node that hosts the run holds at its peak beside its trainers: the server or the mean
+   * model, pushes and answers, and the versions that are validated or saved. It includes the
+   * answers that its own workers start their rounds from.
+   */
+  public Footprint footprint(int localWorkers, int remoteWorkers) {
+    return new ServerFootprint(config, vectorBytes(), codecs, localWorkers, remoteWorkers)
+        .ofCoordinator();
+  }
+
+  /** What the port of a node that only has workers holds at its peak, their answers included. */
+  public Footprint nodeFootprint(int workers) {
+    return new ServerFootprint(config, vectorBytes(), codecs, workers, 0).ofNode();
+  }
+
+  /**
+   * How a node's port spends memory.
+   *
+   * @param local workers of the node
+   * @param served workers of the run if its actor is at this node; otherwise 0
+   */
+  public PortPlan port(int local, int served) {
+    return PortPlan.of(config, vectorBytes(), local, served);
+  }
+
+  private long vectorBytes() {
+    return layout.length() * Float.BYTES;
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.estafette.actor.fault.FaultInjectingSender;
 import org.estafette.actor.fault.FrameSender;
 import org.estafette.actor.fault.NodeFaults;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.wire.UnreadableUpdateException;
 import org.estafette.actor.wire.UpdateCodec;
@@ -71,7 +72,7 @@ public final class TensorPort implements AutoCloseable {
    * @param advertised {@code host:port} at which other nodes reach it; empty for the bound address
    * @param activeFaults faults to apply to sent updates; null if the run allows none
    * @param payloads unpacks incoming tensors
-   * @param expected maximum number of received updates held at once
+   * @param plan how it spends memory
    * @param lost called if the channel fails
    * @throws org.estafette.channel.ChannelException if it cannot be opened; the message says why
    */
@@ -80,7 +81,7 @@ public final class TensorPort implements AutoCloseable {
       String advertised,
       @Nullable NodeFaults activeFaults,
       Payloads payloads,
-      int expected,
+      PortPlan plan,
       Consumer<String> lost) {
     this.advertised = advertised;
     this.activeFaults = activeFaults;
@@ -89,7 +90,8 @@ public final class TensorPort implements AutoCloseable {
     this.keys = key == null ? "" : key.fingerprint();
     this.payloads = payloads;
     long length = payloads.length();
-    this.incoming = VectorPool.bounded("incoming updates", Precision.FLOAT32, length, expected);
+    this.incoming =
+        VectorPool.bounded("incoming updates", Precision.FLOAT32, length, plan.capacity());
     this.outgoing = VectorPool.unbounded("outgoing updates", Precision.FLOAT32, length);
     this.channel = TensorChannel.open(config, new Listener(lost));
     if (activeFaults != null) {

@@ -27,6 +27,7 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PausableClock;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
@@ -70,7 +71,7 @@ final class MeanModelTest {
             "",
             null,
             parts.codecs().payloads(),
-            8,
+            PortPlan.holding(8),
             lost -> {});
     system =
         NodeActorSystem.start(

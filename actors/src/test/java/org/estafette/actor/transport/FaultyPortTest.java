@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.fault.NodeFaults;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.algorithm.ExchangeTag;
 import org.estafette.algorithm.Header;
@@ -39,7 +40,7 @@ final class FaultyPortTest {
           "",
           activeFaults,
           new Payloads(Layout.of("x", 100), List.of()),
-          4 * SENT,
+          PortPlan.holding(4 * SENT),
           lost -> {});
   private final Queue<Long> arrived = new ConcurrentLinkedQueue<>();
   private final Queue<Double> values = new ConcurrentLinkedQueue<>();

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.wire.Payloads;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.algorithm.ExchangeTag;
@@ -55,7 +56,7 @@ final class TensorPortTest {
           "",
           null,
           new Payloads(Layout.of("x", 100), List.of()),
-          8,
+          PortPlan.holding(8),
           lost -> {});
   private final Queue<Update> toBob = new ConcurrentLinkedQueue<>();
   private final Queue<Update> toServer = new ConcurrentLinkedQueue<>();
@@ -131,7 +132,7 @@ final class TensorPortTest {
             "",
             null,
             new Payloads(layout, List.of()),
-            4,
+            PortPlan.holding(4),
             lost -> {})) {
       large.register(BOB, toBob::add);
       assertThat(large.bytesPerSecond()).isInfinite();
@@ -173,7 +174,7 @@ final class TensorPortTest {
             "",
             null,
             new Payloads(layout, List.of(codec)),
-            4,
+            PortPlan.holding(4),
             lost -> {})) {
       port.register(PeerId.SERVER, toServer::add);
       RoundReport report = new RoundReport(1, 1, 1, 1, 0);
@@ -229,7 +230,7 @@ final class TensorPortTest {
                 "",
                 null,
                 new Payloads(layout, Methods.of(CodecProvider.class).all()),
-                4,
+                PortPlan.holding(4),
                 lost -> {});
         TensorChannel sender =
             TensorChannel.open(

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.cluster.NodeActorSystem;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.ChannelSettings;
@@ -32,7 +33,7 @@ final class WorkerSlotTest {
               "",
               null,
               parts.codecs().payloads(),
-              8,
+              PortPlan.holding(8),
               lost -> {});
       ActorSystem<Void> system =
           NodeActorSystem.start(

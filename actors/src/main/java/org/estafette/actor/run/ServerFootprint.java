@@ -1,0 +1,116 @@
+package org.estafette.actor.run;
+
+import org.estafette.actor.config.RunConfig;
+import org.estafette.channel.ChannelConfig;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
+import org.estafette.memory.Precision;
+
+/**
+ * What the server and the port of a node hold at their peak, as long as no link is slow.
+ *
+ * @param vector bytes of the model
+ * @param codecs of the run
+ * @param local workers of the node
+ * @param remote workers at other nodes that this one serves
+ */
+record ServerFootprint(
+    RunConfig config, long vector, ConfiguredCodecs codecs, int local, int remote) {
+  /** Of the node that hosts the run. */
+  Footprint ofCoordinator() {
+    PortPlan port = PortPlan.of(config, vector, local, workers());
+    if (config.withoutServer()) {
+      return vectors("run", "mean model, and the next one with its sum", 3)
+          .plus(vectors("run", "copies for validation and checkpoint", 2))
+          .plus(ofPeers(port));
+    }
+    int outer = ConfiguredMethods.outer(config, 1, Precision.FLOAT32).vectors().size();
+    boolean large = vector >= PortPlan.LARGE_BYTES;
+    int sending = port.handsOver() && !codecs.alwaysEncodes() ? remote : workers();
+    return vectors("server", "parameters", 1)
+        .plus(vectors("server", "outer optimizer", outer + aggregates()))
+        .plus(vectors("server", "pushes", pushes(port, sending)))
+        .plus(vectors("server", "earlier versions in answers", versions(port, sending)))
+        .plus(vectors("server", "version being validated or saved", large ? 1 : 2))
+        .plus(vectors("checkpoint", "copy of the outer optimizer", outer))
+        .plus(vectors("channel", "answers to the workers here", answersHere(port)))
+        .plus(ofCodec())
+        .plus(streams(remote));
+  }
+
+  /** Of a node that only has workers. */
+  Footprint ofNode() {
+    PortPlan port = PortPlan.of(config, vector, local, 0);
+    return config.withoutServer()
+        ? ofPeers(port)
+        : vectors("channel", "answers", answers()).plus(streams(1));
+  }
+
+  private int workers() {
+    return local + remote;
+  }
+
+  /** Vectors in which pushes are combined before the outer step. */
+  private int aggregates() {
+    int masked = config.privacy().masked() ? workers() : 0;
+    return masked + (config.synchronous() || !config.outer().mean() ? 1 : 0);
+  }
+
+  private int pushes(PortPlan port, int sending) {
+    // Each worker has one push under way, and one of them may be repeated.
+    return sending == 0 ? 0 : port.takesTurns() ? PortPlan.PUSHES_IN_TURN : sending + 1;
+  }
+
+  /** Versions before the newest that workers are still being sent, or train from. */
+  private int versions(PortPlan port, int sending) {
+    if (config.ownStrategy().named() || config.staleness().compensation() != 0) {
+      return workers() + 1;
+    }
+    if (codecs.answerBytes() > 0) {
+      return 0; // They are counted with the codec.
+    }
+    if (config.synchronous()) {
+      return 1; // All workers get the same one.
+    }
+    int here = workers() - sending;
+    // A push that is handed over needs no turn, and makes one more version old.
+    int underWay = port.takesTurns() ? PortPlan.ANSWERS_IN_TURN + Math.min(1, here) : sending;
+    // The server keeps the first answer until it knows whether the worker compresses.
+    int first = sending > 0 && !config.exchange().codec().name().equals("none") ? 1 : 0;
+    return Math.min(workers() - 1, here + Math.min(sending, underWay + first));
+  }
+
+  private int answersHere(PortPlan port) {
+    return port.handsOver() && codecs.answerBytes() == 0 ? 0 : answers();
+  }
+
+  /** A worker keeps its answer for the round; a small one may have a repetition beside it. */
+  private int answers() {
+    return local == 0 || vector >= PortPlan.LARGE_BYTES ? local : local + 1;
+  }
+
+  private Footprint ofCodec() {
+    long encoded = codecs.answerBytes();
+    return encoded == 0
+        ? Footprint.NONE
+        : vectors("codec", "the parameters that each worker has", workers() + 1)
+            .plus(Footprint.of("codec", "encoded answers", Place.HOST, (workers() + 1) * encoded));
+  }
+
+  private Footprint ofPeers(PortPlan port) {
+    long neighbours = PortPlan.neighbours(config);
+    return vectors("channel", "neighbours' messages", port.capacity())
+        .plus(vectors("channel", "messages to neighbours", neighbours * local))
+        .plus(streams(Math.max(remote, Math.min(config.workers().count() - local, neighbours))));
+  }
+
+  /** One stream each way for every other node. */
+  private Footprint streams(long nodes) {
+    long bytes = 2 * nodes * ChannelConfig.streamBytes(config.channel().term());
+    return Footprint.of("channel", "streams", Place.HOST, bytes);
+  }
+
+  private Footprint vectors(String holder, String purpose, long count) {
+    return Footprint.of(holder, purpose, Place.HOST, count * vector);
+  }
+}
