@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 ALLOWED = [
     ("RealGpuTest", "", "needs an NVIDIA GPU; its kernels are compiled and run emulated"),
     ("", "there is a GPU here", "tests what happens without a GPU"),
-    ("GemmBfloat16Test", "needs AVX-512", "needs a processor with AVX-512"),
+    ("TiledProductTest", "needs AVX-512", "needs a processor with AVX-512"),
     ("", "no IPv6 here", "needs IPv6 on the loopback interface"),
     ("", "root may read everything", "needs a file that cannot be read, and root reads all"),
     ("CifarReaderTest", "CIFAR-10 is not there", "needs a data set of 160 MB"),

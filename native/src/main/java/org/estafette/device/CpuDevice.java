@@ -12,6 +12,7 @@ import org.estafette.kernel.Gemm;
 import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.RowKernels;
+import org.estafette.kernel.TileGemm;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
 
@@ -41,16 +42,16 @@ public final class CpuDevice implements Device {
 
   /** Uses the kernels for images and decoders of the same kind as {@code rows}. */
   public CpuDevice(Gemm gemm, RowKernels rows) {
-    this(gemm, gemm, rows);
+    this(gemm, TileGemm.of(gemm), rows);
   }
 
   /**
    * Uses {@code layers}, which may be mixed-precision, for {@link #multiply}. Attention and
    * convolutions stay in float32: their products are too small to pay for rounding the operands.
    */
-  CpuDevice(Gemm gemm, Gemm layers, RowKernels rows) {
-    this.exact = new CpuProducts(gemm, rows);
-    this.layers = new CpuProducts(layers, rows);
+  CpuDevice(Gemm gemm, TileGemm layers, RowKernels rows) {
+    this.exact = new CpuProducts(layers.exact());
+    this.layers = new CpuProducts(layers);
     this.rows = rows;
     this.attention = new CpuAttention(gemm, rows);
     boolean scalar = rows == RowKernels.scalar();
@@ -225,7 +226,7 @@ public final class CpuDevice implements Device {
 
   @Override
   public FrozenMatrix freeze(List<StoredMatrix> parts) {
-    return layers.freeze(this, parts);
+    return layers.freeze(parts);
   }
 
   @Override

@@ -3,18 +3,16 @@ package org.estafette.device;
 import static org.estafette.device.OperandChecks.need;
 
 import java.util.List;
-import org.estafette.kernel.Gemm;
-import org.estafette.kernel.RowKernels;
+import org.estafette.kernel.TileGemm;
+import org.estafette.kernel.TiledProduct;
 import org.estafette.memory.StoredMatrix;
 
 /** The CPU's matrix products in one precision. */
 final class CpuProducts {
-  private final Gemm gemm;
-  private final RowKernels rows;
+  private final TileGemm gemm;
 
-  CpuProducts(Gemm gemm, RowKernels rows) {
+  CpuProducts(TileGemm gemm) {
     this.gemm = gemm;
-    this.rows = rows;
   }
 
   String description() {
@@ -38,15 +36,12 @@ final class CpuProducts {
     long left = need("a", a, transA ? span(k, m, lda) : span(m, k, lda));
     long right = need("b", b, transB ? span(n, k, ldb) : span(k, n, ldb));
     long to = need("c", c, span(m, n, ldc));
-    if (m == 1 && !accumulate && (!transA || lda == 1)) {
-      rows.multiplyRow(to, left, right, ldb, k, n, transB);
-    } else {
-      gemm.sgemm(transA, transB, m, n, k, 1f, left, lda, right, ldb, accumulate ? 1f : 0f, to, ldc);
-    }
+    TiledProduct.multiply(
+        gemm, transA, transB, m, n, k, left, lda, right, ldb, accumulate, to, ldc);
   }
 
-  FrozenMatrix freeze(Device device, List<StoredMatrix> parts) {
-    return WidenedMatrix.of(device, parts);
+  FrozenMatrix freeze(List<StoredMatrix> parts) {
+    return new CpuFrozenMatrix(gemm, parts);
   }
 
   private static long span(int rows, int columns, int width) {

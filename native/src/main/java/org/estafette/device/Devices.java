@@ -10,6 +10,7 @@ import org.estafette.kernel.Gemm;
 import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.RowKernels;
+import org.estafette.kernel.TileGemm;
 
 /** Opens devices by name. */
 public final class Devices {
@@ -108,7 +109,8 @@ public final class Devices {
     Gemm exact = GemmProviders.get();
     Optional<GemmBfloat16> mixed =
         precision == ComputePrecision.BFLOAT16 ? GemmBfloat16.of(exact) : Optional.empty();
-    return new CpuDevice(exact, mixed.isPresent() ? mixed.get() : exact, RowKernels.best());
+    return new CpuDevice(
+        exact, mixed.isPresent() ? mixed.get() : TileGemm.of(exact), RowKernels.best());
   }
 
   /** The precision in which a device is fastest: bfloat16 on GPUs, and on CPUs that support it. */

@@ -1,56 +1,48 @@
 package org.estafette.kernel;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
-import java.lang.ref.Reference;
-import java.util.ArrayList;
-import java.util.List;
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_FLOAT;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.invoke.MethodHandle;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Matrix products in mixed precision: A and B are rounded to bfloat16, sums and C are float32.
- * Processors without bfloat16 instructions multiply the rounded values in float32, which gives the
- * same results except for the summation order.
- *
- * <p>Operands are rounded a tile at a time, so that a thread needs at most 16 MB for them (32 MB
- * without those instructions), whatever the size of the model. Only a thread's first product of a
- * shape allocates.
+ * Tiles in mixed precision: A and B are rounded to bfloat16, sums and C are float32. Processors
+ * without bfloat16 instructions multiply the rounded values in float32, which gives the same
+ * results except for the summation order.
  */
-public final class GemmBfloat16 implements Gemm {
-  private static final int TILE = 2048;
+public final class GemmBfloat16 implements TileGemm {
+  // Constants of dnnl_types.h.
+  private static final int ISA_AVX512 = 0x27;
+  private static final int ISA_AVX512_BF16 = 0xe7;
+  private static final int ISA_AMX = 0xfef;
 
-  /** Below this dimension, rounding the operands costs more than it saves. */
-  private static final int MIN_DIMENSION = 32;
-
-  /** Primitives cached per thread: several times as many as a training step has shapes. */
-  private static final int MAX_SHAPES = 256;
-
-  private final Gemm exact;
+  private final TileGemm exact;
   private final boolean narrow;
-  private final int tile;
-
-  @SuppressWarnings("ThreadLocalUsage") // A device's workspaces are released with it.
-  private final ThreadLocal<Workspace> workspaces;
 
   /**
-   * @param narrow whether operands are stored in two bytes, or as rounded floats
+   * @param narrow whether operands are stored in two bytes, which needs {@link #acceptsNarrow}, or
+   *     as rounded floats
    */
-  GemmBfloat16(Gemm exact, boolean narrow, int tile) {
-    this.exact = exact;
+  GemmBfloat16(Gemm exact, boolean narrow) {
+    this.exact = TileGemm.of(exact);
     this.narrow = narrow;
-    this.tile = tile;
-    this.workspaces = ThreadLocal.withInitial(() -> new Workspace(narrow));
   }
 
-  /**
-   * The mixed-precision form of a provider; empty unless that is oneDNN.
-   *
-   * @param exact also computes the products that gain nothing, in float32
-   */
+  /** The mixed-precision form of a provider; empty unless that is oneDNN. */
   public static Optional<GemmBfloat16> of(Gemm exact) {
     return exact instanceof GemmOneDnn
-        ? Optional.of(new GemmBfloat16(exact, !OneDnnMatmul.units().isEmpty(), TILE))
+        ? Optional.of(new GemmBfloat16(exact, OneDnn.has(ISA_AVX512_BF16)))
         : Optional.empty();
+  }
+
+  /** Whether oneDNN multiplies bfloat16 here at all: with plain AVX-512 it does, slowly. */
+  static boolean acceptsNarrow() {
+    return OneDnn.has(ISA_AVX512);
   }
 
   /** Whether the processor has bfloat16 instructions, so that this is faster than float32. */
@@ -59,115 +51,116 @@ public final class GemmBfloat16 implements Gemm {
   }
 
   @Override
-  public String name() {
-    return exact.name();
-  }
-
-  @Override
   public String description() {
-    return "oneDNN's matmul in bfloat16, "
+    return "oneDNN's gemm in bfloat16, "
         + (narrow
-            ? "with " + OneDnnMatmul.units()
+            ? "with " + (OneDnn.has(ISA_AMX) ? "AMX" : "AVX512-BF16")
             : "emulated and slower than float32 (this processor has neither AVX512-BF16 nor AMX)");
   }
 
   @Override
-  public void sgemm(
+  public boolean rounds() {
+    return true;
+  }
+
+  @Override
+  public TileGemm exact() {
+    return exact;
+  }
+
+  @Override
+  public int elementBytes() {
+    return narrow ? Short.BYTES : Float.BYTES;
+  }
+
+  @Override
+  public void convert(WeightFormat format, long from, long to, int n) {
+    if (narrow) {
+      WeightKernels.toBfloat16(format, from, to, n);
+    } else {
+      WeightKernels.widen(format, from, to, n);
+      Bfloat16.round(to, to, n);
+    }
+  }
+
+  @Override
+  public void multiply(
       boolean transA,
       boolean transB,
       int m,
       int n,
       int k,
-      float alpha,
       long a,
       int lda,
       long b,
       int ldb,
-      float beta,
+      boolean accumulate,
       long c,
       int ldc) {
-    if (Math.min(m, Math.min(n, k)) < MIN_DIMENSION || alpha != 1 || beta != 0 && beta != 1) {
-      exact.sgemm(transA, transB, m, n, k, alpha, a, lda, b, ldb, beta, c, ldc);
+    if (!narrow) {
+      exact.multiply(transA, transB, m, n, k, a, lda, b, ldb, accumulate, c, ldc);
       return;
     }
-    Workspace work = workspaces.get();
-    for (int l = 0; l < k; l += tile) {
-      int inner = Math.min(tile, k - l);
-      for (int i = 0; i < m; i += tile) {
-        int rows = Math.min(tile, m - i);
-        long left =
-            transA
-                ? work.left.round(a, lda, l, i, inner, rows)
-                : work.left.round(a, lda, i, l, rows, inner);
-        for (int j = 0; j < n; j += tile) {
-          int columns = Math.min(tile, n - j);
-          long right =
-              transB
-                  ? work.right.round(b, ldb, j, l, columns, inner)
-                  : work.right.round(b, ldb, l, j, inner, columns);
-          work.matmul(transA, transB, rows, columns, inner, ldc, beta == 1 || l > 0)
-              .multiply(left, right, c + 4 * ((long) i * ldc + j));
-        }
-      }
+    OneDnn.ensureOneThread();
+    int status;
+    try {
+      status =
+          (int)
+              Library.GEMM.invokeExact(
+                  transA ? (byte) 'T' : (byte) 'N',
+                  transB ? (byte) 'T' : (byte) 'N',
+                  (long) m,
+                  (long) n,
+                  (long) k,
+                  1f,
+                  a,
+                  (long) lda,
+                  b,
+                  (long) ldb,
+                  accumulate ? 1f : 0f,
+                  c,
+                  (long) ldc);
+    } catch (Throwable e) {
+      throw new IllegalStateException(Library.NAME + " could not be called", e);
     }
-    Reference.reachabilityFence(work);
-  }
-
-  /** A thread's primitives and rounded operands. */
-  private static final class Workspace {
-    final Tile left;
-    final Tile right;
-    private final boolean narrow;
-    private final List<OneDnnMatmul> matmuls = new ArrayList<>();
-
-    Workspace(boolean narrow) {
-      this.narrow = narrow;
-      this.left = new Tile(narrow);
-      this.right = new Tile(narrow);
-    }
-
-    OneDnnMatmul matmul(
-        boolean transA, boolean transB, int m, int n, int k, int ldc, boolean accumulate) {
-      for (int i = 0; i < matmuls.size(); i++) {
-        if (matmuls.get(i).shape.is(transA, transB, m, n, k, ldc, accumulate)) {
-          return matmuls.get(i);
-        }
-      }
-      if (matmuls.size() == MAX_SHAPES) {
-        matmuls.removeFirst().close();
-      }
-      matmuls.add(
-          new OneDnnMatmul(
-              new OneDnnMatmul.Shape(transA, transB, m, n, k, ldc, accumulate), narrow));
-      return matmuls.getLast();
+    if (status != 0) {
+      throw new IllegalStateException(
+          String.format(
+              Locale.ROOT,
+              "%s status=%d (expected 0) m=%d n=%d k=%d; set compute.precision=float32",
+              Library.NAME,
+              status,
+              m,
+              n,
+              k));
     }
   }
 
-  /** Memory for a rounded part of a matrix. */
-  private static final class Tile {
-    private final boolean narrow;
-    private MemorySegment memory = MemorySegment.NULL;
+  /** Linked on first use. A static final, so that the JIT treats the handle as a constant. */
+  private static final class Library {
+    /**
+     * The bundled build exports it, though no header declares it. Unlike the matmul primitive, it
+     * compiles nothing for each shape, and every pack of examples has another number of rows.
+     */
+    static final String NAME = "dnnl_gemm_bf16bf16f32";
 
-    Tile(boolean narrow) {
-      this.narrow = narrow;
-    }
-
-    /** Rounds the part that begins at a row and column; returns the address of the dense copy. */
-    long round(long matrix, int ld, int row, int column, int rows, int columns) {
-      long line = (long) columns * (narrow ? Short.BYTES : Float.BYTES);
-      if (memory.byteSize() < rows * line) {
-        // A power of two, so that growing shapes leave little garbage.
-        memory = Arena.ofAuto().allocate(Long.highestOneBit(2L * rows * line - 1), 64);
-      }
-      for (int r = 0; r < rows; r++) {
-        long from = matrix + 4 * ((long) (row + r) * ld + column);
-        if (narrow) {
-          Bfloat16.narrow(from, memory.address() + r * line, columns);
-        } else {
-          Bfloat16.round(from, memory.address() + r * line, columns);
-        }
-      }
-      return memory.address();
-    }
+    static final MethodHandle GEMM =
+        OneDnn.function(
+            NAME,
+            FunctionDescriptor.of(
+                JAVA_INT,
+                JAVA_BYTE,
+                JAVA_BYTE,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_FLOAT,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_LONG,
+                JAVA_FLOAT,
+                JAVA_LONG,
+                JAVA_LONG));
   }
 }

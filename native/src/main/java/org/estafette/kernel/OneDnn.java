@@ -49,6 +49,16 @@ final class OneDnn {
     return Linker.nativeLinker().downcallHandle(Library.SYMBOLS.findOrThrow(name), descriptor);
   }
 
+  /** Whether the library may use these instructions: a {@code dnnl_cpu_isa_t}. */
+  static boolean has(int instructions) {
+    try {
+      int all = (int) Library.INSTRUCTIONS.invokeExact();
+      return (all & instructions) == instructions;
+    } catch (Throwable e) {
+      throw new IllegalStateException("dnnl_get_effective_cpu_isa could not be called", e);
+    }
+  }
+
   /**
    * Limits OpenMP to one thread for the calling thread. Must precede every product, because ND4J
    * shares the OpenMP runtime and raises the limit again. It only stores a number.
@@ -69,6 +79,9 @@ final class OneDnn {
     /** Looked up through oneDNN, to find the OpenMP runtime that it actually uses. */
     static final MethodHandle SET_THREADS =
         function("omp_set_num_threads", FunctionDescriptor.ofVoid(JAVA_INT));
+
+    static final MethodHandle INSTRUCTIONS =
+        function("dnnl_get_effective_cpu_isa", FunctionDescriptor.of(JAVA_INT));
 
     private static SymbolLookup open() {
       // Found by oneDNN when it is loaded, unless the process has another libgomp.so.1 already.

@@ -1,0 +1,78 @@
+package org.estafette.kernel;
+
+/**
+ * The product of a few rows with a matrix, as in generation. It is bound by reading the matrix,
+ * which is therefore used as it is stored, without a converted copy. For one calling thread.
+ */
+final class RowProduct implements ComputeThreads.Work {
+  /** With more rows, converting the matrix pays. */
+  private static final int MAX_ROWS = 4;
+
+  /** Weights in a thread's piece: few enough to stay in the cache for all rows. */
+  private static final int GRAIN = 1 << 16;
+
+  /** A narrower piece of a matrix's columns would be read in too short runs. */
+  private static final int MIN_COLUMNS = 256;
+
+  private WeightRows b = new WeightRows(0);
+  private boolean transB;
+  private int m;
+  private int k;
+  private long a;
+  private int lda;
+  private long c;
+  private int ldc;
+
+  /** Whether it can compute this product, and is the faster way. */
+  static boolean suits(boolean transB, int m, int n, int k, WeightRows b) {
+    boolean dense = b.stride(0) == b.format(0).bytes(transB ? k : 0);
+    // The library is as quick with a small matrix that it can read.
+    boolean pays = !b.isPlain() || (long) n * k > GRAIN;
+    return m <= MAX_ROWS && pays && (transB ? dense : b.parts() == 1);
+  }
+
+  /** C = A·op(B). */
+  void multiply(
+      boolean transB, int m, int n, int k, long a, int lda, WeightRows b, long c, int ldc) {
+    this.transB = transB;
+    this.m = m;
+    this.k = k;
+    this.a = a;
+    this.lda = lda;
+    this.b = b;
+    this.c = c;
+    this.ldc = ldc;
+    int unit = transB ? Tiles.UNIT : MIN_COLUMNS;
+    ComputeThreads.run(this, n, (long) Math.max(1, GRAIN / k / unit) * unit);
+  }
+
+  @Override
+  public void run(long from, long to) {
+    for (int r = 0; r < m; r++) {
+      long x = a + 4L * r * lda;
+      long out = c + 4L * r * ldc;
+      if (transB) {
+        dotRows((int) from, (int) to, x, out);
+      } else {
+        WeightKernels.sumRows(
+            b.format(0),
+            b.address(0, 0, (int) from),
+            b.stride(0),
+            k,
+            (int) (to - from),
+            x,
+            out + 4 * from);
+      }
+    }
+  }
+
+  private void dotRows(int from, int to, long x, long out) {
+    for (int row = from; row < to; ) {
+      int part = b.partOf(row);
+      int end = Math.min(to, b.end(part));
+      WeightKernels.dotRows(
+          b.format(part), b.address(part, row, 0), end - row, k, x, out + 4L * row);
+      row = end;
+    }
+  }
+}

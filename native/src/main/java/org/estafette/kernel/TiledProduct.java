@@ -1,0 +1,220 @@
+package org.estafette.kernel;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Matrix products on all {@linkplain ComputeThreads threads} of the caller, a {@linkplain Tiles
+ * tile} at a time. B is converted from its stored format in blocks that stay in the cache, so a
+ * thread needs at most 1 MB for it, and the caller 4 MB for A, whatever the size of the model.
+ */
+public final class TiledProduct {
+  /** Below this dimension, rounding the operands costs more than it saves. */
+  private static final int MIN_ROUNDED = 32;
+
+  /** Bytes of A that are rounded at a time, once for all tiles. */
+  private static final int SLAB_BYTES = 4 << 20;
+
+  /** The least inner dimension of such a slab, since each adds to C once more. */
+  private static final int SLAB_DEPTH = 1024;
+
+  /** Bytes along the inner dimension of a converted block of B. */
+  private static final int BLOCK_DEPTH_BYTES = 2560;
+
+  /** Elements that a thread rounds at a time. */
+  private static final int ROUNDING_GRAIN = 1 << 15;
+
+  private static final ThreadLocal<TiledProduct> OF_THREAD =
+      ThreadLocal.withInitial(TiledProduct::new);
+
+  private final ComputeThreads.Work rounding = this::round;
+  private final ComputeThreads.Work multiplying = this::multiplyTile;
+  private final Tiles tiles = new Tiles();
+  private final WeightRows floats = new WeightRows(1);
+  private final RowProduct byRows = new RowProduct();
+  private final Scratch slab = new Scratch();
+  private final Scratch block = new Scratch();
+
+  private @Nullable TileGemm gemm;
+  private WeightRows b = floats;
+  private boolean transA;
+  private boolean transB;
+  private int ldc;
+
+  // The current slab: A before and after rounding, its place in the inner dimension, and its C.
+  private long unrounded;
+  private int unroundedWidth;
+  private long a;
+  private int lda;
+  private int firstInner;
+  private int depth;
+  private boolean accumulate;
+  private long c;
+
+  private TiledProduct() {}
+
+  /** C = op(A)·op(B), or C += op(A)·op(B) if {@code accumulate}; see {@link Gemm#sgemm}. */
+  public static void multiply(
+      TileGemm gemm,
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      long a,
+      int lda,
+      long b,
+      int ldb,
+      boolean accumulate,
+      long c,
+      int ldc) {
+    TiledProduct product = OF_THREAD.get();
+    product.floats.set(0, WeightFormat.FLOAT32, b, transB ? n : k, ldb);
+    product.run(gemm, transA, transB, m, n, k, a, lda, product.floats, accumulate, c, ldc);
+  }
+
+  /** The same for dense A and C, and weights as they are stored. */
+  public static void multiply(
+      TileGemm gemm,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      long a,
+      WeightRows b,
+      boolean accumulate,
+      long c) {
+    OF_THREAD.get().run(gemm, false, transB, m, n, k, a, k, b, accumulate, c, n);
+  }
+
+  private void run(
+      TileGemm preferred,
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      long a,
+      int lda,
+      WeightRows b,
+      boolean accumulate,
+      long c,
+      int ldc) {
+    if (m == 0 || n == 0 || k == 0) {
+      for (int i = 0; i < m && !accumulate; i++) {
+        RawMemory.ALL.asSlice(c + 4L * i * ldc, 4L * n).fill((byte) 0);
+      }
+      return;
+    }
+    if (!transA && !accumulate && RowProduct.suits(transB, m, n, k, b)) {
+      byRows.multiply(transB, m, n, k, a, lda, b, c, ldc);
+      return;
+    }
+    TileGemm chosen = Math.min(m, Math.min(n, k)) < MIN_ROUNDED ? preferred.exact() : preferred;
+    this.gemm = chosen;
+    this.b = b;
+    this.transA = transA;
+    this.transB = transB;
+    this.ldc = ldc;
+    boolean rounds = chosen.rounds();
+    int room = SLAB_BYTES / chosen.elementBytes();
+    int slabDepth = rounds ? even(k, Math.max(SLAB_DEPTH, room / m)) : k;
+    int slabRows = rounds ? even(m, room / slabDepth) : m;
+    for (int i = 0; i < m; i += slabRows) {
+      int rows = Math.min(slabRows, m - i);
+      this.c = c + 4L * i * ldc;
+      for (firstInner = 0; firstInner < k; firstInner += slabDepth) {
+        depth = Math.min(slabDepth, k - firstInner);
+        this.accumulate = accumulate || firstInner > 0;
+        this.a = a + 4 * (transA ? (long) firstInner * lda + i : (long) i * lda + firstInner);
+        this.lda = lda;
+        if (rounds) {
+          roundSlab(chosen, transA ? depth : rows, transA ? rows : depth);
+        }
+        tiles.divide(rows, n, depth, transB ? 1 : b.block());
+        ComputeThreads.run(multiplying, tiles.count(), 1);
+      }
+    }
+  }
+
+  /** The size of nearly equal parts of at most {@code max}, in whole blocks of any format. */
+  private static int even(int size, int max) {
+    int blocks = Math.ceilDiv(size, WeightQuantizer.BLOCK);
+    int parts = Math.ceilDiv(blocks, max / WeightQuantizer.BLOCK);
+    return Math.ceilDiv(blocks, parts) * WeightQuantizer.BLOCK;
+  }
+
+  private void roundSlab(TileGemm chosen, int rows, int columns) {
+    unrounded = a;
+    unroundedWidth = lda;
+    a = slab.of((long) rows * columns * chosen.elementBytes());
+    lda = columns;
+    ComputeThreads.run(rounding, rows, Math.ceilDiv(ROUNDING_GRAIN, columns));
+  }
+
+  private void round(long from, long to) {
+    TileGemm chosen = Objects.requireNonNull(gemm);
+    long line = (long) lda * chosen.elementBytes();
+    for (long r = from; r < to; r++) {
+      chosen.convert(WeightFormat.FLOAT32, unrounded + 4 * r * unroundedWidth, a + r * line, lda);
+    }
+  }
+
+  private void multiplyTile(long tile, long next) {
+    TileGemm chosen = Objects.requireNonNull(gemm);
+    int i = tiles.firstRow((int) tile);
+    int j = tiles.firstColumn((int) tile);
+    int rows = tiles.rows((int) tile);
+    int columns = tiles.columns((int) tile);
+    if (rows == 0 || columns == 0) {
+      return;
+    }
+    int bytes = chosen.elementBytes();
+    boolean inPlace = !chosen.rounds() && b.isPlain();
+    int step = inPlace ? depth : even(depth, BLOCK_DEPTH_BYTES / bytes);
+    for (int l = 0; l < depth; l += step) {
+      int inner = Math.min(step, depth - l);
+      int row = transB ? j : firstInner + l;
+      int column = transB ? firstInner + l : j;
+      long right;
+      int ldb;
+      if (inPlace) {
+        right = b.address(0, row, column);
+        ldb = (int) (b.stride(0) / bytes);
+      } else {
+        right = OF_THREAD.get().block.of((long) columns * inner * bytes);
+        ldb = transB ? inner : columns;
+        b.convert(chosen, row, column, transB ? columns : inner, ldb, right);
+      }
+      long left = a + bytes * (transA ? (long) l * lda + i : (long) i * lda + l);
+      chosen.multiply(
+          transA,
+          transB,
+          rows,
+          columns,
+          inner,
+          left,
+          lda,
+          right,
+          ldb,
+          accumulate || l > 0,
+          c + 4 * ((long) i * ldc + j),
+          ldc);
+    }
+  }
+
+  /** Memory that grows to the largest size that was asked for. */
+  private static final class Scratch {
+    private MemorySegment memory = MemorySegment.NULL;
+
+    long of(long bytes) {
+      if (memory.byteSize() < bytes) {
+        // A power of two, so that growing shapes leave little garbage.
+        memory = Arena.ofAuto().allocate(Long.highestOneBit(2 * bytes - 1), 64);
+      }
+      return memory.address();
+    }
+  }
+}
