@@ -5,6 +5,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The logic shared by all decoder-only transformers.
@@ -12,51 +13,73 @@ import org.estafette.memory.Layout;
  * <p>A batch is processed in passes of a few sequences each, so that a layer's activations stay in
  * the cache; gradients accumulate over the passes, in the batch's order. A batch with marks is
  * processed in {@linkplain Pack packs} of as many rows.
- *
- * @param <T> tensors of the parameters or of their gradients
  */
-public abstract class Decoder<T extends DecoderTensors> implements LanguageModel {
+public abstract class Decoder implements LanguageModel {
   private final Device device;
   private final DecoderConfig config;
   private final Layout layout;
   private final TextLimits limits;
+  private final PassesFactory factory;
+  private final @Nullable Adaptation adaptation;
   private final int sequences;
-  private final ModelWorkspace<DecoderPasses<T>> workspace;
+  private final ModelWorkspace<DecoderPasses> workspace;
   private final PassShape fullShape;
   private PassShape remainderShape;
 
   /** Creates a decoder's forward and backward passes. */
   @FunctionalInterface
-  protected interface PassesFactory<T extends DecoderTensors> {
+  protected interface PassesFactory {
     /**
-     * Allocates their activations.
+     * Makes their layers, and allocates their activations.
      *
      * @param largest the largest pass
      */
-    DecoderPasses<T> create(Layout layout, PassShape largest, SliceAllocator allocator);
+    DecoderPasses create(DecoderWeights weights, PassShape largest, SliceAllocator allocator);
   }
 
-  /** Allocates nothing on the device. */
-  protected Decoder(
-      Device device, DecoderConfig config, TextLimits limits, PassesFactory<T> passes) {
+  /** A decoder whose parameters are all its weights. Allocates nothing on the device. */
+  protected Decoder(Device device, DecoderConfig config, TextLimits limits, PassesFactory passes) {
+    this(device, config, limits, passes, null);
+  }
+
+  /** Another decoder's architecture on frozen weights. Allocates nothing on the device. */
+  protected Decoder(Decoder other, Adaptation adaptation) {
+    this(other.device, other.config, other.limits, other.factory, adaptation);
+  }
+
+  private Decoder(
+      Device device,
+      DecoderConfig config,
+      TextLimits limits,
+      PassesFactory factory,
+      @Nullable Adaptation adaptation) {
     this.device = device;
     this.config = config;
-    this.layout = config.layout();
+    this.layout = adaptation == null ? config.layout() : adaptation.parameters();
     this.limits = limits;
+    this.factory = factory;
+    this.adaptation = adaptation;
     this.sequences = limits.together(device.preferredRows(config.width()));
-    PassShape largest = new PassShape(config, sequences, limits.length());
-    this.fullShape = largest;
-    this.remainderShape = largest;
+    this.fullShape = new PassShape(config, sequences, limits.length());
+    this.remainderShape = fullShape;
     this.workspace =
         new ModelWorkspace<>(
             device,
-            "activations of " + config + " for " + largest.rows() + " tokens",
-            SliceAllocator.elements(allocator -> passes.create(layout, largest, allocator)),
+            "activations of " + config + " for " + fullShape.rows() + " tokens",
+            SliceAllocator.elements(this::createPasses),
             memory -> {
-              DecoderPasses<T> created = passes.create(layout, largest, new SliceAllocator(memory));
+              DecoderPasses created = createPasses(new SliceAllocator(memory));
+              created.weights.prepare();
               created.prepare();
               return created;
             });
+  }
+
+  private DecoderPasses createPasses(SliceAllocator allocator) {
+    DecoderWeights weights =
+        new DecoderWeights(
+            device, layout, adaptation, fullShape.rows(), limits.gradients(), allocator);
+    return factory.create(weights, fullShape, allocator);
   }
 
   @Override
@@ -86,13 +109,16 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
 
   @Override
   public final double lossAndGradient(Batch batch, DeviceVector parameters, DeviceVector gradient) {
-    DecoderPasses<T> passes = workspace.get();
+    DecoderWeights weights = forGradients();
     Batch.Tokens tokens = check(batch);
     if (tokens.counted() == 0) {
       device.fill(gradient, 0);
       return 0;
     }
-    return lossAndGradient(tokens, parameters, passes.gradient(gradient));
+    weights.beginGradient(gradient);
+    double loss = meanLoss(tokens, parameters, true);
+    weights.endGradient();
+    return loss;
   }
 
   @Override
@@ -103,44 +129,48 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
   @Override
   public final double lossAndProducts(
       Batch batch, DeviceVector parameters, FrozenProducts products) {
-    DecoderPasses<T> passes = workspace.get();
-    Batch.Tokens tokens = check(batch);
-    return tokens.counted() == 0 ? 0 : lossAndGradient(tokens, parameters, passes.frozen(products));
+    if (adaptation != null) {
+      throw new UnsupportedOperationException("a model with adapters cannot be adapted again");
+    }
+    forGradients().reportTo(products);
+    return meanLoss(check(batch), parameters, true);
   }
 
-  private double lossAndGradient(Batch.Tokens tokens, DeviceVector parameters, T g) {
-    DecoderPasses<T> passes = workspace.get();
-    T p = passes.parameters(parameters);
-    int counted = tokens.counted();
-    float scale = 1f / counted;
-    double loss = 0;
-    if (counted < tokens.tokens()) {
-      loss = passes.lossAndGradientOfExamples(tokens, p, g, scale);
-    } else {
-      for (int s = 0; s < tokens.size(); s += sequences) {
-        PassShape shape = shape(Math.min(sequences, tokens.size() - s), tokens.length());
-        loss += passes.lossAndGradient(tokens, s, p, g, shape, scale, s > 0);
-      }
+  private DecoderWeights forGradients() {
+    if (!limits.gradients()) {
+      throw new IllegalStateException(
+          config + " was made without gradients (expected limits for a model that is trained)");
     }
-    g.scatter(device);
-    return loss / counted;
+    return workspace.get().weights;
   }
 
   @Override
   public final double loss(Batch batch, DeviceVector parameters) {
-    Batch.Tokens tokens = check(batch);
-    DecoderPasses<T> passes = workspace.get();
-    T p = passes.parameters(parameters);
+    return meanLoss(check(batch), parameters, false);
+  }
+
+  private double meanLoss(Batch.Tokens tokens, DeviceVector parameters, boolean backward) {
+    DecoderPasses passes = reading(parameters);
     int counted = tokens.counted();
+    if (counted == 0) {
+      return 0;
+    }
+    float scale = backward ? 1f / counted : 0;
     if (counted < tokens.tokens()) {
-      return counted == 0 ? 0 : passes.lossOfExamples(tokens, p) / counted;
+      return passes.lossOfExamples(tokens, scale) / counted;
     }
     double loss = 0;
     for (int s = 0; s < tokens.size(); s += sequences) {
       PassShape shape = shape(Math.min(sequences, tokens.size() - s), tokens.length());
-      loss += passes.loss(tokens, s, p, shape);
+      loss += passes.loss(tokens, s, shape, scale);
     }
-    return loss / tokens.tokens();
+    return loss / counted;
+  }
+
+  private DecoderPasses reading(DeviceVector parameters) {
+    DecoderPasses passes = workspace.get();
+    passes.weights.read(parameters);
+    return passes;
   }
 
   /**
@@ -157,8 +187,7 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
       throw new IllegalArgumentException(
           String.format(Locale.ROOT, "count=%d (expected 1 … context=%d)", count, limits.length()));
     }
-    DecoderPasses<T> passes = workspace.get();
-    passes.logits(tokens, from, passes.parameters(parameters), shape(1, count), null, into);
+    reading(parameters).logits(tokens, from, shape(1, count), null, into);
   }
 
   @Override
@@ -176,8 +205,7 @@ public abstract class Decoder<T extends DecoderTensors> implements LanguageModel
       KeyValueCache cache,
       float[] into) {
     cache.checkRoom(count);
-    DecoderPasses<T> passes = workspace.get();
-    passes.logits(tokens, from, passes.parameters(parameters), shape(1, count), cache, into);
+    reading(parameters).logits(tokens, from, shape(1, count), cache, into);
     cache.advance(count);
   }
 

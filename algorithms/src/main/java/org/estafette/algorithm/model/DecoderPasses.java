@@ -4,118 +4,130 @@ import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
-import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decoder's forward and backward passes over a few sequences, using preallocated activations.
+ * A decoder's forward and backward passes over a few sequences, using preallocated activations. R
+ * is the number of rows (tokens of all sequences in the pass), C the width.
  *
- * @param <T> tensors of the parameters or of their gradients
+ * <p>Often only some rows need logits: the counted ones of a pack, or the last of a prompt. After
+ * the last block's attention no other row has any effect, so only these are <em>selected</em> for
+ * the rest of the pass.
  */
-public abstract class DecoderPasses<T extends DecoderTensors> {
+public abstract class DecoderPasses {
+  /** Logits are computed in chunks of 64 MiB, or of the size of 16 R×C matrices if that is more. */
+  private static final long LOGITS = 1 << 24;
+
   protected final Device device;
-  private final Layout layout;
-  private final int vocabulary;
-  private final int width;
-  private final int shortTexts;
 
-  /** Receives the unused bias and norm gradients of a frozen model. */
-  private final DeviceVector discarded;
+  /** R ints. */
+  protected final DeviceVector inputs;
 
-  private final Pack pack;
-
-  private @Nullable T parameters;
-  private @Nullable T gradient;
+  /** R×C: the output of a norm; after the forward pass, the input of the output layer. */
+  protected final DeviceVector norm;
 
   /**
-   * The activations at both ends of a pass. R is the number of rows, C the width.
-   *
-   * @param inputs R ints
-   * @param targets R ints
-   * @param norm R×C: the input of the output layer
-   * @param dNorm R×C: its gradient
-   * @param spare R×C that are free between the forward and the backward pass
-   * @param logits room for those of {@code outputRows} rows
+   * R×C: a branch before it joins the residual stream; in the backward pass the gradient of one,
+   * and at its start that of {@link #norm}.
    */
-  public record Ends(
-      DeviceVector inputs,
-      DeviceVector targets,
-      DeviceVector norm,
-      DeviceVector dNorm,
-      DeviceVector spare,
-      DeviceVector logits,
-      int outputRows) {}
+  protected final DeviceVector branch;
+
+  final DecoderWeights weights;
+
+  private final int vocabulary;
+  private final int width;
+  private final int layers;
+  private final int shortTexts;
+  private final Pack pack;
+
+  /** R ints each. */
+  private final DeviceVector targets;
+
+  private final DeviceVector selection;
+
+  /** The number of selected rows; 0 if all are used. */
+  private int selected;
+
+  private final int[] lastRow = new int[1];
+
+  /** Rows whose logits are computed at once. */
+  private final int chunkRows;
+
+  private final Chunk[] chunks;
+  private final DeviceVector logits;
+
+  private record Chunk(DeviceVector norm, DeviceVector targets, DeviceVector dNorm) {}
 
   protected DecoderPasses(
       Device device,
       DecoderConfig config,
-      Layout layout,
+      DecoderWeights weights,
       PassShape largest,
       SliceAllocator allocator) {
+    int rows = largest.rows();
     this.device = device;
-    this.layout = layout;
+    this.weights = weights;
     this.vocabulary = config.vocabulary();
     this.width = config.width();
+    this.layers = config.layers();
     this.shortTexts = config.shortTexts();
-    this.discarded = allocator.next(TensorSlices.ofFrozen(layout));
-    this.pack = new Pack(device, config, largest, allocator);
+    this.pack = new Pack(device, config, largest, weights.hasGradients(), allocator);
+    this.inputs = allocator.next(rows);
+    this.targets = allocator.next(rows);
+    this.selection = allocator.next(rows);
+    this.norm = allocator.next((long) rows * width);
+    this.branch = allocator.next((long) rows * width);
+    int most = Math.clamp(Math.max(LOGITS, 16 * norm.length()) / vocabulary, 1, rows);
+    this.chunkRows = Math.ceilDiv(rows, Math.ceilDiv(rows, most));
+    this.logits = allocator.next((long) chunkRows * vocabulary);
+    this.chunks = new Chunk[Math.ceilDiv(rows, chunkRows)];
+    for (int i = 0; i < chunks.length; i++) {
+      long from = (long) i * chunkRows;
+      long count = Math.min(chunkRows, rows - from);
+      chunks[i] =
+          new Chunk(
+              norm.slice(from * width, count * width),
+              targets.slice(from, count),
+              branch.slice(from * width, count * width));
+    }
   }
 
   /** Uploads constant data; called once, before any pass. */
   protected void prepare() {}
 
-  /** Slices a vector of parameters or gradients into tensors. */
-  protected abstract T tensors(TensorSlices at, boolean isGradient);
+  /**
+   * From {@link #inputs} to {@link #norm}.
+   *
+   * @param cache of the tokens before; null if there are none
+   */
+  protected abstract void forward(PassShape shape, @Nullable KeyValueCache cache);
 
-  /** The parameters, ready to be read. */
-  final T parameters(DeviceVector source) {
-    T tensors = parameters;
-    if (tensors == null || !tensors.at.source().equals(source)) {
-      tensors = tensors(new TensorSlices(layout, source, null), false);
-      parameters = tensors;
-    }
-    tensors.gather(device);
-    return tensors;
+  /** The output layer. */
+  protected abstract Linear output();
+
+  /** From {@link #branch} down to the lowest layer that is trained. */
+  protected abstract void backward(PassShape shape);
+
+  /** Whether a block goes on with the selected rows after its attention. */
+  protected final boolean selects(int layer) {
+    return selected > 0 && layer == layers - 1;
   }
 
-  /** The gradient, ready for a batch's first pass. */
-  final T gradient(DeviceVector source) {
-    T tensors = gradient;
-    if (tensors == null || !tensors.at.source().equals(source)) {
-      tensors = tensors(new TensorSlices(layout, source, null), true);
-      gradient = tensors;
-      // Zero the padding between tensors once; nothing writes it later.
-      device.fill(source, 0);
-    }
-    tensors.clear(device);
-    tensors.gather(device);
-    return tensors;
+  /** The rows that a block has after its attention. */
+  protected final int rowsAfterAttention(int layer, PassShape shape) {
+    return selects(layer) ? selected : shape.rows();
   }
 
-  /** A stand-in for a frozen model's gradient, with which passes only report their products. */
-  final T frozen(FrozenProducts products) {
-    T tensors = gradient;
-    if (tensors == null || !products.equals(tensors.at.frozen())) {
-      tensors = tensors(new TensorSlices(layout, discarded, products), true);
-      gradient = tensors;
-    }
-    return tensors;
+  /** Copies the selected rows of {@code all} to {@code out}, and returns that. */
+  protected final DeviceVector select(DeviceVector out, DeviceVector all, int columns) {
+    device.decoder().lookup(out, selection, all, selected, columns);
+    return out;
   }
 
-  /** Validates tokens and copies them to the device, which uses them as unchecked indices. */
-  protected final void upload(int[] tokens, int from, int count, DeviceVector to) {
-    for (int i = from; i < from + count; i++) {
-      if (tokens[i] < 0 || tokens[i] >= vocabulary) {
-        throw new IllegalArgumentException(
-            String.format(
-                Locale.ROOT,
-                "token %d at position %d (expected 0 … %d)",
-                tokens[i],
-                i,
-                vocabulary - 1));
-      }
-    }
-    device.upload(tokens, from, count, to);
+  /** Gradient of {@link #select}; {@code dAll} is overwritten. */
+  protected final void selectBackward(DeviceVector dAll, DeviceVector dOut, int columns) {
+    device.fill(dAll, 0);
+    device.decoder().lookupBackward(dAll, selection, dOut, selected, columns);
   }
 
   /** {@link Device#attention} of a block, within each sequence or example. */
@@ -162,128 +174,56 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
     return room;
   }
 
-  /** Sum of the losses of the counted targets in a batch with marks. */
-  final double lossOfExamples(Batch.Tokens tokens, T p) {
-    Ends ends = ends();
+  /**
+   * Sum of the losses of the counted targets in a batch with marks.
+   *
+   * @param scale factor applied to every token's gradient; 0 for no backward pass
+   */
+  final double lossOfExamples(Batch.Tokens tokens, float scale) {
     double loss = 0;
     for (int at = pack.read(tokens, 0); pack.counted() > 0; at = pack.read(tokens, at)) {
-      forwardPack(p);
-      for (int first = 0; first < pack.counted(); first += ends.outputRows) {
-        loss += outputLoss(ends.spare, ends.targets, gatherChunk(first), p);
-      }
+      selected = pack.counted();
+      upload(pack.inputs(), 0, pack.shape().rows(), inputs);
+      upload(pack.targets(), 0, selected, targets);
+      device.upload(pack.countedRows(), 0, selected, selection);
+      loss += pass(pack.shape(), scale);
     }
     return loss;
   }
 
   /**
-   * As {@link #lossOfExamples}, with the gradient.
+   * Sum of the losses of sequences {@code first} …, as many as the shape has.
    *
-   * @param scale factor applied to every token's gradient
+   * @param scale factor applied to every token's gradient; 0 for no backward pass
    */
-  final double lossAndGradientOfExamples(Batch.Tokens tokens, T p, T g, float scale) {
-    Ends ends = ends();
-    double loss = 0;
-    boolean add = false;
-    for (int at = pack.read(tokens, 0); pack.counted() > 0; at = pack.read(tokens, at)) {
-      forwardPack(p);
-      device.fill(ends.dNorm, 0);
-      for (int first = 0; first < pack.counted(); first += ends.outputRows) {
-        int rows = gatherChunk(first);
-        loss +=
-            outputBackward(
-                ends.spare, ends.targets, ends.spare, rows, p, g, scale, add || first > 0);
-        pack.scatter(ends.dNorm, ends.spare, rows);
-      }
-      backward(p, g, pack.shape(), add);
-      add = true;
-    }
-    return loss;
-  }
-
-  private void forwardPack(T p) {
-    upload(pack.inputs(), 0, pack.shape().rows(), ends().inputs);
-    forward(p, pack.shape(), null);
-  }
-
-  /** Gathers as many counted rows as there is room for logits, and returns their number. */
-  private int gatherChunk(int first) {
-    Ends ends = ends();
-    int rows = Math.min(ends.outputRows, pack.counted() - first);
-    upload(pack.targets(), first, rows, ends.targets);
-    pack.gather(ends.spare, ends.norm, first, rows);
-    return rows;
-  }
-
-  /** The same object in every call. */
-  protected abstract Ends ends();
-
-  /**
-   * From {@link Ends#inputs} to {@link Ends#norm}.
-   *
-   * @param cache of the tokens before; null if there are none
-   */
-  protected abstract void forward(T parameters, PassShape shape, @Nullable KeyValueCache cache);
-
-  /** Sum of the losses of at most {@link Ends#outputRows} rows of the output layer's input. */
-  protected final double outputLoss(DeviceVector norm, DeviceVector targets, int rows, T p) {
-    return device.crossEntropy(logits(norm, p, rows), targets, rows, vocabulary);
-  }
-
-  /**
-   * As {@link #outputLoss}, with the gradients of the output layer and of its input.
-   *
-   * @param dNorm overwritten; may be {@code norm}
-   */
-  protected final double outputBackward(
-      DeviceVector norm,
-      DeviceVector targets,
-      DeviceVector dNorm,
-      int rows,
-      T p,
-      T g,
-      float scale,
-      boolean add) {
-    DeviceVector logits = logits(norm, p, rows);
-    double loss = device.crossEntropyBackward(logits, targets, rows, vocabulary, scale);
-    if (g.at.frozen() == null) {
-      device.multiply(true, false, vocabulary, width, rows, logits, norm, add, g.output());
-    }
-    device.multiply(false, false, rows, width, vocabulary, logits, p.output(), false, dNorm);
-    return loss;
-  }
-
-  /** The forward pass over sequences {@code first} …, as many as the shape has. */
-  protected final void read(Batch.Tokens tokens, int first, T p, PassShape shape) {
+  final double loss(Batch.Tokens tokens, int first, PassShape shape, float scale) {
     int from = first * tokens.length();
-    upload(tokens.inputs(), from, shape.rows(), ends().inputs);
-    upload(tokens.targets(), from, shape.rows(), ends().targets);
-    forward(p, shape, null);
+    selected = 0;
+    upload(tokens.inputs(), from, shape.rows(), inputs);
+    upload(tokens.targets(), from, shape.rows(), targets);
+    return pass(shape, scale);
   }
 
-  /**
-   * From {@link Ends#dNorm} to the embedding.
-   *
-   * @param add whether the matrices' gradients add to what earlier passes left
-   */
-  protected abstract void backward(T parameters, T gradient, PassShape shape, boolean add);
-
-  /** Sum of the losses of sequences {@code first} …, as many as the shape has. */
-  protected abstract double loss(Batch.Tokens tokens, int first, T parameters, PassShape shape);
-
-  /**
-   * As {@link #loss}, with the gradient.
-   *
-   * @param scale factor applied to every token's gradient
-   * @param add whether the matrices' gradients add to what earlier passes left
-   */
-  protected abstract double lossAndGradient(
-      Batch.Tokens tokens,
-      int first,
-      T parameters,
-      T gradient,
-      PassShape shape,
-      float scale,
-      boolean add);
+  private double pass(PassShape shape, float scale) {
+    forward(shape, null);
+    int all = rowsAfterAttention(layers - 1, shape);
+    double loss = 0;
+    for (int i = 0; i * chunkRows < all; i++) {
+      Chunk chunk = chunks[i];
+      int rows = Math.min(chunkRows, all - i * chunkRows);
+      output().forward(chunk.norm, logits, rows);
+      if (scale == 0) {
+        loss += device.crossEntropy(logits, chunk.targets, rows, vocabulary);
+      } else {
+        loss += device.crossEntropyBackward(logits, chunk.targets, rows, vocabulary, scale);
+        output().backward(chunk.norm, logits, chunk.dNorm, rows);
+      }
+    }
+    if (scale != 0) {
+      backward(shape);
+    }
+    return loss;
+  }
 
   /**
    * The logits after the last token of one sequence of the shape's tokens.
@@ -291,16 +231,32 @@ public abstract class DecoderPasses<T extends DecoderTensors> {
    * @param cache of the tokens before; null if there are none
    */
   final void logits(
-      int[] tokens, int from, T p, PassShape shape, @Nullable KeyValueCache cache, float[] into) {
+      int[] tokens, int from, PassShape shape, @Nullable KeyValueCache cache, float[] into) {
     int count = shape.tokens();
-    upload(tokens, from, count, ends().inputs);
-    forward(p, shape, cache);
-    DeviceVector last = ends().norm.slice((long) (count - 1) * width, width);
-    device.download(logits(last, p, 1), into, vocabulary);
+    upload(tokens, from, count, inputs);
+    selected = count > 1 ? 1 : 0;
+    if (count > 1) {
+      lastRow[0] = count - 1;
+      device.upload(lastRow, 0, 1, selection);
+    }
+    forward(shape, cache);
+    output().forward(norm, logits, 1);
+    device.download(logits, into, vocabulary);
   }
 
-  private DeviceVector logits(DeviceVector norm, T p, int rows) {
-    device.multiply(false, true, rows, vocabulary, width, norm, p.output(), false, ends().logits);
-    return ends().logits;
+  /** Validates tokens and copies them to the device, which uses them as unchecked indices. */
+  private void upload(int[] tokens, int from, int count, DeviceVector to) {
+    for (int i = from; i < from + count; i++) {
+      if (tokens[i] < 0 || tokens[i] >= vocabulary) {
+        throw new IllegalArgumentException(
+            String.format(
+                Locale.ROOT,
+                "token %d at position %d (expected 0 … %d)",
+                tokens[i],
+                i,
+                vocabulary - 1));
+      }
+    }
+    device.upload(tokens, from, count, to);
   }
 }

@@ -1,6 +1,11 @@
 package org.estafette.algorithm.model;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.estafette.device.Device;
+import org.estafette.device.FrozenMatrix;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
@@ -9,20 +14,72 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The weights of a frozen model on one device, in the formats in which they are stored. All models
- * on that device share them, from any thread. Nothing is put on the device before it is used.
+ * on that device share its matrices, from any thread; each copies the few biases and norms. Nothing
+ * is put on the device before it is used.
  */
 public final class FrozenBase implements AutoCloseable {
+  private final Device device;
   private final StoredWeights weights;
+  private final Map<List<String>, Stack> stacks = new HashMap<>();
   private @Nullable Float32Vector widened;
+  private boolean closed;
+
+  /** Matrices that are used as one. */
+  private final class Stack implements Supplier<FrozenMatrix> {
+    private final List<String> names;
+    private volatile @Nullable FrozenMatrix matrix;
+
+    Stack(List<String> names) {
+      this.names = names;
+    }
+
+    @Override
+    public FrozenMatrix get() {
+      FrozenMatrix known = matrix;
+      return known == null ? freeze(this) : known;
+    }
+  }
 
   /** Allocates nothing. */
   public FrozenBase(Device device, StoredWeights weights) {
+    this.device = device;
     this.weights = weights;
+  }
+
+  /** For weights that are one vector in float32 already; it is not copied. */
+  public FrozenBase(Device device, Layout layout, Float32Vector weights) {
+    this(device, StoredWeights.of(layout, weights));
+    this.widened = weights;
   }
 
   /** The tensors. */
   public Layout layout() {
     return weights.layout();
+  }
+
+  /** The weights where they are stored. */
+  public StoredWeights stored() {
+    return weights;
+  }
+
+  /** Matrices as one, the rows of each below those of the one before; made on first use. */
+  synchronized Supplier<FrozenMatrix> matrix(List<String> names) {
+    return stacks.computeIfAbsent(names, Stack::new);
+  }
+
+  private synchronized FrozenMatrix freeze(Stack stack) {
+    if (closed) {
+      throw new IllegalStateException(
+          "the frozen weights are closed (expected their models to be closed first)");
+    }
+    FrozenMatrix matrix = stack.matrix;
+    if (matrix == null) {
+      matrix = device.freeze(stack.names.stream().map(weights::get).toList());
+      // The operations of other threads do not wait for those of this one.
+      device.synchronize();
+      stack.matrix = matrix;
+    }
+    return matrix;
   }
 
   /** What is put on the device, besides the stored weights themselves. */
@@ -40,5 +97,14 @@ public final class FrozenBase implements AutoCloseable {
 
   /** Frees what is on the device; models that use it must be closed first. */
   @Override
-  public void close() {}
+  public synchronized void close() {
+    closed = true;
+    for (Stack stack : stacks.values()) {
+      FrozenMatrix matrix = stack.matrix;
+      stack.matrix = null;
+      if (matrix != null) {
+        matrix.close();
+      }
+    }
+  }
 }

@@ -27,6 +27,11 @@ public interface FrozenProducts {
     public static Matrices of(String name, int outputs, int inputs) {
       return new Matrices(List.of(name), List.of(outputs), inputs);
     }
+
+    /** The outputs of all together. */
+    int allOutputs() {
+      return outputs.stream().mapToInt(Integer::intValue).sum();
+    }
   }
 
   /**

@@ -14,7 +14,7 @@ import org.estafette.memory.Float32Vector;
  * GPT-2 (Radford et al., 2019): pre-layer-norm blocks of causal attention and a GELU network,
  * learned positions, softmax over the vocabulary.
  */
-public final class Gpt extends Decoder<GptTensors> {
+public final class Gpt extends Decoder {
   private static final double DEVIATION = 0.02;
 
   private final GptConfig config;
@@ -39,8 +39,8 @@ public final class Gpt extends Decoder<GptTensors> {
         device,
         config,
         checked(limits, config),
-        (layout, largest, allocator) ->
-            new GptPasses(device, config, layout, largest, limits.recompute(), allocator));
+        (weights, largest, allocator) ->
+            new GptPasses(device, config, weights, largest, limits.recompute(), allocator));
     this.config = config;
   }
 

@@ -6,31 +6,22 @@ import org.estafette.device.DeviceVector;
 
 /**
  * The activations of a GPT pass, as slices of one allocation. R is the number of rows (tokens of
- * all sequences in the pass), C the width, V the vocabulary size.
+ * all sequences in the pass), C the width, I the inner width. A block has memory of its own only
+ * for what its gradient needs; for the rest, all blocks use the same.
  */
 final class GptActivations {
-  /** R ints. */
-  final DeviceVector inputs;
-
-  /** R ints. */
-  final DeviceVector targets;
+  /** R ints: the position of each row in its sequence. */
+  final DeviceVector positions;
 
   final Block[] blocks;
 
-  /** R×C: the input of the last layer norm. */
+  /** R×C: the selected rows of the last attention, later their gradient. */
+  final DeviceVector selected;
+
+  /** R×C: the input of the last norm; before and after that, room for selected rows. */
   final DeviceVector residual;
 
-  /** R×C. */
-  final DeviceVector norm;
-
-  final DeviceVector normMean;
-  final DeviceVector normRstd;
-
-  /** R×V. */
-  final DeviceVector logits;
-
-  /** R×C: a branch before it joins the residual; in the backward pass the gradient of one. */
-  final DeviceVector branch;
+  final Normed last;
 
   /** R×C: gradient of the residual stream. */
   final DeviceVector dResidual;
@@ -38,55 +29,65 @@ final class GptActivations {
   /** R×3C. */
   final DeviceVector dQkv;
 
-  /** R×I, with I the inner width. */
+  /** R×I. */
   final DeviceVector dHidden;
 
   final DeviceVector scratch;
 
   /**
+   * What a layer norm writes.
+   *
+   * @param out R×C
+   */
+  record Normed(DeviceVector out, DeviceVector mean, DeviceVector rstd) {}
+
+  /**
    * @param shape of the largest pass
-   * @param recompute whether all blocks share their activations, which are computed again for the
-   *     gradient
+   * @param norm R×C: for the output of the last norm
+   * @param gradients whether there is a backward pass
+   * @param recompute whether a block keeps only its input, and is computed again for the gradient
    */
   GptActivations(
       Device device,
       GptConfig config,
+      GptLayers layers,
       AttentionShape shape,
+      DeviceVector norm,
+      boolean gradients,
       boolean recompute,
       SliceAllocator allocator) {
     int rows = shape.rows();
     long width = (long) rows * config.width();
     long inner = (long) rows * config.inner();
-    inputs = allocator.next(rows);
-    targets = allocator.next(rows);
+    positions = allocator.next(rows);
     blocks = new Block[config.layers()];
-    DeviceVector firstIn = allocator.next(width);
-    SliceAllocator shared = allocator.duplicate();
     for (int l = 0; l < blocks.length; l++) {
-      DeviceVector in = l == 0 ? firstIn : allocator.next(width);
-      SliceAllocator memory = recompute && l > 0 ? shared.duplicate() : allocator;
-      blocks[l] = new Block(memory, rows, width, inner, device.attentionKept(shape), in);
+      blocks[l] =
+          new Block(
+              layers.blocks[l],
+              recompute,
+              allocator,
+              rows,
+              width,
+              inner,
+              device.attentionKept(shape));
     }
+    selected = allocator.next(width);
     residual = allocator.next(width);
-    norm = allocator.next(width);
-    normMean = allocator.next(rows);
-    normRstd = allocator.next(rows);
-    logits = allocator.next((long) rows * config.vocabulary());
-    branch = allocator.next(width);
-    dResidual = allocator.next(width);
-    dQkv = allocator.next(3 * width);
-    dHidden = allocator.next(inner);
-    scratch = allocator.next(device.attentionScratch(shape));
+    last = new Normed(norm, allocator.next(rows), allocator.next(rows));
+    dResidual = allocator.next(gradients ? width : 0);
+    dQkv = allocator.next(gradients ? 3 * width : 0);
+    // The GELU's output is used up before its gradient is written.
+    dHidden = allocator.shared("hidden", inner);
+    scratch = allocator.next(gradients ? device.attentionScratch(shape) : 0);
   }
 
-  /** What one transformer block keeps for its gradient. */
+  /** One transformer block. */
   static final class Block {
     /** R×C: the input of the block. */
     final DeviceVector in;
 
-    final DeviceVector norm1;
-    final DeviceVector mean1;
-    final DeviceVector rstd1;
+    final Normed norm1;
 
     /** R×3C. */
     final DeviceVector qkv;
@@ -99,9 +100,7 @@ final class GptActivations {
     /** R×C: the input of the second layer norm. */
     final DeviceVector middle;
 
-    final DeviceVector norm2;
-    final DeviceVector mean2;
-    final DeviceVector rstd2;
+    final Normed norm2;
 
     /** R×I: the input of the GELU, later overwritten by its derivative. */
     final DeviceVector up;
@@ -110,20 +109,31 @@ final class GptActivations {
     final DeviceVector hidden;
 
     private Block(
-        SliceAllocator allocator, int rows, long width, long inner, long kept, DeviceVector in) {
-      this.in = in;
-      norm1 = allocator.next(width);
-      mean1 = allocator.next(rows);
-      rstd1 = allocator.next(rows);
-      qkv = allocator.next(3 * width);
-      this.kept = allocator.next(kept);
-      attended = allocator.next(width);
-      middle = allocator.next(width);
-      norm2 = allocator.next(width);
-      mean2 = allocator.next(rows);
-      rstd2 = allocator.next(rows);
-      up = allocator.next(inner);
-      hidden = allocator.next(inner);
+        GptLayers.Block layers,
+        boolean recompute,
+        SliceAllocator allocator,
+        int rows,
+        long width,
+        long inner,
+        long kept) {
+      boolean own = layers.isReached && !recompute;
+      in = allocator.ownOrShared(layers.isReached, "in", width);
+      norm1 =
+          new Normed(
+              allocator.ownOrShared(own && layers.attention.isTrained(), "norm1", width),
+              allocator.ownOrShared(own, "mean1", rows),
+              allocator.ownOrShared(own, "rstd1", rows));
+      qkv = allocator.ownOrShared(own, "qkv", 3 * width);
+      this.kept = allocator.ownOrShared(own, "kept", kept);
+      attended = allocator.ownOrShared(own, "attended", width);
+      middle = allocator.ownOrShared(own, "middle", width);
+      norm2 =
+          new Normed(
+              allocator.ownOrShared(own && layers.up.isTrained(), "norm2", width),
+              allocator.ownOrShared(own, "mean2", rows),
+              allocator.ownOrShared(own, "rstd2", rows));
+      up = allocator.ownOrShared(own, "up", inner);
+      hidden = allocator.ownOrShared(own && layers.down.isTrained(), "hidden", inner);
     }
   }
 }

@@ -35,13 +35,17 @@ final class Pack {
   private final @Nullable PassShape[] shapes;
 
   private final DeviceVector positionsOnDevice;
-  private final DeviceVector chunkOnDevice;
   private final PackAttention attention;
 
   private int rows;
   private int counted;
 
-  Pack(Device device, DecoderConfig config, PassShape largest, SliceAllocator allocator) {
+  Pack(
+      Device device,
+      DecoderConfig config,
+      PassShape largest,
+      boolean gradients,
+      SliceAllocator allocator) {
     int capacity = largest.rows();
     this.device = device;
     this.config = config;
@@ -52,8 +56,7 @@ final class Pack {
     this.targets = new int[capacity];
     this.shapes = new PassShape[capacity + 1];
     this.positionsOnDevice = allocator.next(capacity);
-    this.chunkOnDevice = allocator.next(capacity);
-    this.attention = new PackAttention(device, largest, this::shape, allocator);
+    this.attention = new PackAttention(device, largest, this::shape, gradients, allocator);
   }
 
   /**
@@ -170,14 +173,8 @@ final class Pack {
     return targets;
   }
 
-  /** Copies the rows of {@code count} counted targets, from the {@code first} on, out of all. */
-  void gather(DeviceVector chunk, DeviceVector all, int first, int count) {
-    device.upload(countedRows, first, count, chunkOnDevice);
-    device.decoder().lookup(chunk, chunkOnDevice, all, count, config.width());
-  }
-
-  /** Adds the rows of the chunk that was gathered last to their places among all. */
-  void scatter(DeviceVector all, DeviceVector chunk, int count) {
-    device.decoder().lookupBackward(all, chunkOnDevice, chunk, count, config.width());
+  /** The row of each counted target. */
+  int[] countedRows() {
+    return countedRows;
   }
 }

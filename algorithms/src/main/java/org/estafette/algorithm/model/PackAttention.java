@@ -40,7 +40,11 @@ final class PackAttention {
    * @param shapes of one sequence, by its length
    */
   PackAttention(
-      Device device, PassShape largest, IntFunction<PassShape> shapes, SliceAllocator allocator) {
+      Device device,
+      PassShape largest,
+      IntFunction<PassShape> shapes,
+      boolean gradients,
+      SliceAllocator allocator) {
     int capacity = largest.rows();
     this.device = device;
     this.ops = device.decoder();
@@ -54,8 +58,8 @@ final class PackAttention {
     this.tokenOfRowOnDevice = allocator.next(capacity);
     this.qkvCopy = allocator.next((long) capacity * inputWidth);
     this.outCopy = allocator.next((long) capacity * width);
-    this.dQkvCopy = allocator.next((long) capacity * inputWidth);
-    this.dOutCopy = allocator.next((long) capacity * width);
+    this.dQkvCopy = allocator.next(gradients ? qkvCopy.length() : 0);
+    this.dOutCopy = allocator.next(gradients ? outCopy.length() : 0);
   }
 
   void clear() {

@@ -1,5 +1,7 @@
 package org.estafette.algorithm.model;
 
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.estafette.device.DeviceVector;
 
@@ -9,7 +11,10 @@ public final class SliceAllocator {
   private static final int ALIGNMENT = 16;
 
   private final DeviceVector all;
+  private final Map<Use, DeviceVector> shared = new HashMap<>();
   private long end;
+
+  private record Use(String purpose, long elements) {}
 
   /** Allocates from {@code all}, whose elements must be aligned to 64 bytes. */
   public SliceAllocator(DeviceVector all) {
@@ -35,5 +40,15 @@ public final class SliceAllocator {
     DeviceVector piece = all.slice(end, elements);
     end += (elements + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     return piece;
+  }
+
+  /** The same slice for all who ask with this purpose and size, and use it one after another. */
+  public DeviceVector shared(String purpose, long elements) {
+    return shared.computeIfAbsent(new Use(purpose, elements), _ -> next(elements));
+  }
+
+  /** The {@link #next} slice, or else a {@link #shared} one. */
+  public DeviceVector ownOrShared(boolean own, String purpose, long elements) {
+    return own ? next(elements) : shared(purpose, elements);
   }
 }

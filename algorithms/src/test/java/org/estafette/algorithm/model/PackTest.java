@@ -235,7 +235,9 @@ class PackTest {
         DeviceArena x = DEVICE.allocate("parameters", model.layout().length())) {
       List<Integer> computed = new ArrayList<>();
       model.lossAndProducts(batch, x.all(), (matrices, dOut, in, rows) -> computed.add(rows));
-      assertThat(computed).containsOnly(24 + 19 - 10);
+      // Backwards: after the last attention, only the rows of the ten counted targets remain.
+      int rows = 24 + 19 - 10;
+      assertThat(computed).containsExactly(10, 10, 10, rows, rows, rows, rows, rows);
     }
   }
 
@@ -263,7 +265,7 @@ class PackTest {
 
   @Test
   void logitsInChunksShouldGiveTheSameLossAndGradient() {
-    // There is room for the logits of 127 rows.
+    // There is room for the logits of 54 rows.
     try (Model model = llama((1 << 18) + 1, LlamaConfig.ALL, TextLimits.of(2, LENGTH))) {
       Batch.Tokens batch = padding(2);
       put(batch, 0, 70, 1, 70);

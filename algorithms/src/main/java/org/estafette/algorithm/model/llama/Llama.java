@@ -12,7 +12,7 @@ import org.estafette.memory.TensorSpec;
  * positions and a SwiGLU network, each preceded by an RMS norm; softmax over the vocabulary. {@link
  * LlamaVariant} says what other families change.
  */
-public final class Llama extends Decoder<LlamaTensors> {
+public final class Llama extends Decoder {
   private static final double DEVIATION = 0.02;
 
   private final LlamaConfig config;
@@ -23,8 +23,8 @@ public final class Llama extends Decoder<LlamaTensors> {
         device,
         config,
         limits,
-        (layout, largest, allocator) ->
-            new LlamaPasses(device, config, layout, largest, limits.recompute(), allocator));
+        (weights, largest, allocator) ->
+            new LlamaPasses(device, config, weights, largest, limits.recompute(), allocator));
     this.config = config;
   }
 

@@ -2,49 +2,29 @@ package org.estafette.algorithm.model.llama;
 
 import org.estafette.algorithm.model.PassShape;
 import org.estafette.algorithm.model.SliceAllocator;
-import org.estafette.device.AttentionShape;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 
 /**
  * The activations of a pass, as slices of one allocation. R is the number of rows (tokens of all
- * sequences in the pass), C the width, I the inner width, V the vocabulary size.
+ * sequences in the pass), C the width, I the inner width. A block has memory of its own only for
+ * what its gradient needs; for the rest, all blocks use the same.
  */
 final class LlamaActivations {
-  /**
-   * Limits the logits in memory to 128 MiB; with a large vocabulary they are computed in chunks.
-   */
-  private static final int MAX_LOGITS = 1 << 25;
-
-  /** R ints. */
-  final DeviceVector inputs;
-
-  /** R ints. */
-  final DeviceVector targets;
-
   final RotationTables angles;
+
+  /** The angles of each row of a pack. */
+  final DeviceVector rowAngles;
 
   final Block[] blocks;
 
-  /** R×C: the input of the last norm. */
+  /** R × width of all heads: the selected rows of the last attention, later their gradient. */
+  final DeviceVector selected;
+
+  /** R×C: the input of the last norm; before and after that, room for selected rows. */
   final DeviceVector residual;
 
-  /** R×C. */
-  final DeviceVector norm;
-
   final DeviceVector normRstd;
-
-  /** Rows whose logits are computed at once. */
-  final int outputRows;
-
-  /** outputRows×V. */
-  final DeviceVector logits;
-
-  /** {@link #norm}, {@link #targets} and {@link #branch}, in chunks of outputRows. */
-  final Output[] outputs;
-
-  /** R×C: a branch before it joins the residual; in the backward pass the gradient of one. */
-  final DeviceVector branch;
 
   /** R×C: gradient of the residual stream. */
   final DeviceVector dResidual;
@@ -63,56 +43,48 @@ final class LlamaActivations {
 
   final DeviceVector scratch;
 
-  /** One chunk of rows for the output layer. */
-  record Output(DeviceVector norm, DeviceVector targets, DeviceVector dNorm) {}
+  private final LlamaConfig config;
+  private final SliceAllocator allocator;
+  private final long rows;
 
   /**
    * @param largest the largest pass
-   * @param recompute whether all blocks share their activations, which are computed again for the
-   *     gradient
+   * @param gradients whether there is a backward pass
+   * @param recompute whether a block keeps only its input, and is computed again for the gradient
    */
   LlamaActivations(
       Device device,
       LlamaConfig config,
+      LlamaLayers layers,
       PassShape largest,
+      boolean gradients,
       boolean recompute,
       SliceAllocator allocator) {
-    int rows = largest.rows();
-    long width = (long) rows * config.width();
+    this.config = config;
+    this.allocator = allocator;
+    this.rows = largest.rows();
     LlamaConfig.Attention attention = config.attention();
-    AttentionShape shape = largest.block(0);
-    inputs = allocator.next(rows);
-    targets = allocator.next(rows);
     angles = new RotationTables(config, largest.tokens(), allocator);
+    rowAngles = allocator.next(rows * angles.width);
     blocks = new Block[config.layers()];
-    DeviceVector firstIn = allocator.next(width);
-    SliceAllocator shared = allocator.duplicate();
     for (int l = 0; l < blocks.length; l++) {
-      DeviceVector in = l == 0 ? firstIn : allocator.next(width);
-      SliceAllocator memory = recompute && l > 0 ? shared.duplicate() : allocator;
-      blocks[l] = new Block(memory, config, rows, device.attentionKept(shape), in);
+      blocks[l] = new Block(layers.blocks[l], recompute, device.attentionKept(largest.block(l)));
     }
-    residual = allocator.next(width);
-    norm = allocator.next(width);
+    selected = allocator.next(rows * attention.width());
+    residual = allocator.next(rows * config.width());
     normRstd = allocator.next(rows);
-    outputRows = Math.clamp(MAX_LOGITS / config.vocabulary(), 1, rows);
-    logits = allocator.next((long) outputRows * config.vocabulary());
-    branch = allocator.next(width);
-    outputs = new Output[(rows + outputRows - 1) / outputRows];
-    for (int i = 0; i < outputs.length; i++) {
-      long from = (long) i * outputRows;
-      int count = (int) Math.min(outputRows, rows - from);
-      long at = from * config.width();
-      long size = (long) count * config.width();
-      outputs[i] =
-          new Output(norm.slice(at, size), targets.slice(from, count), branch.slice(at, size));
+    long back = gradients ? rows : 0;
+    dResidual = allocator.next(back * config.width());
+    dBranch = allocator.next(config.variant().norms().after() ? back * config.width() : 0);
+    dAttended = allocator.next(back * attention.width());
+    dQkv = allocator.next(back * attention.inputWidth());
+    // The gated unit's output is used up before its gradient is written.
+    dHidden = allocator.shared("hidden", rows * config.inner());
+    long most = 0;
+    for (int l = 0; gradients && l < blocks.length; l++) {
+      most = Math.max(most, device.attentionScratch(largest.block(l)));
     }
-    dResidual = allocator.next(width);
-    dBranch = allocator.next(config.variant().norms().after() ? width : 0);
-    dAttended = allocator.next((long) rows * attention.width());
-    dQkv = allocator.next((long) rows * attention.inputWidth());
-    dHidden = allocator.next((long) rows * config.inner());
-    scratch = allocator.next(device.attentionScratch(shape));
+    scratch = allocator.next(most);
   }
 
   /**
@@ -122,13 +94,10 @@ final class LlamaActivations {
    */
   record PostNorm(DeviceVector in, DeviceVector rstd) {}
 
-  /** What one transformer block keeps for its gradient. */
-  static final class Block {
+  /** One transformer block. The outputs of its norms are made again where they are needed. */
+  final class Block {
     /** R×C: the input of the block. */
     final DeviceVector in;
-
-    /** R×C: the input of attention, which is {@link #in} if there is no norm before it. */
-    final DeviceVector norm1;
 
     final DeviceVector rstd1;
 
@@ -149,9 +118,6 @@ final class LlamaActivations {
     /** R×C: the residual stream after attention. */
     final DeviceVector middle;
 
-    /** R×C: the input of the network, which is {@link #middle} if there is no norm before it. */
-    final DeviceVector norm2;
-
     final DeviceVector rstd2;
 
     /** R×2I: the input of the gated unit, later overwritten by its derivatives. */
@@ -163,30 +129,34 @@ final class LlamaActivations {
     final PostNorm post1;
     final PostNorm post2;
 
-    private Block(
-        SliceAllocator allocator, LlamaConfig config, int rows, long kept, DeviceVector in) {
-      long width = (long) rows * config.width();
-      this.in = in;
+    private Block(LlamaLayers.Block layers, boolean recompute, long attentionKept) {
       LlamaConfig.Attention a = config.attention();
+      long width = rows * config.width();
       long normed = a.normed() ? rows : 0;
-      boolean before = config.variant().norms().before();
       long after = config.variant().norms().after() ? rows : 0;
-      norm1 = before ? allocator.next(width) : in;
-      rstd1 = allocator.next(rows);
-      qkv = allocator.next((long) rows * a.inputWidth());
-      queries = allocator.next(normed * a.width());
-      keys = allocator.next(normed * a.keyWidth());
-      queryRstd = allocator.next(normed * a.heads());
-      keyRstd = allocator.next(normed * a.keyHeads());
-      this.kept = allocator.next(kept);
-      attended = allocator.next((long) rows * a.width());
-      middle = allocator.next(width);
-      norm2 = before ? allocator.next(width) : middle;
-      rstd2 = allocator.next(rows);
-      gates = allocator.next(2L * rows * config.inner());
-      hidden = allocator.next((long) rows * config.inner());
-      post1 = new PostNorm(allocator.next(after * config.width()), allocator.next(after));
-      post2 = new PostNorm(allocator.next(after * config.width()), allocator.next(after));
+      boolean own = layers.isReached && !recompute;
+      in = allocator.ownOrShared(layers.isReached, "in", width);
+      rstd1 = allocator.ownOrShared(own, "rstd1", rows);
+      qkv = allocator.ownOrShared(own, "qkv", rows * a.inputWidth());
+      queries = allocator.ownOrShared(own, "queries", normed * a.width());
+      keys = allocator.ownOrShared(own, "keys", normed * a.keyWidth());
+      queryRstd = allocator.ownOrShared(own, "queryRstd", normed * a.heads());
+      keyRstd = allocator.ownOrShared(own, "keyRstd", normed * a.keyHeads());
+      kept = allocator.ownOrShared(own, "kept", attentionKept);
+      attended = allocator.ownOrShared(own, "attended", rows * a.width());
+      middle = allocator.ownOrShared(own, "middle", width);
+      rstd2 = allocator.ownOrShared(own, "rstd2", rows);
+      gates = allocator.ownOrShared(own, "gates", 2 * rows * config.inner());
+      hidden =
+          allocator.ownOrShared(own && layers.down.isTrained(), "hidden", rows * config.inner());
+      post1 = postNorm(own, "post1", after);
+      post2 = postNorm(own, "post2", after);
+    }
+
+    private PostNorm postNorm(boolean own, String name, long count) {
+      return new PostNorm(
+          allocator.ownOrShared(own, name, count * config.width()),
+          allocator.ownOrShared(own, name + " rstd", count));
     }
   }
 }

@@ -1,57 +1,44 @@
 package org.estafette.algorithm.model.llama;
 
-import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.model.DecoderPasses;
-import org.estafette.algorithm.model.FrozenProducts;
+import org.estafette.algorithm.model.DecoderWeights;
 import org.estafette.algorithm.model.KeyValueCache;
+import org.estafette.algorithm.model.Linear;
 import org.estafette.algorithm.model.PassShape;
 import org.estafette.algorithm.model.SliceAllocator;
-import org.estafette.algorithm.model.TensorSlices;
+import org.estafette.algorithm.model.Weight;
 import org.estafette.device.DecoderOps;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
-import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
 /** The passes of a model like Llama. */
-final class LlamaPasses extends DecoderPasses<LlamaTensors> {
+final class LlamaPasses extends DecoderPasses {
   private final DecoderOps ops;
   private final LlamaConfig config;
   private final boolean recompute;
   private final float epsilon;
   private final LlamaVariant.Scales scales;
+  private final LlamaLayers layers;
   private final LlamaActivations a;
-  private final Ends ends;
-
-  /** The angles of each row of a pack. */
-  private final DeviceVector rowAngles;
-
-  /** For copies of tensors that are not adjacent. */
-  private final DeviceVector parameterCopies;
-
-  private final DeviceVector gradientCopies;
 
   LlamaPasses(
       Device device,
       LlamaConfig config,
-      Layout layout,
+      DecoderWeights weights,
       PassShape largest,
       boolean recompute,
       SliceAllocator allocator) {
-    super(device, config, layout, largest, allocator);
+    super(device, config, weights, largest, allocator);
     this.ops = device.decoder();
     this.config = config;
     this.recompute = recompute;
     this.epsilon = (float) config.epsilon();
     this.scales = config.variant().scales();
-    this.a = new LlamaActivations(device, config, largest, recompute, allocator);
-    this.ends =
-        new Ends(a.inputs, a.targets, a.norm, a.branch, a.dResidual, a.logits, a.outputRows);
-    this.rowAngles = allocator.next((long) largest.rows() * a.angles.width);
-    TensorSlices anywhere = new TensorSlices(layout, new DeviceVector(0, layout.length()), null);
-    long copies = SliceAllocator.elements(c -> new LlamaTensors(config, anywhere, false, c));
-    this.parameterCopies = allocator.next(copies);
-    this.gradientCopies = allocator.next(copies);
+    this.layers = new LlamaLayers(config, weights);
+    this.a =
+        new LlamaActivations(
+            device, config, layers, largest, weights.hasGradients(), recompute, allocator);
   }
 
   @Override
@@ -60,68 +47,30 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
   }
 
   @Override
-  protected LlamaTensors tensors(TensorSlices at, boolean isGradient) {
-    return new LlamaTensors(
-        config, at, isGradient, new SliceAllocator(isGradient ? gradientCopies : parameterCopies));
+  protected Linear output() {
+    return layers.output;
   }
 
   @Override
-  protected Ends ends() {
-    return ends;
-  }
-
-  @Override
-  public double loss(Batch.Tokens tokens, int first, LlamaTensors p, PassShape shape) {
-    read(tokens, first, p, shape);
-    double loss = 0;
-    for (int i = 0; i * a.outputRows < shape.rows(); i++) {
-      int rows = Math.min(a.outputRows, shape.rows() - i * a.outputRows);
-      loss += outputLoss(a.outputs[i].norm(), a.outputs[i].targets(), rows, p);
-    }
-    return loss;
-  }
-
-  @Override
-  public double lossAndGradient(
-      Batch.Tokens tokens,
-      int first,
-      LlamaTensors p,
-      LlamaTensors g,
-      PassShape shape,
-      float scale,
-      boolean add) {
-    read(tokens, first, p, shape);
-    double loss = 0;
-    for (int i = 0; i * a.outputRows < shape.rows(); i++) {
-      int rows = Math.min(a.outputRows, shape.rows() - i * a.outputRows);
-      LlamaActivations.Output o = a.outputs[i];
-      loss += outputBackward(o.norm(), o.targets(), o.dNorm(), rows, p, g, scale, add || i > 0);
-    }
-    backward(p, g, shape, add);
-    return loss;
-  }
-
-  @Override
-  protected void forward(LlamaTensors p, PassShape shape, @Nullable KeyValueCache cache) {
-    int r = shape.rows();
-    int c = config.width();
+  protected void forward(PassShape shape, @Nullable KeyValueCache cache) {
+    int last = config.layers() - 1;
     LlamaActivations.Block first = a.blocks[0];
-    ops.lookup(first.in, a.inputs, p.table, r, c);
-    scale(first.in, r, scales.embedding());
-    firstNorm(p.blocks[0], first, r);
-    for (int l = 0; l < config.layers(); l++) {
+    layers.table.forward(inputs, first.in, shape.rows());
+    scale(first.in, shape.rows(), scales.embedding());
+    DeviceVector normed = normed(first.in, first.rstd1, layers.blocks[0].norm1, shape.rows());
+    for (int l = 0; l <= last; l++) {
       LlamaActivations.Block x = a.blocks[l];
-      block(p.blocks[l], l, shape, cache);
-      networkBranch(p.blocks[l], x, r);
-      if (l + 1 < config.layers()) {
+      int rows = rowsAfterAttention(l, shape);
+      block(normed, l, shape, cache);
+      networkBranch(layers.blocks[l], x, rows);
+      if (l < last) {
         LlamaActivations.Block next = a.blocks[l + 1];
-        join(next.norm1, next.in, next.rstd1, x.middle, p.blocks[l + 1].norm1, r);
+        normed = join(next.in, next.rstd1, x.middle, layers.blocks[l + 1].norm1, rows);
       } else {
-        join(a.norm, a.residual, a.normRstd, x.middle, p.norm, r);
+        // The input of the output layer is smaller than the logits.
+        scale(join(a.residual, a.normRstd, x.middle, layers.norm, rows), rows, scales.logits());
       }
     }
-    // The input of the output layer is smaller than the logits.
-    scale(a.norm, r, scales.logits());
   }
 
   /** The first rows of an R×C matrix. */
@@ -135,95 +84,111 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     }
   }
 
-  private void firstNorm(LlamaTensors.Block w, LlamaActivations.Block x, int rows) {
-    if (w.norm1 != null) {
-      ops.rmsNorm(x.norm1, x.rstd1, x.in, w.norm1, rows, config.width(), epsilon);
-    }
-  }
-
-  /** sum = in + branch; out = its norm, if there is one. */
-  private void join(
-      DeviceVector out,
-      DeviceVector sum,
-      DeviceVector rstd,
-      DeviceVector in,
-      @Nullable DeviceVector gamma,
-      int rows) {
+  /** The input of a branch: the residual stream, or its norm if there is one. */
+  private DeviceVector normed(
+      DeviceVector sum, DeviceVector rstd, @Nullable Weight gamma, int rows) {
     if (gamma == null) {
-      device.add(firstRows(sum, rows), in, a.branch);
-    } else {
-      ops.residualRmsNorm(out, sum, rstd, in, a.branch, gamma, rows, config.width(), epsilon);
+      return sum;
     }
+    ops.rmsNorm(norm, rstd, sum, gamma.values(), rows, config.width(), epsilon);
+    return norm;
   }
 
-  private void networkBranch(LlamaTensors.Block w, LlamaActivations.Block x, int rows) {
-    branch(x.hidden, config.inner(), w.down, w.downBias, w.postNorm2, x.post2, rows);
+  /** sum = in + branch; returns it {@link #normed}. */
+  private DeviceVector join(
+      DeviceVector sum, DeviceVector rstd, DeviceVector in, @Nullable Weight gamma, int rows) {
+    if (gamma == null) {
+      device.add(firstRows(sum, rows), in, branch);
+      return sum;
+    }
+    ops.residualRmsNorm(norm, sum, rstd, in, branch, gamma.values(), rows, config.width(), epsilon);
+    return norm;
+  }
+
+  private void networkBranch(LlamaLayers.Block w, LlamaActivations.Block x, int rows) {
+    branch(x.hidden, w.down, w.downBias, w.postNorm2, x.post2, rows);
   }
 
   /** The end of a branch: its last matrix, and any norm and factor after that. */
   private void branch(
       DeviceVector in,
-      int inputs,
-      DeviceVector matrix,
-      @Nullable DeviceVector bias,
-      @Nullable DeviceVector gamma,
+      Linear matrix,
+      @Nullable Weight bias,
+      @Nullable Weight gamma,
       LlamaActivations.PostNorm post,
       int rows) {
     int c = config.width();
-    DeviceVector product = gamma == null ? a.branch : post.in();
-    device.multiply(false, true, rows, c, inputs, in, matrix, false, product);
+    DeviceVector product = gamma == null ? branch : post.in();
+    matrix.forward(in, product, rows);
     addBias(product, bias, rows, c);
     if (gamma != null) {
-      ops.rmsNorm(a.branch, post.rstd(), product, gamma, rows, c, epsilon);
+      ops.rmsNorm(branch, post.rstd(), product, gamma.values(), rows, c, epsilon);
     }
-    scale(a.branch, rows, scales.branches());
+    scale(branch, rows, scales.branches());
   }
 
-  private void addBias(DeviceVector x, @Nullable DeviceVector bias, int rows, int width) {
+  private void addBias(DeviceVector x, @Nullable Weight bias, int rows, int width) {
     if (bias != null) {
-      device.addBias(x, bias, rows, width);
+      device.addBias(x, bias.values(), rows, width);
     }
   }
 
   /** From a block's first norm to its gated unit. */
-  private void block(LlamaTensors.Block w, int l, PassShape shape, @Nullable KeyValueCache cache) {
-    int r = shape.rows();
-    int c = config.width();
-    int inner = config.inner();
-    LlamaConfig.Attention attention = config.attention();
-    int inputs = attention.inputWidth();
+  private void block(DeviceVector normed, int l, PassShape shape, @Nullable KeyValueCache cache) {
+    LlamaLayers.Block w = layers.blocks[l];
     LlamaActivations.Block x = a.blocks[l];
-    device.multiply(false, true, r, inputs, c, x.norm1, w.attention, false, x.qkv);
-    addBias(x.qkv, w.attentionBias, r, inputs);
-    if (w.queryNorm != null && w.keyNorm != null) {
-      int q = config.queryNormWidth();
-      int k = config.keyNormWidth();
-      ops.headNorm(
-          x.qkv, x.queries, x.queryRstd, w.queryNorm, r, inputs, attention.width() / q, q, epsilon);
-      ops.headNorm(
-          keysAndValues(x.qkv),
-          x.keys,
-          x.keyRstd,
-          w.keyNorm,
-          r,
-          inputs,
-          attention.keyWidth() / k,
-          k,
-          epsilon);
-    }
+    LlamaConfig.Attention attention = config.attention();
+    w.attention.forward(normed, x.qkv, shape.rows());
+    addBias(x.qkv, w.attentionBias, shape.rows(), attention.inputWidth());
+    headNorms(w, x, shape.rows());
     rotate(x.qkv, l, shape, cache == null ? 0 : cache.tokens(), false);
     if (cache == null) {
       attention(x.attended, x.kept, x.qkv, shape, l);
     } else {
       cache.attend(l, x.attended, x.kept, x.qkv, shape.block(l));
     }
-    branch(x.attended, attention.width(), w.out, w.outBias, w.postNorm1, x.post1, r);
-    join(x.norm2, x.middle, x.rstd2, x.in, w.norm2, r);
-    device.multiply(false, true, r, 2 * inner, c, x.norm2, w.gates, false, x.gates);
+
+    int r = rowsAfterAttention(l, shape);
+    int inner = config.inner();
+    DeviceVector attended =
+        selects(l) ? select(a.selected, x.attended, attention.width()) : x.attended;
+    DeviceVector in = selects(l) ? select(a.residual, x.in, config.width()) : x.in;
+    branch(attended, w.out, w.outBias, w.postNorm1, x.post1, r);
+    w.gates.forward(join(x.middle, x.rstd2, in, w.norm2, r), x.gates, r);
     addBias(x.gates, w.gatesBias, r, 2 * inner);
     switch (config.variant().gate()) {
       case SILU -> ops.swiGlu(x.hidden, x.gates, r, inner);
       case GELU -> ops.geGlu(x.hidden, x.gates, r, inner);
+    }
+  }
+
+  /** The norms of queries and keys. */
+  private void headNorms(LlamaLayers.Block w, LlamaActivations.Block x, int r) {
+    if (w.queryNorm != null && w.keyNorm != null) {
+      LlamaConfig.Attention attention = config.attention();
+      int row = attention.inputWidth();
+      int q = config.queryNormWidth();
+      int k = config.keyNormWidth();
+      ops.headNorm(
+          x.qkv,
+          x.queries,
+          x.queryRstd,
+          w.queryNorm.values(),
+          r,
+          row,
+          attention.width() / q,
+          q,
+          epsilon);
+      ops.headNorm(
+          keysAndValues(x.qkv),
+          x.keys,
+          x.keyRstd,
+          w.keyNorm.values(),
+          r,
+          row,
+          attention.keyWidth() / k,
+          k,
+          epsilon);
     }
   }
 
@@ -240,20 +205,20 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     int width = a.angles.width;
     DeviceVector angles =
         before == 0
-            ? byPosition(table, width, rowAngles, shape)
+            ? byPosition(table, width, a.rowAngles, shape)
             : a.angles.lastRow(table, before + 1);
     LlamaConfig.Attention attention = config.attention();
     int heads = attention.heads() + attention.keyHeads();
-    int inputs = attention.inputWidth();
+    int row = attention.inputWidth();
     if (width == attention.headWidth()) {
-      ops.rotate(qkv, angles, shape.rows(), shape.tokens(), inputs, heads, width, back);
+      ops.rotate(qkv, angles, shape.rows(), shape.tokens(), row, heads, width, back);
       return;
     }
     // The rotated parts of the heads are not adjacent.
     for (int h = 0; h < heads; h++) {
       long from = (long) h * attention.headWidth();
       DeviceVector head = qkv.slice(from, qkv.length() - from);
-      ops.rotate(head, angles, shape.rows(), shape.tokens(), inputs, 1, width, back);
+      ops.rotate(head, angles, shape.rows(), shape.tokens(), row, 1, width, back);
     }
   }
 
@@ -262,154 +227,149 @@ final class LlamaPasses extends DecoderPasses<LlamaTensors> {
     return qkv.slice(queries, qkv.length() - queries);
   }
 
-  /** Starts from the gradients before the output layer, which have overwritten the branch. */
   @Override
-  protected void backward(LlamaTensors p, LlamaTensors g, PassShape shape, boolean add) {
-    int r = shape.rows();
-    int c = config.width();
-    scale(a.branch, r, scales.logits());
-    ops.rmsNormBackward(a.dResidual, g.norm, a.branch, a.residual, a.normRstd, p.norm, r, c, false);
-    for (int l = config.layers() - 1; l >= 0; l--) {
+  protected void backward(PassShape shape) {
+    int last = config.layers() - 1;
+    int r = rowsAfterAttention(last, shape);
+    scale(branch, r, scales.logits());
+    normBackward(a.dResidual, branch, a.residual, a.normRstd, layers.norm, r, false);
+    for (int l = last; l >= 0 && layers.blocks[l].isReached; l--) {
+      LlamaLayers.Block w = layers.blocks[l];
       LlamaActivations.Block x = a.blocks[l];
-      if (recompute && l + 1 < config.layers()) {
-        firstNorm(p.blocks[l], x, r);
-        block(p.blocks[l], l, shape, null);
-        if (p.blocks[l].postNorm2 != null) {
-          networkBranch(p.blocks[l], x, r);
+      if (recompute && l < last) {
+        block(normed(x.in, x.rstd1, w.norm1, shape.rows()), l, shape, null);
+        if (w.postNorm2 != null) {
+          networkBranch(w, x, shape.rows());
         }
       }
-      blockBackward(p.blocks[l], g.blocks[l], x, shape, l, g.at.frozen(), add);
+      networkBackward(w, x, rowsAfterAttention(l, shape));
+      if (w.trainsBeforeNetwork) {
+        attentionBranchBackward(w, x, l, shape);
+      }
     }
-    if (g.at.frozen() == null) {
-      scale(a.dResidual, r, scales.embedding());
-      ops.lookupBackward(g.table, a.inputs, a.dResidual, r, c);
-    }
-  }
-
-  /** Computes a weight gradient or, if the model is frozen, reports the product instead. */
-  private void matrixGradient(
-      FrozenProducts.Matrices matrices,
-      DeviceVector gradient,
-      DeviceVector in,
-      DeviceVector dOut,
-      int rows,
-      @Nullable FrozenProducts frozen,
-      boolean add) {
-    if (frozen == null) {
-      int inputs = matrices.inputs();
-      int outputs = (int) (gradient.length() / inputs);
-      device.multiply(true, false, outputs, inputs, rows, dOut, in, add, gradient);
-    } else {
-      frozen.add(matrices, dOut, in, rows);
+    if (layers.trainsTable) {
+      scale(a.dResidual, shape.rows(), scales.embedding());
+      layers.table.backward(inputs, a.dResidual, shape.rows());
     }
   }
 
-  private void biasGradient(@Nullable DeviceVector dBias, DeviceVector d, int rows, int width) {
-    if (dBias != null) {
-      device.biasGradient(dBias, d, rows, width);
-    }
-  }
-
-  private void blockBackward(
-      LlamaTensors.Block w,
-      LlamaTensors.Block g,
-      LlamaActivations.Block x,
-      PassShape shape,
-      int l,
-      @Nullable FrozenProducts frozen,
-      boolean add) {
-    int r = shape.rows();
-    int c = config.width();
+  private void networkBackward(LlamaLayers.Block w, LlamaActivations.Block x, int r) {
     int inner = config.inner();
-    DeviceVector dDown = branchBackward(w.postNorm2, g.postNorm2, x.post2, r);
-    biasGradient(g.downBias, dDown, r, c);
-    matrixGradient(w.downMatrix, g.down, x.hidden, dDown, r, frozen, add);
-    device.multiply(false, false, r, inner, c, dDown, w.down, false, a.dHidden);
+    DeviceVector dDown = branchBackward(w.postNorm2, x.post2, r);
+    biasGradient(w.downBias, dDown, r, config.width());
+    w.down.backward(x.hidden, dDown, a.dHidden, r);
     ops.swiGluBackward(x.gates, a.dHidden, r, inner);
-    biasGradient(g.gatesBias, x.gates, r, 2 * inner);
-    matrixGradient(w.gatesMatrices, g.gates, x.norm2, x.gates, r, frozen, add);
-    device.multiply(false, false, r, c, 2 * inner, x.gates, w.gates, false, a.branch);
-    joinBackward(x.middle, x.rstd2, w.norm2, g.norm2, r);
+    biasGradient(w.gatesBias, x.gates, r, 2 * inner);
+    joinBackward(w.gates, x.gates, x.middle, x.rstd2, w.norm2, w.trainsBeforeNetwork, r);
+  }
 
-    int attended = config.attention().width();
-    int inputs = config.attention().inputWidth();
-    DeviceVector dOut = branchBackward(w.postNorm1, g.postNorm1, x.post1, r);
-    biasGradient(g.outBias, dOut, r, c);
-    matrixGradient(w.outMatrix, g.out, x.attended, dOut, r, frozen, add);
-    device.multiply(false, false, r, attended, c, dOut, w.out, false, a.dAttended);
+  private void attentionBranchBackward(
+      LlamaLayers.Block w, LlamaActivations.Block x, int l, PassShape shape) {
+    int after = rowsAfterAttention(l, shape);
+    LlamaConfig.Attention attention = config.attention();
+    DeviceVector dOut = branchBackward(w.postNorm1, x.post1, after);
+    biasGradient(w.outBias, dOut, after, config.width());
+    if (selects(l)) {
+      w.out.backward(a.selected, dOut, a.selected, after);
+      selectBackward(a.dAttended, a.selected, attention.width());
+      device.copy(a.dResidual, a.residual);
+      selectBackward(a.dResidual, a.residual, config.width());
+    } else {
+      w.out.backward(x.attended, dOut, a.dAttended, after);
+    }
+    int r = shape.rows();
     attentionBackward(a.dQkv, a.dAttended, x.attended, x.kept, x.qkv, a.scratch, shape, l);
     rotate(a.dQkv, l, shape, 0, true);
-    headNormsBackward(w, g, x, r);
-    biasGradient(g.attentionBias, a.dQkv, r, inputs);
-    matrixGradient(w.attentionMatrices, g.attention, x.norm1, a.dQkv, r, frozen, add);
-    if (frozen != null && l == 0) {
-      return;
+    headNormsBackward(w, x, r);
+    biasGradient(w.attentionBias, a.dQkv, r, attention.inputWidth());
+    joinBackward(w.attention, a.dQkv, x.in, x.rstd1, w.norm1, w.trainsBeforeAttention, r);
+  }
+
+  private void biasGradient(@Nullable Weight bias, DeviceVector d, int rows, int width) {
+    if (bias != null && bias.wantsGradient()) {
+      device.biasGradient(bias.gradient(), d, rows, width);
     }
-    device.multiply(false, false, r, c, inputs, a.dQkv, w.attention, false, a.branch);
-    joinBackward(x.in, x.rstd1, w.norm1, g.norm1, r);
+  }
+
+  private void normBackward(
+      DeviceVector dIn,
+      DeviceVector dOut,
+      DeviceVector in,
+      DeviceVector rstd,
+      Weight gamma,
+      int rows,
+      boolean accumulate) {
+    ops.rmsNormBackward(
+        dIn, gamma.gradient(), dOut, in, rstd, gamma.values(), rows, config.width(), accumulate);
   }
 
   /** The gradient of a {@link #branch}'s last product, from that of the residual stream. */
   private DeviceVector branchBackward(
-      @Nullable DeviceVector gamma,
-      @Nullable DeviceVector dGamma,
-      LlamaActivations.PostNorm post,
-      int rows) {
+      @Nullable Weight gamma, LlamaActivations.PostNorm post, int rows) {
     DeviceVector d = a.dResidual;
     if (scales.branches() != 1) {
-      device.copy(d, firstRows(a.branch, rows));
-      d = a.branch;
+      device.copy(d, firstRows(branch, rows));
+      d = branch;
       scale(d, rows, scales.branches());
     }
-    if (gamma == null || dGamma == null) {
+    if (gamma == null) {
       return d;
     }
-    ops.rmsNormBackward(
-        a.dBranch, dGamma, d, post.in(), post.rstd(), gamma, rows, config.width(), false);
+    normBackward(a.dBranch, d, post.in(), post.rstd(), gamma, rows, false);
     return a.dBranch;
   }
 
-  /** Adds the gradient of a branch's input to that of the residual stream, through any norm. */
+  /**
+   * Backpropagates through a branch's first matrix, and any norm before it.
+   *
+   * @param sum the residual stream that the branch reads
+   * @param further whether to add to the gradient of the residual stream
+   */
   private void joinBackward(
+      Linear matrix,
+      DeviceVector dOut,
       DeviceVector sum,
       DeviceVector rstd,
-      @Nullable DeviceVector gamma,
-      @Nullable DeviceVector dGamma,
+      @Nullable Weight gamma,
+      boolean further,
       int rows) {
-    if (gamma == null || dGamma == null) {
-      device.axpy(1, a.branch, firstRows(a.dResidual, rows));
+    DeviceVector in = matrix.isTrained() ? normed(sum, rstd, gamma, rows) : sum;
+    matrix.backward(in, dOut, further ? branch : null, rows);
+    if (!further) {
+      return;
+    }
+    if (gamma == null) {
+      device.axpy(1, branch, firstRows(a.dResidual, rows));
     } else {
-      ops.rmsNormBackward(
-          a.dResidual, dGamma, a.branch, sum, rstd, gamma, rows, config.width(), true);
+      normBackward(a.dResidual, branch, sum, rstd, gamma, rows, true);
     }
   }
 
   /** Backpropagates through the norms of queries and keys. */
-  private void headNormsBackward(
-      LlamaTensors.Block w, LlamaTensors.Block g, LlamaActivations.Block x, int r) {
-    if (w.queryNorm != null && g.queryNorm != null && w.keyNorm != null && g.keyNorm != null) {
+  private void headNormsBackward(LlamaLayers.Block w, LlamaActivations.Block x, int r) {
+    if (w.queryNorm != null && w.keyNorm != null) {
       LlamaConfig.Attention attention = config.attention();
-      int inputs = attention.inputWidth();
+      int row = attention.inputWidth();
       int q = config.queryNormWidth();
       int k = config.keyNormWidth();
       ops.headNormBackward(
           a.dQkv,
-          g.queryNorm,
+          w.queryNorm.gradient(),
           x.queries,
           x.queryRstd,
-          w.queryNorm,
+          w.queryNorm.values(),
           r,
-          inputs,
+          row,
           attention.width() / q,
           q);
       ops.headNormBackward(
           keysAndValues(a.dQkv),
-          g.keyNorm,
+          w.keyNorm.gradient(),
           x.keys,
           x.keyRstd,
-          w.keyNorm,
+          w.keyNorm.values(),
           r,
-          inputs,
+          row,
           attention.keyWidth() / k,
           k);
     }

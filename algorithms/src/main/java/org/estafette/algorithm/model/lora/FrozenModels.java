@@ -15,7 +15,7 @@ public final class FrozenModels {
    * FrozenBase#widened}, and a merged copy of that for each instance.
    */
   public static boolean needsWidening(LanguageModel base) {
-    return !(base instanceof Decoder<?>);
+    return !(base instanceof Decoder);
   }
 
   /**
@@ -25,7 +25,7 @@ public final class FrozenModels {
    */
   public static LoraModel adapted(
       Device device, LanguageModel base, LoraLayout layout, FrozenBase weights) {
-    return new LoraModel(device, base, layout, weights.widened());
+    return new LoraModel(device, base, layout, weights, false);
   }
 
   /** A model without parameters, to generate and evaluate with: it takes a vector of length 0. */

@@ -5,8 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.estafette.algorithm.model.Adaptation;
+import org.estafette.algorithm.model.FrozenBase;
+import org.estafette.algorithm.model.InitialValues;
+import org.estafette.memory.Float32Vector;
 import org.estafette.memory.HiddenWeights;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredWeights;
 import org.estafette.memory.TensorSpec;
 
 /**
@@ -134,6 +139,29 @@ public final class LoraLayout {
   /** The tensors that are trained. */
   public Layout adapters() {
     return adapters;
+  }
+
+  /** A is uniform in ±1/√inputs and B is 0, so that training starts from the base model. */
+  void initialize(Float32Vector x, long seed, StoredWeights base) {
+    x.fill(0);
+    for (Target t : targets) {
+      InitialValues.uniform(x, adapters, t.a().name(), 1 / Math.sqrt(t.inputs()), seed);
+    }
+    for (Copy c : copies) {
+      base.get(c.original().name()).widenInto(x.view(c.trained()));
+    }
+  }
+
+  /** These adapters on a base. */
+  Adaptation on(FrozenBase base) {
+    return new Adaptation(
+        base,
+        adapters,
+        targets.stream()
+            .collect(
+                Collectors.toMap(
+                    t -> t.matrix().name(),
+                    t -> new Adaptation.Adapter(t.a(), t.b(), t.scale(), t.transposed()))));
   }
 
   List<Target> targets() {

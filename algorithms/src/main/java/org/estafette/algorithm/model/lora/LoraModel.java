@@ -1,196 +1,90 @@
 package org.estafette.algorithm.model.lora;
 
-import java.util.List;
+import java.util.function.Function;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.algorithm.model.Decoder;
+import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.Generator;
-import org.estafette.algorithm.model.InitialValues;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelMemory;
-import org.estafette.algorithm.model.ModelWorkspace;
-import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
-import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A model whose own weights are frozen while low-rank adapters are trained (LoRA; Hu et al., 2021):
  * its parameters are the adapters alone.
  *
- * <pre>W = W₀ + alpha/r·B·A</pre>
+ * <pre>y = x·W₀ᵀ + alpha/r·(x·Aᵀ)·Bᵀ</pre>
  *
- * <p>The products are added to the weights before a batch, so that any decoder can be adapted. They
- * stay there until the adapters change.
+ * <p>The built-in decoders compute just that, on weights that stay as they are stored. Any other
+ * language model gets a copy of its weights in float32, to which the adapters are added.
  */
 public final class LoraModel implements Model {
-  private final Device device;
   private final LanguageModel base;
-  private final LoraLayout layout;
-  private final Float32Vector weights;
-  private final ModelWorkspace<Buffers> workspace;
-  private AdapterMatrices parameters = AdapterMatrices.NONE;
-  private AdapterMatrices gradient = AdapterMatrices.NONE;
+  private final Model adapted;
+  private final Function<DeviceVector, Generator> generators;
 
-  private final class Buffers {
-    /** The model's own weights with the adapters added. */
-    final DeviceVector merged;
-
-    /** The original values of the adapted matrices, on the host. */
-    private final Float32Vector[] shared;
-
-    /** Copies of them on a GPU, from where they are restored faster. The CPU needs none. */
-    private final DeviceVector[] frozen;
-
-    /** The adapters that were added last, if {@link #isMerged}. */
-    private final DeviceVector added;
-
-    private boolean isMerged;
-
-    final Adapters adapters;
-    final AdapterBackward gradients;
-    final DeviceVector activations;
-
-    private final DeviceVector[] matrices;
-
-    /** Where the tensors that are trained in full belong. */
-    private final DeviceVector[] originals;
-
-    Buffers(SliceAllocator allocator) {
-      List<LoraLayout.Target> targets = layout.targets();
-      merged = allocator.next(base.layout().length());
-      shared = new Float32Vector[targets.size()];
-      matrices = new DeviceVector[targets.size()];
-      for (int i = 0; i < matrices.length; i++) {
-        TensorSpec matrix = targets.get(i).matrix();
-        shared[i] = weights.view(matrix);
-        matrices[i] = merged.slice(matrix);
-      }
-      frozen = new DeviceVector[device.name().equals("cpu") ? 0 : matrices.length];
-      for (int i = 0; i < frozen.length; i++) {
-        frozen[i] = allocator.next(matrices[i].length());
-      }
-      added = allocator.next(layout.adapters().length());
-      originals = new DeviceVector[layout.copies().size()];
-      for (int i = 0; i < originals.length; i++) {
-        originals[i] = merged.slice(layout.copies().get(i).original());
-      }
-      adapters = new Adapters(device, allocator.next(Adapters.workspace(layout)));
-      gradients =
-          layout.onlyHidden()
-              ? new AdapterGradients(device, base, layout, allocator)
-              : new ProjectedGradients(device, base, layout, allocator);
-      activations = allocator.next(base.memory().elements());
-    }
-
-    void prepare() {
-      device.upload(weights, merged);
-      for (int i = 0; i < frozen.length; i++) {
-        device.copy(matrices[i], frozen[i]);
-      }
-      if (activations.length() > 0) {
-        base.memory().workIn(activations);
-      }
-    }
-
-    void merge(AdapterMatrices parameters) {
-      if (isMerged) {
-        // Validation and the batches of one step all use the same adapters.
-        device.axpy(-1, parameters.source, added);
-        isMerged = device.squaredNorm(added) == 0;
-      }
-      device.copy(parameters.source, added);
-      if (isMerged) {
-        return;
-      }
-      for (int i = 0; i < matrices.length; i++) {
-        if (frozen.length == 0) {
-          device.upload(shared[i], matrices[i]);
-        } else {
-          device.copy(frozen[i], matrices[i]);
-        }
-        adapters.add(layout.targets().get(i), parameters.a[i], parameters.b[i], matrices[i]);
-      }
-      for (int i = 0; i < originals.length; i++) {
-        device.copy(parameters.copies[i], originals[i]);
-      }
-      isMerged = true;
-    }
-  }
+  /** The frozen weights, unless they belong to the caller. */
+  private final @Nullable FrozenBase own;
 
   /**
-   * Allocates nothing on the device.
+   * Allocates nothing on the device. See {@link FrozenModels} for weights in fewer bits, and for
+   * sharing them on a GPU.
    *
    * @param base the frozen model; closed with this one
    * @param layout of the adapters of such a model
    * @param weights the model's own, not changed; several models may share them
    */
   public LoraModel(Device device, LanguageModel base, LoraLayout layout, Float32Vector weights) {
-    this.device = device;
+    this(device, base, layout, new FrozenBase(device, base.layout(), weights), true);
+  }
+
+  /**
+   * @param owns whether the weights are closed with this model
+   */
+  LoraModel(
+      Device device, LanguageModel base, LoraLayout layout, FrozenBase weights, boolean owns) {
     this.base = base;
-    this.layout = layout;
-    this.weights = weights;
-    this.workspace =
-        new ModelWorkspace<>(
-            device,
-            "the frozen model, and " + base.memory().purpose(),
-            SliceAllocator.elements(Buffers::new),
-            memory -> {
-              Buffers buffers = new Buffers(new SliceAllocator(memory));
-              buffers.prepare();
-              return buffers;
-            });
+    this.own = owns ? weights : null;
+    if (base instanceof Decoder architecture) {
+      AdaptedDecoder decoder = new AdaptedDecoder(architecture, layout, weights);
+      this.adapted = decoder;
+      this.generators = x -> new Generator(decoder, x);
+    } else {
+      MergedModel merged = new MergedModel(device, base, layout, weights.widened());
+      this.adapted = merged;
+      this.generators = merged::generator;
+    }
   }
 
   @Override
   public Layout layout() {
-    return layout.adapters();
+    return adapted.layout();
   }
 
   /** A is uniform in ±1/√inputs and B is 0, so that training starts from the base model. */
   @Override
   public void initialize(Float32Vector x, long seed) {
-    x.fill(0);
-    for (LoraLayout.Target t : layout.targets()) {
-      InitialValues.uniform(x, layout.adapters(), t.a().name(), 1 / Math.sqrt(t.inputs()), seed);
-    }
-    for (LoraLayout.Copy c : layout.copies()) {
-      x.view(c.trained()).copyFrom(weights.view(c.original()));
-    }
+    adapted.initialize(x, seed);
   }
 
   @Override
   public double lossAndGradient(Batch batch, DeviceVector x, DeviceVector dx) {
-    Buffers buffers = workspace.get();
-    parameters = parameters.in(x, layout);
-    gradient = gradient.in(dx, layout);
-    buffers.merge(parameters);
-    // Accumulating into zeros gives float32 results, whatever precision the device computes in.
-    device.fill(dx, 0);
-    double loss = buffers.gradients.lossAndGradient(batch, buffers.merged, parameters, gradient);
-    for (int i = 0; i < gradient.a.length; i++) {
-      float scale = layout.targets().get(i).scale();
-      device.scale(gradient.a[i], scale);
-      device.scale(gradient.b[i], scale);
-    }
-    return loss;
+    return adapted.lossAndGradient(batch, x, dx);
   }
 
   @Override
   public double loss(Batch batch, DeviceVector x) {
-    Buffers buffers = workspace.get();
-    parameters = parameters.in(x, layout);
-    buffers.merge(parameters);
-    return base.loss(batch, buffers.merged);
+    return adapted.loss(batch, x);
   }
 
   /** Continues texts with these adapters, until this model is used for something else. */
   public Generator generator(DeviceVector x) {
-    Buffers buffers = workspace.get();
-    parameters = parameters.in(x, layout);
-    buffers.merge(parameters);
-    return new Generator(base, buffers.merged);
+    return generators.apply(x);
   }
 
   @Override
@@ -205,12 +99,15 @@ public final class LoraModel implements Model {
 
   @Override
   public ModelMemory memory() {
-    return workspace;
+    return adapted.memory();
   }
 
   @Override
   public void close() {
-    workspace.close();
+    adapted.close();
     base.close();
+    if (own != null) {
+      own.close();
+    }
   }
 }
