@@ -29,7 +29,11 @@ public final class Correctness {
   /** Compares all operations. */
   public List<Agreement> operations(long seed) {
     return compare(
-        Stream.of(OpCases.all(seed), ImageCases.all(seed), DecoderCases.all(seed))
+        Stream.of(
+                OpCases.all(seed),
+                ImageCases.all(seed),
+                DecoderCases.all(seed),
+                FrozenCases.all(seed))
             .flatMap(List::stream));
   }
 
@@ -59,7 +63,12 @@ public final class Correctness {
   /** The cases that are not deterministic. */
   public List<String> unrepeatable(long seed) {
     List<String> names = new ArrayList<>();
-    Stream.of(OpCases.all(seed), ImageCases.all(seed), DecoderCases.all(seed), ModelCases.all(seed))
+    Stream.of(
+            OpCases.all(seed),
+            ImageCases.all(seed),
+            DecoderCases.all(seed),
+            FrozenCases.all(seed),
+            ModelCases.all(seed))
         .flatMap(List::stream)
         .filter(c -> !c.isDeterministic(device))
         .forEach(c -> names.add(c.name()));

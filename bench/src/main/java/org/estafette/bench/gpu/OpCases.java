@@ -196,8 +196,31 @@ final class OpCases {
               s.device.multiplyInFloat32(transA, transB, z[0], z[1], z[2], left, right, out);
               s.result(out);
             });
+        blocks(transA, transB, z[0], z[1], z[2], accumulate);
       }
     }
+  }
+
+  private void blocks(boolean transA, boolean transB, int m, int n, int k, boolean accumulate) {
+    int aWidth = (transA ? m : k) + 3;
+    int bWidth = (transB ? k : n) + 8;
+    int cWidth = n + 5;
+    float[] a = numbers.normal((long) (transA ? k : m) * aWidth);
+    float[] b = numbers.normal((long) (transB ? n : k) * bWidth);
+    float[] c = numbers.normal((long) m * cWidth);
+    add(
+        "product of blocks %dx%dx%d %s%s%s"
+            .formatted(m, n, k, transA ? "T" : "N", transB ? "T" : "N", accumulate ? " added" : ""),
+        s -> {
+          DeviceVector left = s.of(a).slice(3, a.length - 3);
+          DeviceVector out = s.of(c);
+          // In mixed precision this leaves the elements around the block in bfloat16 alone.
+          s.device.addBias(out, s.of(new float[cWidth]), m, cWidth);
+          DeviceVector block = out.slice(2, c.length - 2);
+          s.device.multiplyBlocks(
+              transA, transB, m, n, k, left, aWidth, s.of(b), bWidth, accumulate, block, cWidth);
+          s.result(out);
+        });
   }
 
   private void rows(int r, int c) {

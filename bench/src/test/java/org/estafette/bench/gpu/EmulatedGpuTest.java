@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.within;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
@@ -20,10 +23,13 @@ import org.estafette.device.DeviceMemoryException;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
+import org.estafette.device.FrozenMatrix;
 import org.estafette.device.GroupShape;
 import org.estafette.device.PendingCopy;
 import org.estafette.device.cuda.Emulation;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredMatrix;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -188,6 +194,57 @@ class EmulatedGpuTest extends GpuContract {
       for (CompletableFuture<float[]> result : together) {
         assertThat(result.get(2, TimeUnit.MINUTES)).isEqualTo(alone);
       }
+    }
+  }
+
+  @Test
+  void aFrozenMatrixShouldTakeItsStoredSizeAndServeOtherThreadsAtOnce() throws Exception {
+    Emulation emulation = emulation(0);
+    float[] weights = new float[1000 * 64];
+    Arrays.fill(weights, -8);
+    StoredMatrix stored = FrozenCases.stored(weights, 64, WeightFormat.Q4_0);
+    try (Device device = emulation.open(ComputePrecision.BFLOAT16);
+        DeviceArena arena = device.allocate("test", 2 * 64 + 2 * 1000)) {
+      long before = emulation.used();
+      try (FrozenMatrix matrix = device.freeze(List.of(stored))) {
+        assertThat(emulation.used() - before).isBetween(36_000L, 36_256L);
+        DeviceVector in = arena.all().slice(0, 2 * 64);
+        DeviceVector out = arena.all().slice(2 * 64, 2 * 1000);
+        FutureTask<Double> other =
+            new FutureTask<>(() -> {
+              device.fill(in, 1);
+              int allocations = emulation.allocations();
+              matrix.multiply(true, 2, in, false, out);
+              assertThat(emulation.allocations()).isEqualTo(allocations);
+              return device.squaredNorm(out);
+            });
+        Thread.ofPlatform().start(other);
+        assertThat(other.get(2, TimeUnit.MINUTES)).isEqualTo(2000.0 * 512 * 512);
+      }
+    }
+    assertThat(emulation.used()).isZero();
+  }
+
+  /** The last rows lie beyond what an int counts. */
+  @Test
+  @Tag("nightly")
+  void aFrozenMatrixShouldHoldMoreWeightsThanAnIntCounts() {
+    assumeTrue(
+        Emulation.possible(),
+        "skipped: GPU kernels are emulated with g++ on x86-64 Linux, and there is none here");
+    int columns = 4096;
+    float[] weights = new float[1024 * columns];
+    List<StoredMatrix> parts =
+        new ArrayList<>(
+            Collections.nCopies(513, FrozenCases.stored(weights, columns, WeightFormat.Q4_0)));
+    Arrays.fill(weights, -8);
+    parts.add(FrozenCases.stored(weights, columns, WeightFormat.Q4_0));
+    try (Device device = new Emulation(2 * MEMORY, 0).open(ComputePrecision.FLOAT32);
+        FrozenMatrix matrix = device.freeze(parts);
+        Side side = new Side(device)) {
+      DeviceVector out = side.empty(2 * columns);
+      matrix.lookup(out, side.of(new int[] {0, matrix.rows() - 1}), 2);
+      assertThat(device.squaredNorm(out)).isEqualTo(64.0 * columns);
     }
   }
 

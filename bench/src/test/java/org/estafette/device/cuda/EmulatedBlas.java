@@ -50,23 +50,29 @@ class EmulatedBlas implements CudaBlas {
       int n,
       int k,
       long a,
+      int aWidth,
       long b,
+      int bWidth,
       Type operands,
       float beta,
       long c,
+      int cWidth,
       Type result) {
+    if (aWidth < (transA ? m : k) || bWidth < (transB ? k : n) || cWidth < n) {
+      throw new CudaException("cublasGemmEx", 7, "invalid value", "emulating");
+    }
     Handle h = handles.get(handle);
     driver.enqueue(
         h.stream(),
         () -> {
           ALL.asSlice(h.workspace(), END).fill((byte) 0xff);
           ALL.asSlice(h.workspace() + h.bytes() - END, END).fill((byte) 0xff);
-          float[] x = read(a, (long) m * k, operands);
-          float[] y = read(b, (long) k * n, operands);
+          float[] x = read(a, transA ? k : m, transA ? m : k, aWidth, operands);
+          float[] y = read(b, transB ? n : k, transB ? k : n, bWidth, operands);
           double[] row = new double[n];
           for (int i = 0; i < m; i++) {
             for (int j = 0; j < n; j++) {
-              row[j] = beta == 0 ? 0 : get(c, (long) i * n + j, result);
+              row[j] = beta == 0 ? 0 : get(c, (long) i * cWidth + j, result);
             }
             for (int l = 0; l < k; l++) {
               double left = x[transA ? l * m + i : i * k + l];
@@ -75,16 +81,16 @@ class EmulatedBlas implements CudaBlas {
               }
             }
             for (int j = 0; j < n; j++) {
-              set(c, (long) i * n + j, (float) row[j], result);
+              set(c, (long) i * cWidth + j, (float) row[j], result);
             }
           }
         });
   }
 
-  private static float[] read(long address, long count, Type type) {
-    float[] values = new float[(int) count];
+  private static float[] read(long address, int rows, int columns, long width, Type type) {
+    float[] values = new float[rows * columns];
     for (int i = 0; i < values.length; i++) {
-      values[i] = get(address, i, type);
+      values[i] = get(address, i / columns * width + i % columns, type);
     }
     return values;
   }

@@ -9,7 +9,8 @@ import java.util.Arrays;
  * This makes mixed precision transparent to models, and no element is converted twice.
  *
  * <p>The arena is split into ranges at the boundaries of the operands. A write joins the ranges
- * that it covers, so they stay few even if the operands' lengths change with every step.
+ * that it covers, so they stay few even if the operands' lengths change with every step. Even
+ * reading splits ranges, and threads may read the same arena, as with the norms of a frozen base.
  */
 final class ArenaFormats {
   static final int FLOAT32 = 1;
@@ -32,7 +33,7 @@ final class ArenaFormats {
   }
 
   /** Reports that the elements {@code from} … {@code to − 1} were written in these formats. */
-  void wrote(long from, long to, int formats) {
+  synchronized void wrote(long from, long to, int formats) {
     if (from == to) {
       return;
     }
@@ -47,12 +48,12 @@ final class ArenaFormats {
   }
 
   /** The number of ranges. */
-  int ranges() {
+  synchronized int ranges() {
     return count;
   }
 
   /** Ensures that the elements {@code from} … {@code to − 1} are valid in a format. */
-  void ensure(long from, long to, int format, Conversion conversion) {
+  synchronized void ensure(long from, long to, int format, Conversion conversion) {
     if (from == to) {
       return;
     }

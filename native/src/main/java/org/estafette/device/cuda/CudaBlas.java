@@ -31,8 +31,9 @@ interface CudaBlas {
   void destroy(long handle);
 
   /**
-   * C = op(A)·op(B) + beta·C, row-major and contiguous, accumulated in float32.
+   * C = op(A)·op(B) + beta·C, row-major, accumulated in float32.
    *
+   * @param aWidth elements from one stored row of A to the next; likewise for B and C
    * @param beta 0 or 1; if 0, C is not read
    */
   void multiply(
@@ -43,9 +44,12 @@ interface CudaBlas {
       int n,
       int k,
       long a,
+      int aWidth,
       long b,
+      int bWidth,
       Type operands,
       float beta,
       long c,
+      int cWidth,
       Type result);
 }

@@ -117,10 +117,13 @@ final class CudaBlasLibrary implements CudaBlas {
       int n,
       int k,
       long a,
+      int aWidth,
       long b,
+      int bWidth,
       Type operands,
       float beta,
       long c,
+      int cWidth,
       Type result) {
     int code;
     try {
@@ -136,14 +139,14 @@ final class CudaBlasLibrary implements CudaBlas {
                   ONE.address(),
                   b,
                   operands.code,
-                  transB ? k : n,
+                  bWidth,
                   a,
                   operands.code,
-                  transA ? m : k,
+                  aWidth,
                   (beta == 0 ? ZERO : ONE).address(),
                   c,
                   result.code,
-                  n,
+                  cWidth,
                   COMPUTE_32F,
                   DEFAULT_ALGORITHM);
     } catch (Throwable e) {

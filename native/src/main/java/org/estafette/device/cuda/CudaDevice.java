@@ -2,6 +2,7 @@ package org.estafette.device.cuda;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
+import java.util.List;
 import org.estafette.device.AttentionShape;
 import org.estafette.device.CodecOps;
 import org.estafette.device.ComputePrecision;
@@ -10,10 +11,12 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceUse;
 import org.estafette.device.DeviceVector;
+import org.estafette.device.FrozenMatrix;
 import org.estafette.device.ImageOps;
 import org.estafette.device.PendingCopy;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.StoredMatrix;
 import org.jspecify.annotations.Nullable;
 
 /** A CUDA GPU. Each thread has its own stream, so that several workers can share the GPU. */
@@ -266,14 +269,57 @@ final class CudaDevice implements Device {
       DeviceVector b,
       boolean accumulate,
       DeviceVector c) {
-    boolean bfloatResult = mixed && !accumulate && !(transA && !transB);
-    long size = (long) m * n;
-    long left = gpu.input(mixed, "a", a, (long) m * k);
-    long right = gpu.input(mixed, "b", b, (long) k * n);
-    long to = accumulate ? gpu.floatInput("c", c, size) : gpu.output(bfloatResult, "c", c, size);
+    multiplyBlocks(transA, transB, m, n, k, a, transA ? m : k, b, transB ? k : n, accumulate, c, n);
+  }
+
+  @Override
+  public void multiplyBlocks(
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      DeviceVector a,
+      int aWidth,
+      DeviceVector b,
+      int bWidth,
+      boolean accumulate,
+      DeviceVector c,
+      int cWidth) {
+    long size = span(m, n, cWidth);
+    // The elements between the rows of C stay as they are, so they must not be rounded.
+    boolean keeps = accumulate || size > (long) m * n;
+    boolean bfloatResult = mixed && !keeps && !(transA && !transB);
+    long left = gpu.input(mixed, "a", a, transA ? span(k, m, aWidth) : span(m, k, aWidth));
+    long right = gpu.input(mixed, "b", b, transB ? span(n, k, bWidth) : span(k, n, bWidth));
+    long to = keeps ? gpu.floatInput("c", c, size) : gpu.output(bfloatResult, "c", c, size);
     float beta = accumulate ? 1 : 0;
-    gpu.multiply(transA, transB, m, n, k, left, right, mixed, beta, to, bfloatResult);
+    gpu.multiplyBlocks(
+        transA,
+        transB,
+        m,
+        n,
+        k,
+        left,
+        aWidth,
+        right,
+        bWidth,
+        mixed,
+        beta,
+        to,
+        cWidth,
+        bfloatResult);
     gpu.wrote(bfloatResult, c, size);
+  }
+
+  /** Elements from a block's first to its last. */
+  private static long span(int rows, int columns, int width) {
+    return rows == 0 || columns == 0 ? 0 : (rows - 1L) * width + columns;
+  }
+
+  @Override
+  public FrozenMatrix freeze(List<StoredMatrix> parts) {
+    return new CudaFrozenMatrix(gpu, parts);
   }
 
   @Override

@@ -210,17 +210,26 @@ final class GpuContext {
   }
 
   CudaArena allocate(String purpose, long elements) {
+    return allocate(purpose, elements, mixed);
+  }
+
+  /** An arena that is no operand, and so needs no second part in bfloat16. */
+  CudaArena allocateUnconverted(String purpose, long bytes) {
+    return allocate(purpose, Math.ceilDiv(bytes, Float.BYTES), false);
+  }
+
+  private CudaArena allocate(String purpose, long elements, boolean both) {
     if (closing) {
       throw new IllegalStateException(name() + " is closed");
     }
     long floatBytes = aligned(Math.multiplyExact(Math.max(elements, 16), 4L));
-    long bytes = mixed ? floatBytes + aligned(floatBytes / 2) : floatBytes;
+    long bytes = both ? floatBytes + aligned(floatBytes / 2) : floatBytes;
     check(purpose, bytes, bytesOfNewStream());
     ThreadStream stream = threadStream();
     long address = allocateBytes(purpose, bytes);
     runtime.driver().fill(address, 0, bytes / 4, stream.stream);
     stream.synchronize();
-    CudaArena arena = new CudaArena(this, address, elements, mixed ? address + floatBytes : 0);
+    CudaArena arena = new CudaArena(this, address, elements, both ? address + floatBytes : 0);
     synchronized (this) {
       CudaArena[] after = Arrays.copyOf(arenas, arenas.length + 1);
       after[arenas.length] = arena;
@@ -368,6 +377,39 @@ final class GpuContext {
       float beta,
       long c,
       boolean bfloatResult) {
+    multiplyBlocks(
+        transA,
+        transB,
+        m,
+        n,
+        k,
+        a,
+        transA ? m : k,
+        b,
+        transB ? k : n,
+        bfloat16,
+        beta,
+        c,
+        n,
+        bfloatResult);
+  }
+
+  /** As {@link #multiply}, for blocks of matrices with the given widths. */
+  void multiplyBlocks(
+      boolean transA,
+      boolean transB,
+      int m,
+      int n,
+      int k,
+      long a,
+      int aWidth,
+      long b,
+      int bWidth,
+      boolean bfloat16,
+      float beta,
+      long c,
+      int cWidth,
+      boolean bfloatResult) {
     runtime
         .blas()
         .multiply(
@@ -378,10 +420,13 @@ final class GpuContext {
             n,
             k,
             a,
+            aWidth,
             b,
+            bWidth,
             bfloat16 ? CudaBlas.Type.BFLOAT16 : CudaBlas.Type.FLOAT32,
             beta,
             c,
+            cWidth,
             bfloatResult ? CudaBlas.Type.BFLOAT16 : CudaBlas.Type.FLOAT32);
   }
 

@@ -29,7 +29,8 @@ final class KernelSources {
           "attention_f.cu",
           "attention_b.cu",
           "images.cu",
-          "decoder.cu");
+          "decoder.cu",
+          "frozen.cu");
 
   private static final Pattern KERNEL =
       Pattern.compile("KERNEL void (?:__launch_bounds__\\([\\w, ]+\\) )?(\\w+?)(##D)?\\(");

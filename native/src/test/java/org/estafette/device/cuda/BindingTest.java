@@ -189,7 +189,21 @@ class BindingTest {
     assertThat(blas.description()).isEqualTo("cuBLAS 13.12.11 at the fake");
     assertThatThrownBy(() ->
             blas.multiply(
-                1, false, false, 1, 1, 1, 8, 8, CudaBlas.Type.FLOAT32, 0, 8, CudaBlas.Type.FLOAT32))
+                1,
+                false,
+                false,
+                1,
+                1,
+                1,
+                8,
+                1,
+                8,
+                1,
+                CudaBlas.Type.FLOAT32,
+                0,
+                8,
+                1,
+                CudaBlas.Type.FLOAT32))
         .isInstanceOf(CudaException.class)
         .hasMessage(
             "cublasGemmEx: error 7, CUBLAS_STATUS_INVALID_VALUE, while multiplying m=1 n=1 k=1"
@@ -226,7 +240,21 @@ class BindingTest {
           }
         }
         blas.multiply(
-            handle, transA, transB, m, n, k, a.address(), b.address(), in, beta, c.address(), out);
+            handle,
+            transA,
+            transB,
+            m,
+            n,
+            k,
+            a.address(),
+            transA ? m : k,
+            b.address(),
+            transB ? k : n,
+            in,
+            beta,
+            c.address(),
+            n,
+            out);
         for (int i = 0; i < m * n; i++) {
           assertThat(get(c, i, out)).as("form %d [%d]", form, i).isEqualTo(want[i]);
         }
