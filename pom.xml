@@ -456,6 +456,7 @@
               <ESTAFETTE_OPTS>${test.children}</ESTAFETTE_OPTS>
               <!-- A missing folder a/b is also a name on the Hub, which no test may reach. -->
               <HF_HUB_OFFLINE>1</HF_HUB_OFFLINE>
+              <ESTAFETTE_CACHE>${project.build.directory}/cache</ESTAFETTE_CACHE>
             </environmentVariables>
             <systemPropertyVariables>
               <estafette.root>${estafette.root}</estafette.root>

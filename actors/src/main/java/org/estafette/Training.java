@@ -69,6 +69,7 @@ public final class Training implements AutoCloseable {
     try {
       parts.threads().divide(run.config().workers().count());
       parts.memory().check(run.config().workers().count(), true);
+      parts.model().openBase();
       RunFolder folder = run.with(parts).begin();
       try {
         Resumption resumed =

@@ -171,6 +171,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     try (TrainingParts parts = open(run, out)) {
       parts.memory().check(nodesOnly ? 0 : config.workers().count(), true);
+      parts.model().openBase();
       RunFolder folder = run.with(parts).begin();
       try {
         return train(folder, parts.config(), parts, out);

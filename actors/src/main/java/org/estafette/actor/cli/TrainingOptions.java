@@ -16,6 +16,7 @@ import org.estafette.actor.run.ChatSettings;
 import org.estafette.actor.run.ConfigSource;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.format.hub.HubName;
+import org.estafette.format.model.BaseFormat;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,6 +59,14 @@ final class TrainingOptions {
   boolean lora;
 
   @Mixin BaseOption base = new BaseOption();
+
+  @Option(
+      names = "--base-format",
+      paramLabel = "F",
+      description =
+          "Format of the frozen model with --lora: bfloat16, q8_0 or q4_0. Default: as stored, or"
+              + " smaller if memory is short.")
+  @Nullable String baseFormat;
 
   @Option(
       names = "--tokenizer",
@@ -153,6 +162,8 @@ final class TrainingOptions {
       defaults = new LinkedHashMap<>(pretrained.defaults());
       if (lora) {
         defaults.putAll(FineTuneDefaults.lora(pretrained.folder().form().width()));
+        BaseFormat.of(pretrained.folder())
+            .ifPresent(format -> defaults.put("model.base", format.toString()));
       }
     }
   }
@@ -175,6 +186,7 @@ final class TrainingOptions {
     settings.putAll(chats.settings());
     put(settings, "data.tokenizer", tokenizer == null ? null : nameOrPath(tokenizer));
     put(settings, "loss.kind", loss == null ? null : quoted(loss));
+    put(settings, "model.base", baseFormat == null ? null : quoted(baseFormat));
     put(settings, "workers.count", workers);
     put(settings, "compute.threads", threads);
     put(settings, "tokens", tokens);

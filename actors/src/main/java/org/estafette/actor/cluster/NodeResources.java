@@ -64,6 +64,7 @@ record NodeResources(
     try {
       parts.threads().divide(plan.workers());
       parts.memory().check(plan.workers(), false);
+      parts.model().openBase();
       String name = "node-" + plan.key();
       var channel =
           run.server().onThisMachine()

@@ -8,6 +8,7 @@ import org.estafette.algorithm.method.Range;
 import org.estafette.algorithm.method.StrategyKind;
 import org.estafette.algorithm.model.ProcessModel;
 import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.kernel.WeightFormat;
 
 /**
  * {@code estafette.model}.
@@ -22,6 +23,7 @@ import org.estafette.algorithm.model.lora.LoraConfig;
  * @param adapter folder of an adapter for {@code init} to start from; empty for none
  * @param loraConfig that adapter's configuration, if it is trained on; empty if it is merged
  * @param digest of the files of {@code init} and of the tokenizer; empty if none was recorded
+ * @param base the format of the frozen weights below adapters; empty for that of their files
  */
 public record ModelSection(
     MethodChoice kind,
@@ -33,7 +35,8 @@ public record ModelSection(
     Optional<LoraConfig> lora,
     String adapter,
     String loraConfig,
-    String digest) {
+    String digest,
+    Optional<WeightFormat> base) {
   private static final Option<Integer> BATCH =
       Option.integer("model.batch", 8, Range.atLeast(1), "Sequences or rows per local step.");
   private static final Option<Integer> ACCUMULATE =
@@ -71,6 +74,19 @@ public record ModelSection(
                   + " if they would not fit.")
           .or("auto");
 
+  /** The key {@code model.base}, whose values the command line takes too. */
+  public static final Option<Optional<WeightFormat>> BASE =
+      Option.choice(
+              "model.base",
+              "auto",
+              List.of("auto", "float32", "bfloat16", "float16", "q8_0", "q4_0"),
+              "Format of the frozen model below adapters: float32, bfloat16, float16, q8_0 or q4_0."
+                  + " \"auto\": as stored, or smaller if memory is short.")
+          .map(name ->
+              Arrays.stream(WeightFormat.values())
+                  .filter(format -> format.toString().equals(name))
+                  .findFirst());
+
   static final Option<Boolean> FINE_TUNING =
       Option.flag(
           "model.fine-tuning",
@@ -97,7 +113,7 @@ public record ModelSection(
       new Keys()
           .section("model", "What is trained.")
           .method(MethodKind.MODEL, "gpt", "")
-          .add(BATCH, ACCUMULATE, CONTEXT, INIT, ADAPTER, DIGEST, RECOMPUTE, FINE_TUNING)
+          .add(BATCH, ACCUMULATE, CONTEXT, INIT, ADAPTER, DIGEST, BASE, RECOMPUTE, FINE_TUNING)
           .section(
               "model.lora", "Train, exchange and save only low-rank adapters on top of model.init.")
           .add(LORA_RANK, LORA_ALPHA, LORA_TARGETS, LORA_CONFIG);
@@ -114,7 +130,8 @@ public record ModelSection(
         lora(v),
         v.get(ADAPTER),
         v.get(LORA_CONFIG),
-        v.get(DIGEST));
+        v.get(DIGEST),
+        v.get(BASE));
   }
 
   private static Optional<LoraConfig> lora(SectionReader v) {

@@ -3,20 +3,22 @@ package org.estafette.actor.run;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelProvider;
 import org.estafette.algorithm.model.TextLimits;
-import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.algorithm.model.lora.FrozenModels;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
@@ -24,7 +26,9 @@ import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.GenerationConfig;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.Transformers;
+import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +86,8 @@ public final class ConfiguredModel {
       this.layout = frozen == null ? probe.layout() : frozen.layout().adapters();
     }
     this.loss = new ConfiguredLoss(config, dataset, this::initialParameters, notices);
-    create(device).close(); // A loss that does not suit the model says so before the run starts.
+    inspect(recompute)
+        .close(); // A loss that does not suit the model says so before the run starts.
   }
 
   private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
@@ -121,11 +126,69 @@ public final class ConfiguredModel {
     return loss;
   }
 
+  /** A model only to look at, for which no base is converted: the format may still change. */
+  Model inspect() {
+    return inspect(recompute);
+  }
+
+  private Model inspect(boolean recomputing) {
+    return loss.applyTo(create(device, recomputing, SharedBase::inspected), device);
+  }
+
   private Model create(Device on, boolean recomputing) {
-    Model base = createBase(on, recomputing);
-    return frozen == null
-        ? base
-        : new LoraModel(on, (LanguageModel) base, frozen.layout(), frozen.weights());
+    return create(on, recomputing, SharedBase::on);
+  }
+
+  private Model create(
+      Device on, boolean recomputing, BiFunction<SharedBase, Device, FrozenBase> weights) {
+    if (frozen == null) {
+      return createBase(on, recomputing);
+    }
+    FrozenBase base = weights.apply(frozen.weights(), on);
+    return FrozenModels.adapted(
+        on, (LanguageModel) createBase(on, recomputing), frozen.layout(), base);
+  }
+
+  /**
+   * The memory that the frozen base would take in a format; none without adapters. Reads no
+   * weights.
+   *
+   * @param format empty for that of its files
+   * @param on a GPU holds a copy
+   */
+  Footprint baseFootprint(Optional<WeightFormat> format, Device on) {
+    return frozen == null ? Footprint.NONE : frozen.weights().footprint(format, on);
+  }
+
+  /**
+   * Replaces {@code model.base}, before any model is created. The caller records it in the run's
+   * configuration, from which other nodes and a resumed run take it.
+   */
+  void useBase(WeightFormat format) {
+    Objects.requireNonNull(frozen).weights().use(format);
+  }
+
+  /**
+   * Converts the frozen base if that is needed, so that no worker has to wait for it.
+   *
+   * @throws java.io.UncheckedIOException if it cannot be converted
+   */
+  public void openBase() {
+    if (frozen != null) {
+      frozen.weights().open();
+    }
+  }
+
+  /** The frozen base's format and size; empty without adapters. */
+  Optional<String> describeBase() {
+    return Optional.ofNullable(frozen).map(f -> f.weights().describe());
+  }
+
+  /** Frees the frozen base. */
+  void close() {
+    if (frozen != null) {
+      frozen.weights().close();
+    }
   }
 
   private Model createBase(Device on, boolean recomputing) {
@@ -159,7 +222,7 @@ public final class ConfiguredModel {
   }
 
   private long activations(boolean recomputing) {
-    try (Model probe = loss.applyTo(create(device, recomputing), device)) {
+    try (Model probe = inspect(recomputing)) {
       return probe.memory().elements();
     }
   }
@@ -233,13 +296,13 @@ public final class ConfiguredModel {
   public Float32Vector initialParameters() {
     ModelSection m = config.model();
     if (frozen == null && !m.init().isEmpty()) {
-      return InitialModel.read(m, layout, names(transformersConfig()), Set.of());
+      return InitialModel.read(m, layout, names(transformersConfig()));
     }
     if (!m.loraConfig().isEmpty()) {
       return InitialModel.readAdapter(m, baseLayout, layout);
     }
     Float32Vector parameters = Float32Vector.allocate(layout.length());
-    try (Model model = create(device, recompute)) {
+    try (Model model = create(device, recompute, SharedBase::inspected)) {
       model.initialize(parameters, config.seed());
     }
     return parameters;

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.estafette.actor.config.ConfigReader;
@@ -17,8 +18,8 @@ import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.lora.LoraConfig;
 import org.estafette.algorithm.model.lora.LoraLayout;
 import org.estafette.format.model.AdapterConfig;
+import org.estafette.format.model.BaseFormat;
 import org.estafette.format.model.FileDigests;
-import org.estafette.memory.Float32Vector;
 
 /**
  * The base model, which is frozen while adapters are trained.
@@ -27,12 +28,9 @@ import org.estafette.memory.Float32Vector;
  * @param modules maps the names of tensors to those by which the adapter knows them
  */
 record FrozenModel(
-    AdapterConfig adapter,
-    LoraLayout layout,
-    Float32Vector weights,
-    UnaryOperator<String> modules) {
+    AdapterConfig adapter, LoraLayout layout, SharedBase weights, UnaryOperator<String> modules) {
   /**
-   * Reads it, after checking that it is the one that the run began with.
+   * Finds its tensors, after checking that it is the one that the run began with.
    *
    * @param model gives the tensors
    * @param names maps their names to those in files
@@ -75,7 +73,10 @@ record FrozenModel(
     return new FrozenModel(
         adapter,
         layout,
-        InitialModel.read(m, model.layout(), names, Set.copyOf(layout.inFull())),
+        new SharedBase(
+            InitialModel.frozen(m, model.layout(), names, Set.copyOf(layout.inFull())),
+            m.base(),
+            notices),
         modules);
   }
 
@@ -114,12 +115,11 @@ record FrozenModel(
     // A run of release 1e0611e0 may have put a second adapter on top of the given one.
     boolean stacked = !m.adapter().isEmpty() && m.loraConfig().isEmpty();
     byte[] config = adapter.content(Path.of(stacked ? m.adapter() : m.init()));
-    return stacked || m.digest().isEmpty()
-        ? Map.of(AdapterConfig.NAME, config)
-        : Map.of(
-            AdapterConfig.NAME,
-            config,
-            FileDigests.NAME,
-            m.digest().getBytes(StandardCharsets.UTF_8));
+    Map<String, byte[]> files = new TreeMap<>(Map.of(AdapterConfig.NAME, config));
+    if (!stacked && !m.digest().isEmpty()) {
+      files.put(FileDigests.NAME, m.digest().getBytes(StandardCharsets.UTF_8));
+    }
+    weights.format().ifPresent(format -> files.put(BaseFormat.NAME, BaseFormat.content(format)));
+    return files;
   }
 }

@@ -19,6 +19,7 @@ import org.estafette.actor.checkpoint.CheckpointException;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.format.model.AdapterConfig;
+import org.estafette.format.model.BaseWeights;
 import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
@@ -29,6 +30,7 @@ import org.estafette.format.safetensors.StoredTensor;
 import org.estafette.format.tokenizer.HubTokenizer;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.jspecify.annotations.Nullable;
 
 /** A run's initial parameters: a file, optionally with a config.json next to it, or a folder. */
 public final class InitialModel {
@@ -78,46 +80,69 @@ public final class InitialModel {
   }
 
   /**
-   * Reads the model in {@code model.init}, with {@code model.adapter} merged into it unless that is
-   * trained on.
+   * Reads the model in {@code model.init}, with {@code model.adapter} merged into it.
    *
    * @param names maps tensor names of the layout to those in a single file
-   * @param replaced tensors that an adapter replaces, and that need not be read
    * @throws UncheckedIOException if it cannot be read, or is a different model
    */
-  static Float32Vector read(
-      ModelSection m, Layout layout, UnaryOperator<String> names, Set<String> replaced) {
+  static Float32Vector read(ModelSection m, Layout layout, UnaryOperator<String> names) {
     try {
       Path init = HubModel.folder(Path.of(m.init()));
-      if (!Files.exists(init)) {
-        throw new NoSuchFileException(
-            init.toString(),
-            null,
-            "no such file or folder (expected the model that model.init names); if it has moved,"
-                + " say where it is with --base DIR");
-      }
-      ModelFolder folder = Files.isDirectory(init) ? ModelFolder.open(init) : null;
-      FileDigests.parse(m.digest()).checkModel(init);
-      boolean trainedOn = m.lora().isPresent() && !m.loraConfig().isEmpty();
-      if (!m.adapter().isEmpty() && !trainedOn) {
-        folder = adapter(m);
-      }
+      ModelFolder folder = checked(m, init, layout);
       Float32Vector parameters = Float32Vector.allocate(layout.length());
       if (folder == null) {
         try (SafetensorsFile tensors = SafetensorsFile.open(init)) {
           tensors.readInto(layout, parameters, names);
         }
-        return parameters;
+      } else {
+        folder.readInto(layout, parameters, Set.of());
       }
-      // An adapter may untie its base or add tokens; its own layout is checked where it is read.
-      if (!trainedOn) {
-        check(folder, layout, m);
-      }
-      folder.readInto(layout, parameters, replaced);
       return parameters;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /**
+   * As {@link #read}, but leaves the weights in their files, and an adapter that is trained on
+   * unmerged.
+   *
+   * @param replaced tensors that an adapter replaces
+   */
+  static BaseWeights frozen(
+      ModelSection m, Layout layout, UnaryOperator<String> names, Set<String> replaced) {
+    try {
+      Path init = HubModel.folder(Path.of(m.init()));
+      ModelFolder folder = checked(m, init, layout);
+      return folder == null
+          ? BaseWeights.ofFile(init, layout, names)
+          : BaseWeights.merged(folder, layout, replaced);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Refuses any model but the run's, and gives the folder to read; null for a single file. */
+  private static @Nullable ModelFolder checked(ModelSection m, Path init, Layout layout)
+      throws IOException {
+    if (!Files.exists(init)) {
+      throw new NoSuchFileException(
+          init.toString(),
+          null,
+          "no such file or folder (expected the model that model.init names); if it has moved,"
+              + " say where it is with --base DIR");
+    }
+    ModelFolder folder = Files.isDirectory(init) ? ModelFolder.open(init) : null;
+    FileDigests.parse(m.digest()).checkModel(init);
+    boolean trainedOn = m.lora().isPresent() && !m.loraConfig().isEmpty();
+    if (!m.adapter().isEmpty() && !trainedOn) {
+      folder = adapter(m);
+    }
+    // An adapter may untie its base or add tokens; its own layout is checked where it is read.
+    if (folder != null && !trainedOn) {
+      check(folder, layout, m);
+    }
+    return folder;
   }
 
   /**

@@ -57,6 +57,7 @@ public final class TrainingOverview {
       facts.put("length", length(size));
     }
     facts.put("model", model.describe());
+    model.describeBase().ifPresent(base -> facts.put("base", base));
     model.loss().describe().ifPresent(loss -> facts.put("loss", loss));
     if (processes == null) {
       facts.put("device", devices.describe());

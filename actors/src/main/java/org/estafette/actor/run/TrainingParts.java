@@ -57,7 +57,7 @@ public final class TrainingParts implements AutoCloseable {
     this.threads = new ConfiguredThreads(config.device());
     ProcessUsage usage = new ProcessUsage(processes != null, devices::uses);
     this.model = new ConfiguredModel(config, dataset, devices.of(0), notices);
-    ConfiguredMethods.checkGradients(config, () -> model.create(devices.of(0)));
+    ConfiguredMethods.checkGradients(config, model::inspect);
     ConfiguredBatches batches = new ConfiguredBatches(config, dataset);
     this.budget = new StepBudget(config, dataset, batches);
     this.privacy = new PrivacyBudget(config, budget::steps);
@@ -336,6 +336,7 @@ public final class TrainingParts implements AutoCloseable {
     if (processes != null) {
       processes.close();
     }
+    model.close();
     devices.close();
   }
 }

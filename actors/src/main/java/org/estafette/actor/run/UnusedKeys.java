@@ -49,6 +49,7 @@ final class UnusedKeys {
               "outer.averaging",
               "another outer.weight than by-steps",
               c -> !is(c, "outer.weight", "by-steps")),
+          new Rule("model.base", "adapters, as with --lora", c -> c.model().lora().isPresent()),
           new Rule("model.fine-tuning", "tuning = on", c -> is(c, "tuning", "on")),
           new Rule(
               "outer.averaging",

@@ -1,26 +1,21 @@
 package org.estafette.format.data;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.estafette.algorithm.data.TokenCorpus;
-import org.jspecify.annotations.Nullable;
+import org.estafette.format.CacheLock;
 
 /**
  * Folders of tokenized text, one for each combination of data, tokenizer and settings. A folder is
@@ -28,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * entry. If several processes need the same entry, one creates it while the others wait.
  */
 final class TokenCache {
-  private static final ConcurrentHashMap<Path, ReentrantLock> THREAD_LOCKS =
-      new ConcurrentHashMap<>();
-
   private final Path folder;
   private final Consumer<String> notices;
 
@@ -82,45 +74,20 @@ final class TokenCache {
                 + "; set data.cache to another folder",
             e);
       }
-      ReentrantLock threads =
-          THREAD_LOCKS.computeIfAbsent(ready.toAbsolutePath(), path -> new ReentrantLock());
-      threads.lock();
-      try {
-        makeLocked(ready, maker);
-      } finally {
-        threads.unlock();
-      }
+      makeLocked(ready, maker);
     }
     return TokenFolder.read(ready);
   }
 
   private void makeLocked(Path ready, Maker maker) throws IOException {
-    Path file = ready.resolveSibling(ready.getFileName() + ".lock");
-    try (FileChannel channel =
-            FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock lock = lock(channel)) {
+    String waiting = "waiting for another process to finish tokenizing the same text";
+    try (CacheLock lock = CacheLock.take(ready, () -> notices.accept(waiting))) {
       if (!TokenFolder.isComplete(ready)) {
-        if (lock != null) {
+        if (lock.isExclusive()) {
           removeParts(ready);
         }
         make(ready, maker);
       }
-      // Processes still waiting for the lock will find the finished folder.
-      Files.deleteIfExists(file);
-    }
-  }
-
-  /** Returns null on file systems without locks, where processes may duplicate the work. */
-  private @Nullable FileLock lock(FileChannel channel) {
-    try {
-      FileLock lock = channel.tryLock();
-      if (lock == null) {
-        notices.accept("waiting for another process to finish tokenizing the same text");
-        lock = channel.lock();
-      }
-      return lock;
-    } catch (IOException e) {
-      return null;
     }
   }
 

@@ -4,28 +4,18 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.estafette.format.GitLfs;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.safetensors.WeightFiles;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a model and its tokenizer, wherever they are.
@@ -51,11 +41,6 @@ public record FileDigests(Map<String, String> sha256) {
           .toList();
 
   private static final ObjectMapper JSON = new ObjectMapper();
-
-  /** A command checks the same gigabytes at several points, but reads them only once. */
-  private static final Map<Version, String> KNOWN = new ConcurrentHashMap<>();
-
-  private record Version(Path file, @Nullable Object inode, long bytes, FileTime modified) {}
 
   /** Copies the map. */
   public FileDigests {
@@ -170,20 +155,6 @@ public record FileDigests(Map<String, String> sha256) {
 
   private static String digest(Path file) throws IOException {
     GitLfs.refusePointer(file);
-    BasicFileAttributes a = Files.readAttributes(file, BasicFileAttributes.class);
-    Version version = new Version(file.toRealPath(), a.fileKey(), a.size(), a.lastModifiedTime());
-    String known = KNOWN.get(version);
-    if (known != null) {
-      return known;
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      MessageDigest sha = MessageDigest.getInstance("SHA-256");
-      in.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), sha));
-      String digest = HexFormat.of().formatHex(sha.digest());
-      KNOWN.put(version, digest);
-      return digest;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return KnownDigests.of(file);
   }
 }

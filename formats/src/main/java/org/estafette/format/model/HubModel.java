@@ -43,7 +43,7 @@ public final class HubModel {
   private static void fetchFrom(Snapshot snapshot) throws IOException {
     List<String> weights = supportedWeights(snapshot);
     if (snapshot.has(AdapterConfig.NAME)) {
-      snapshot.fetchPresent(List.of(FileDigests.NAME));
+      snapshot.fetchPresent(List.of(FileDigests.NAME, BaseFormat.NAME));
     }
     HubTokenizer.fetchPresent(snapshot);
     snapshot.fetch(weights);

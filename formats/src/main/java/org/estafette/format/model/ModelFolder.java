@@ -244,10 +244,7 @@ public record ModelFolder(
   public void readInto(Layout layout, Float32Vector parameters, Set<String> replaced)
       throws IOException {
     if (adapters != null) {
-      if (!adapters.fits(layout)) {
-        throw new ModelFileException(
-            path + " adapts a model with " + form.layout() + " (expected " + layout + ")");
-      }
+      checkAdapts(layout);
       adapters.readMerged(layout, parameters);
       return;
     }
@@ -258,6 +255,14 @@ public record ModelFolder(
           weights.read(names.apply(tensor.name()), tensor, parameters);
         }
       }
+    }
+  }
+
+  /** Refuses a layout to which the folder's adapter does not apply. */
+  void checkAdapts(Layout layout) throws ModelFileException {
+    if (adapters != null && !adapters.fits(layout)) {
+      throw new ModelFileException(
+          path + " adapts a model with " + form.layout() + " (expected " + layout + ")");
     }
   }
 

@@ -160,6 +160,16 @@ public final class StoredAdapter {
     return config;
   }
 
+  /** What it trains. */
+  public LoraLayout layout() {
+    return layout;
+  }
+
+  /** The frozen tensors that it brings along: their names in its file, by those in the layout. */
+  Map<String, String> frozen() {
+    return frozen;
+  }
+
   /** The architecture of the adapted model, which may be untied or have more tokens. */
   ModelArchitecture form() {
     return form;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -15,9 +16,12 @@ import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.estafette.format.GitLfs;
 import org.estafette.format.ModelFileException;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.kernel.WeightKernels;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +39,16 @@ public final class SafetensorsFile implements AutoCloseable {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
+  /** Bytes that are read before their pages are given back. */
+  private static final int PIECE = 1 << 23;
+
   private final Path path;
   private final Arena arena;
   private final MemorySegment bytes;
   private final Map<String, StoredTensor> tensors;
+
+  /** A second mapping, which ends when nothing refers to it. */
+  private @Nullable MemorySegment lasting;
 
   private SafetensorsFile(
       Path path, Arena arena, MemorySegment bytes, Map<String, StoredTensor> tensors) {
@@ -151,13 +161,57 @@ public final class SafetensorsFile implements AutoCloseable {
     }
   }
 
-  /** Reads a tensor that has passed {@link #check}. */
+  /**
+   * A tensor as it is stored, which stays valid after this file is closed. Only float64 is read,
+   * and becomes float32.
+   *
+   * @throws ModelFileException if it is not a float tensor of the expected shape
+   */
+  public StoredMatrix map(StoredTensor tensor, TensorSpec spec) throws IOException {
+    check(tensor, spec);
+    int rows = StoredMatrix.rowsOf(spec);
+    int columns = StoredMatrix.columnsOf(spec);
+    WeightFormat format = format(tensor.dtype());
+    if (format == null) {
+      Float32Vector values = Float32Vector.allocate(spec.size());
+      read(tensor, new TensorSpec(spec.name(), spec.shape(), 0), values);
+      return new StoredMatrix(values.segment(), rows, columns, WeightFormat.FLOAT32);
+    }
+    if (lasting == null) {
+      try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+        lasting = channel.map(FileChannel.MapMode.READ_ONLY, 0, bytes.byteSize(), Arena.ofAuto());
+      }
+    }
+    return new StoredMatrix(
+        lasting.asSlice(tensor.offset(), tensor.bytes()), rows, columns, format);
+  }
+
+  private static @Nullable WeightFormat format(Dtype dtype) {
+    return switch (dtype) {
+      case F32 -> WeightFormat.FLOAT32;
+      case BF16 -> WeightFormat.BFLOAT16;
+      case F16 -> WeightFormat.FLOAT16;
+      default -> null;
+    };
+  }
+
+  /** Reads a tensor that has passed {@link #check}. The file's pages do not stay in the process. */
   void read(StoredTensor tensor, TensorSpec spec, FlatVector vector) {
     MemorySegment from = segment(tensor);
-    boolean native32 =
-        tensor.dtype() == Dtype.F32 && ByteOrder.nativeOrder() == ByteOrder.LITTLE_ENDIAN;
-    if (native32 && vector instanceof Float32Vector to) {
-      to.view(spec).segment().copyFrom(from);
+    if (!arena.scope().isAlive()) {
+      throw new IllegalStateException(path + " is closed"); // The kernels would not notice.
+    }
+    WeightFormat format = format(tensor.dtype());
+    if (format != null && vector instanceof Float32Vector all) {
+      Float32Vector to = all.view(spec);
+      int size = tensor.dtype().bytes();
+      for (long done = 0; done < from.byteSize(); done += PIECE) {
+        MemorySegment piece = piece(from, done);
+        long target = to.address() + done / size * Float.BYTES;
+        WeightKernels.widen(format, piece.address(), target, (int) piece.byteSize() / size);
+        piece.unload();
+      }
+      Reference.reachabilityFence(to);
       return;
     }
     for (long i = 0; i < spec.size(); i++) {
@@ -184,7 +238,7 @@ public final class SafetensorsFile implements AutoCloseable {
     MemorySegment ours = segment(tensor);
     MemorySegment theirs = file.segment(other);
     if (tensor.dtype() == other.dtype()) {
-      return ours.mismatch(theirs) < 0;
+      return hasSameBytes(ours, theirs);
     }
     for (long i = 0; i < tensor.size(); i++) {
       if (element(tensor, ours, i) != element(other, theirs, i)) {
@@ -192,6 +246,22 @@ public final class SafetensorsFile implements AutoCloseable {
       }
     }
     return true;
+  }
+
+  private static boolean hasSameBytes(MemorySegment ours, MemorySegment theirs) {
+    boolean same = true;
+    for (long done = 0; same && done < ours.byteSize(); done += PIECE) {
+      MemorySegment one = piece(ours, done);
+      MemorySegment other = piece(theirs, done);
+      same = one.mismatch(other) < 0;
+      one.unload();
+      other.unload();
+    }
+    return same;
+  }
+
+  private static MemorySegment piece(MemorySegment all, long offset) {
+    return all.asSlice(offset, Math.min(PIECE, all.byteSize() - offset));
   }
 
   /** CRC32C of a tensor's bytes. */

@@ -220,7 +220,12 @@ public final class WeightFiles implements AutoCloseable {
     file(name).read(get(name), spec, vector);
   }
 
-  private SafetensorsFile file(String tensor) throws ModelFileException {
+  /**
+   * The file that holds a tensor.
+   *
+   * @throws ModelFileException if there is none
+   */
+  public SafetensorsFile file(String tensor) throws ModelFileException {
     SafetensorsFile file = byTensor.get(tensor);
     if (file == null) {
       throw new ModelFileException(

@@ -1,0 +1,95 @@
+package org.estafette.actor.run;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.IdentityHashMap;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.algorithm.model.FrozenBase;
+import org.estafette.device.Device;
+import org.estafette.format.model.BaseWeights;
+import org.estafette.kernel.ComputeThreads;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.StoredWeights;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's frozen weights, once for each device. They are opened when the first model needs them,
+ * so that their format can be chosen until then.
+ */
+final class SharedBase {
+  private final BaseWeights files;
+  private final Consumer<String> notices;
+  private final IdentityHashMap<Device, FrozenBase> onDevices = new IdentityHashMap<>();
+  private final IdentityHashMap<Device, FrozenBase> inspected = new IdentityHashMap<>();
+  private volatile Optional<WeightFormat> format;
+  private @Nullable StoredWeights opened;
+
+  SharedBase(BaseWeights files, Optional<WeightFormat> format, Consumer<String> notices) {
+    this.files = files;
+    this.format = format;
+    this.notices = notices;
+  }
+
+  /** Empty for that of the files. */
+  Optional<WeightFormat> format() {
+    return format;
+  }
+
+  synchronized void use(WeightFormat other) {
+    if (opened != null) {
+      throw new IllegalStateException("the base is in use (expected its format to be set before)");
+    }
+    format = Optional.of(other);
+  }
+
+  Footprint footprint(Optional<WeightFormat> in, Device device) {
+    long copy = device.name().equals("cpu") ? 0 : files.bytes(in);
+    return files
+        .footprint(in)
+        .plus(Footprint.of("base", "frozen weights", Footprint.Place.DEVICE, copy));
+  }
+
+  String describe() {
+    return "frozen in " + files.describe(format);
+  }
+
+  /** Converts the weights if need be, on all cores: no worker has begun. */
+  synchronized StoredWeights open() {
+    if (opened == null) {
+      try (var _ = ComputeThreads.use(Runtime.getRuntime().availableProcessors())) {
+        opened = files.open(format, notices);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+    return opened;
+  }
+
+  /** The weights for models that compute. */
+  synchronized FrozenBase on(Device device) {
+    return onDevices.computeIfAbsent(device, d -> new FrozenBase(d, open()));
+  }
+
+  /** The weights as they are stored, for models that compute nothing. */
+  synchronized FrozenBase inspected(Device device) {
+    return inspected.computeIfAbsent(device, d -> new FrozenBase(d, asStored()));
+  }
+
+  private StoredWeights asStored() {
+    try {
+      return files.asStored();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  synchronized void close() {
+    onDevices.values().forEach(FrozenBase::close);
+    inspected.values().forEach(FrozenBase::close);
+    onDevices.clear();
+    inspected.clear();
+    opened = null;
+  }
+}

@@ -1,0 +1,208 @@
+package org.estafette.format.model;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.estafette.format.ModelFileException;
+import org.estafette.format.model.BaseTensor.Origin;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
+import org.estafette.memory.Layout;
+import org.estafette.memory.StoredMatrix;
+import org.estafette.memory.StoredWeights;
+import org.estafette.memory.TensorSpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The weights of a model that is only read. They are mapped from its files as they are stored, or
+ * from a cached copy in another format. Asking for their size reads none of them.
+ *
+ * <p>A mapping ends when nothing refers to it, since a kernel that still reads it would otherwise
+ * crash the process. An empty format means "as stored" throughout.
+ */
+public final class BaseWeights {
+  /** GPT-2's table of positions, which is small, and suffers from rounding. */
+  private static final String POSITIONS = "wpe.weight";
+
+  private static final String HOLDER = "base";
+
+  private final Layout layout;
+  private final List<BaseTensor> tensors;
+  private final List<Path> sources;
+  private final Set<TensorSpec> hidden;
+
+  /** Kept, because some tensors may have been computed. */
+  private @Nullable StoredWeights asStored;
+
+  BaseWeights(Layout layout, List<BaseTensor> tensors, List<Path> sources) {
+    this.layout = layout;
+    this.tensors = tensors;
+    this.sources = sources;
+    this.hidden = layout.hidden().stream().map(h -> h.tensor()).collect(Collectors.toSet());
+  }
+
+  /**
+   * The model in a folder, with its adapter merged if it has one.
+   *
+   * @param layout the model's, or that of the model with a further adapter, which may be untied
+   * @param replaced tensors that this adapter replaces
+   * @throws ModelFileException if a tensor is missing or has another shape
+   */
+  public static BaseWeights merged(ModelFolder folder, Layout layout, Set<String> replaced)
+      throws IOException {
+    return new BaseTensors(layout).merged(folder, replaced).weights();
+  }
+
+  /** The model in a folder or, if that has an adapter, the model below it. */
+  public static BaseWeights unmerged(ModelFolder folder) throws IOException {
+    BaseTensors found = new BaseTensors(folder.form().layout());
+    StoredAdapter adapter = folder.adapters();
+    return (adapter == null ? found.merged(folder, Set.of()) : found.below(folder, adapter))
+        .weights();
+  }
+
+  /**
+   * The model in a single safetensors file.
+   *
+   * @param names maps tensor names of the layout to those in the file
+   */
+  public static BaseWeights ofFile(Path file, Layout layout, UnaryOperator<String> names)
+      throws IOException {
+    return new BaseTensors(layout).ofFile(file, names).weights();
+  }
+
+  /** The format that a tensor has in a base of the given format. */
+  private WeightFormat formatOf(BaseTensor tensor, Optional<WeightFormat> format) {
+    if (format.isEmpty() || !isMatrix(tensor) || !fits(tensor, format.get())) {
+      return tensor.stored();
+    }
+    // Errors of the output matrix go straight into the logits.
+    return format.get() == WeightFormat.Q4_0 && !hidden.contains(tensor.spec())
+        ? WeightFormat.Q8_0
+        : format.get();
+  }
+
+  private static boolean isMatrix(BaseTensor tensor) {
+    return tensor.spec().shape().size() == 2
+        && tensor.origin() != Origin.UNUSED
+        && !tensor.name().equals(POSITIONS);
+  }
+
+  private static boolean fits(BaseTensor tensor, WeightFormat format) {
+    return StoredMatrix.columnsOf(tensor.spec()) % format.block() == 0;
+  }
+
+  private long bytes(BaseTensor tensor, Optional<WeightFormat> format) {
+    return formatOf(tensor, format).bytes(tensor.spec().size());
+  }
+
+  private List<BaseTensor> used() {
+    return tensors.stream().filter(t -> t.origin() != Origin.UNUSED).toList();
+  }
+
+  private boolean converts(Optional<WeightFormat> format) {
+    return tensors.stream().anyMatch(t -> formatOf(t, format) != t.stored());
+  }
+
+  /** The size of the weights in a format. */
+  public long bytes(Optional<WeightFormat> format) {
+    return used().stream().mapToLong(t -> bytes(t, format)).sum();
+  }
+
+  /** The main memory that the weights take in a format. */
+  public Footprint footprint(Optional<WeightFormat> format) {
+    long own =
+        converts(format)
+            ? 0
+            : used().stream()
+                .filter(t -> t.origin() == Origin.MEMORY)
+                .mapToLong(t -> bytes(t, format))
+                .sum();
+    return Footprint.of(HOLDER, "frozen weights", Place.FILE, bytes(format) - own)
+        .plus(Footprint.of(HOLDER, "merged weights", Place.HOST, own));
+  }
+
+  /** The format that most weights have in a base of the given format. */
+  public WeightFormat prevailing(Optional<WeightFormat> format) {
+    Map<WeightFormat, Long> weights = new EnumMap<>(WeightFormat.class);
+    for (BaseTensor t : tensors) {
+      // In a small model the token table may outweigh all else.
+      long weight = hidden.contains(t.spec()) ? t.spec().size() : 0;
+      weights.merge(formatOf(t, format), weight, Long::sum);
+    }
+    return weights.entrySet().stream().max(Map.Entry.comparingByValue()).orElseThrow().getKey();
+  }
+
+  /** Format and size for users, such as "q4_0, 2.5 GB". */
+  public String describe(Optional<WeightFormat> format) {
+    return prevailing(format) + ", " + BaseCache.size(bytes(format));
+  }
+
+  /** The weights as they are stored. */
+  public synchronized StoredWeights asStored() throws IOException {
+    if (asStored == null) {
+      asStored = collect(Map.of());
+    }
+    return asStored;
+  }
+
+  /**
+   * The weights in a format. If they are stored in another, the first call on a machine converts
+   * them, with the caller's compute threads.
+   *
+   * @param notices receives lines for the user
+   * @throws ModelFileException if a weight is not finite in that format
+   */
+  public StoredWeights open(Optional<WeightFormat> format, Consumer<String> notices)
+      throws IOException {
+    format.ifPresent(wanted -> reportUnconverted(wanted, notices));
+    if (!converts(format)) {
+      return asStored();
+    }
+    // The small tensors are copied too, so that no page of the original is needed.
+    BaseConversion conversion =
+        new BaseConversion(sources.getFirst(), format.orElseThrow(), notices);
+    used().forEach(t -> conversion.add(t, formatOf(t, format)));
+    List<String> content = new ArrayList<>();
+    for (Path source : sources) {
+      content.add(FileDigests.ofModel(source).text());
+    }
+    return collect(conversion.matrices(new BaseCache(notices).get(content, conversion)));
+  }
+
+  private StoredWeights collect(Map<String, StoredMatrix> converted) throws IOException {
+    Map<String, StoredMatrix> all = new HashMap<>(converted);
+    for (BaseTensor tensor : tensors) {
+      if (!all.containsKey(tensor.name())) {
+        all.put(tensor.name(), tensor.source().get());
+      }
+    }
+    return new StoredWeights(layout, t -> Objects.requireNonNull(all.get(t.name())));
+  }
+
+  private void reportUnconverted(WeightFormat format, Consumer<String> notices) {
+    List<String> left =
+        tensors.stream().filter(t -> isMatrix(t) && !fits(t, format)).map(t -> t.name()).toList();
+    if (!left.isEmpty()) {
+      notices.accept(
+          String.format(
+              Locale.ROOT,
+              "caution   %s needs rows of a multiple of %d weights, so these stay as stored: %s",
+              format,
+              format.block(),
+              ModelFolder.some(left)));
+    }
+  }
+}
