@@ -6,32 +6,46 @@ import static org.estafette.device.OperandChecks.need;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import org.estafette.kernel.DecoderKernels;
+import org.estafette.kernel.KernelCall;
+import org.estafette.kernel.ParallelDecoderKernels;
+import org.estafette.kernel.ParallelRowKernels;
+import org.estafette.kernel.Piece;
 import org.estafette.kernel.RowKernels;
 
 /** Operations of decoders on the CPU. */
 final class CpuDecoderOps implements DecoderOps {
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-  private final RowKernels rows;
+  private final ParallelRowKernels rows;
   private final DecoderKernels kernels;
 
-  CpuDecoderOps(RowKernels rows, DecoderKernels kernels) {
-    this.rows = rows;
-    this.kernels = kernels;
-  }
+  /** For the rows of a piece, which are not divided further. */
+  private final DecoderKernels serial;
 
-  private static int token(long tokens, int row) {
-    return ALL.get(ValueLayout.JAVA_INT_UNALIGNED, tokens + 4L * row);
+  CpuDecoderOps(RowKernels rows, DecoderKernels kernels) {
+    this.rows = new ParallelRowKernels(rows);
+    this.serial = kernels;
+    this.kernels = new ParallelDecoderKernels(kernels);
   }
 
   @Override
   public void lookup(
       DeviceVector out, DeviceVector tokens, DeviceVector table, int rows, int width) {
-    long to = need("out", out, (long) rows * width);
-    long which = need("tokens", tokens, rows);
-    for (int r = 0; r < rows; r++) {
-      long from = table.address() + 4L * width * token(which, r);
-      MemorySegment.copy(ALL, from, ALL, to + 4L * r * width, 4L * width);
+    KernelCall.overRows(rows, width)
+        .split(need("out", out, (long) rows * width))
+        .split(need("tokens", tokens, rows), 1)
+        .with(table.address())
+        .run(this, (ops, p) -> lookup(p));
+  }
+
+  private static void lookup(Piece p) {
+    long out = p.address();
+    long tokens = p.address();
+    long table = p.address();
+    long bytes = 4L * p.width();
+    for (int r = 0; r < p.size(); r++) {
+      int token = ALL.get(ValueLayout.JAVA_INT_UNALIGNED, tokens + 4L * r);
+      MemorySegment.copy(ALL, table + token * bytes, ALL, out + r * bytes, bytes);
     }
   }
 
@@ -40,10 +54,7 @@ final class CpuDecoderOps implements DecoderOps {
       DeviceVector dTable, DeviceVector tokens, DeviceVector dOut, int rows, int width) {
     long from = need("dOut", dOut, (long) rows * width);
     long which = need("tokens", tokens, rows);
-    for (int r = 0; r < rows; r++) {
-      long to = dTable.address() + 4L * width * token(which, r);
-      this.rows.add(to, to, from + 4L * r * width, width);
-    }
+    this.rows.addToRows(dTable.address(), which, from, rows, width);
   }
 
   @Override
@@ -125,15 +136,30 @@ final class CpuDecoderOps implements DecoderOps {
       int heads,
       int headWidth,
       float epsilon) {
-    long bytes = 4L * heads * headWidth;
-    long at = need("x", x, headSpan(rows, rowWidth, heads, headWidth));
-    long copy = need("kept", kept, (long) rows * heads * headWidth);
-    long scale = need("rstd", rstd, (long) rows * heads);
-    long factor = need("gamma", gamma, headWidth);
-    for (int r = 0; r < rows; r++) {
-      long row = at + 4L * r * rowWidth;
-      MemorySegment.copy(ALL, row, ALL, copy + r * bytes, bytes);
-      kernels.rmsNorm(row, scale + 4L * r * heads, row, factor, heads, headWidth, epsilon);
+    KernelCall.overRows(rows, heads * headWidth)
+        .split(need("x", x, headSpan(rows, rowWidth, heads, headWidth)), rowWidth)
+        .split(need("kept", kept, (long) rows * heads * headWidth))
+        .split(need("rstd", rstd, (long) rows * heads), heads)
+        .with(need("gamma", gamma, headWidth))
+        .with(rowWidth)
+        .with(heads)
+        .withFloat(epsilon)
+        .run(serial, CpuDecoderOps::headNorm);
+  }
+
+  private static void headNorm(DecoderKernels kernels, Piece p) {
+    long x = p.address();
+    long kept = p.address();
+    long rstd = p.address();
+    long gamma = p.address();
+    int rowWidth = p.integer();
+    int heads = p.integer();
+    float epsilon = p.floatValue();
+    long bytes = 4L * p.width();
+    for (int r = 0; r < p.size(); r++) {
+      long row = x + 4L * r * rowWidth;
+      MemorySegment.copy(ALL, row, ALL, kept + r * bytes, bytes);
+      kernels.rmsNorm(row, rstd + 4L * r * heads, row, gamma, heads, p.width() / heads, epsilon);
     }
   }
 
@@ -148,23 +174,30 @@ final class CpuDecoderOps implements DecoderOps {
       int rowWidth,
       int heads,
       int headWidth) {
-    long at = need("d", d, headSpan(rows, rowWidth, heads, headWidth));
-    long in = need("kept", kept, (long) rows * heads * headWidth);
-    long scale = need("rstd", rstd, (long) rows * heads);
-    long factor = need("gamma", gamma, headWidth);
-    long sums = need("dGamma", dGamma, headWidth);
-    for (int r = 0; r < rows; r++) {
-      long row = at + 4L * r * rowWidth;
+    KernelCall.overSummedRows(rows, heads * headWidth)
+        .split(need("d", d, headSpan(rows, rowWidth, heads, headWidth)), rowWidth)
+        .split(need("kept", kept, (long) rows * heads * headWidth))
+        .split(need("rstd", rstd, (long) rows * heads), heads)
+        .with(need("gamma", gamma, headWidth))
+        .summed(need("dGamma", dGamma, headWidth), headWidth)
+        .with(rowWidth)
+        .with(heads)
+        .run(serial, CpuDecoderOps::headNormBackward);
+  }
+
+  private static void headNormBackward(DecoderKernels kernels, Piece p) {
+    long d = p.address();
+    long kept = p.address();
+    long rstd = p.address();
+    long gamma = p.address();
+    long dGamma = p.address();
+    int rowWidth = p.integer();
+    int heads = p.integer();
+    for (int r = 0; r < p.size(); r++) {
+      long row = d + 4L * r * rowWidth;
+      long in = kept + 4L * r * p.width();
       kernels.rmsNormBackward(
-          row,
-          sums,
-          row,
-          in + 4L * r * heads * headWidth,
-          scale + 4L * r * heads,
-          factor,
-          heads,
-          headWidth,
-          false);
+          row, dGamma, row, in, rstd + 4L * r * heads, gamma, heads, p.width() / heads, false);
     }
   }
 
@@ -178,11 +211,28 @@ final class CpuDecoderOps implements DecoderOps {
       int heads,
       int headWidth,
       boolean back) {
-    long at = need("x", x, headSpan(rows, rowWidth, heads, headWidth));
-    long table = need("angles", angles, (long) Math.min(rows, period) * headWidth);
-    for (int r = 0; r < rows; r++) {
-      long position = table + 4L * headWidth * (r % period);
-      kernels.rotate(at + 4L * r * rowWidth, position, heads, headWidth, back);
+    KernelCall.overRows(rows, heads * headWidth)
+        .split(need("x", x, headSpan(rows, rowWidth, heads, headWidth)), rowWidth)
+        .with(need("angles", angles, (long) Math.min(rows, period) * headWidth))
+        .with(period)
+        .with(rowWidth)
+        .with(heads)
+        .with(headWidth)
+        .with(back)
+        .run(serial, CpuDecoderOps::rotate);
+  }
+
+  private static void rotate(DecoderKernels kernels, Piece p) {
+    long x = p.address();
+    long angles = p.address();
+    int period = p.integer();
+    int rowWidth = p.integer();
+    int heads = p.integer();
+    int headWidth = p.integer();
+    boolean back = p.flag();
+    for (int r = 0; r < p.size(); r++) {
+      long position = angles + 4L * headWidth * ((p.from() + r) % period);
+      kernels.rotate(x + 4L * r * rowWidth, position, heads, headWidth, back);
     }
   }
 
@@ -214,21 +264,36 @@ final class CpuDecoderOps implements DecoderOps {
       int tokens,
       AttentionShape s) {
     int width = s.keyWidth();
-    int d = s.headWidth();
-    long to = need("out", out, s.width());
-    long q = need("queries", queries, s.width());
-    long k = need("keys", keys, (long) tokens * width);
-    long v = need("values", values, (long) tokens * width);
-    long p = need("scratch", scratch, (long) s.heads() * tokens);
     int first = Math.max(0, tokens - s.window());
     int seen = tokens - first;
+    long skipped = 4L * first * width;
+    KernelCall.over(s.heads(), s.headWidth(), KernelCall.grain(2L * seen * s.headWidth()))
+        .split(need("out", out, s.width()))
+        .split(need("queries", queries, s.width()))
+        .with(need("keys", keys, (long) tokens * width) + skipped)
+        .with(need("values", values, (long) tokens * width) + skipped)
+        .split(need("scratch", scratch, (long) s.heads() * tokens), tokens)
+        .with(seen)
+        .withObject(s)
+        .run(rows, CpuDecoderOps::attendLast);
+  }
+
+  private static void attendLast(RowKernels rows, Piece p) {
+    long out = p.address();
+    long queries = p.address();
+    long keys = p.address();
+    long values = p.address();
+    long scores = p.address();
+    int seen = p.integer();
+    AttentionShape s = p.object(AttentionShape.class);
+    int d = s.headWidth();
     float scale = (float) (1 / Math.sqrt(d));
-    for (int h = 0; h < s.heads(); h++) {
-      long at = 4L * h * d;
-      long row = 4L * ((long) first * width + (long) h / s.group() * d);
-      rows.multiplyRow(p, q + at, k + row, width, d, seen, true);
-      rows.causalSoftmax(p, seen, 1, seen, seen, scale);
-      rows.multiplyRow(to + at, p, v + row, width, seen, d, false);
+    for (int h = 0; h < p.size(); h++) {
+      long head = 4L * h * d;
+      long keyHead = 4L * ((p.from() + h) / s.group()) * d;
+      rows.multiplyRow(scores, queries + head, keys + keyHead, s.keyWidth(), d, seen, true);
+      rows.causalSoftmax(scores, seen, 1, seen, seen, scale);
+      rows.multiplyRow(out + head, scores, values + keyHead, s.keyWidth(), seen, d, false);
     }
   }
 }

@@ -11,6 +11,9 @@ import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.Gemm;
 import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.OuterKernels;
+import org.estafette.kernel.ParallelCopy;
+import org.estafette.kernel.ParallelOuterKernels;
+import org.estafette.kernel.ParallelRowKernels;
 import org.estafette.kernel.RowKernels;
 import org.estafette.kernel.TileGemm;
 import org.estafette.memory.Float32Vector;
@@ -18,7 +21,7 @@ import org.estafette.memory.StoredMatrix;
 
 /**
  * The CPU: kernels with the Vector API, and matrix products of a native library. Computes on the
- * calling thread.
+ * {@link org.estafette.kernel.ComputeThreads}.
  */
 public final class CpuDevice implements Device {
   /** Elements of a transformer block's weights that fit in the L2 cache. */
@@ -30,7 +33,7 @@ public final class CpuDevice implements Device {
   /** Preferred rows if the weights do not fit: more, so that they are loaded less often. */
   private static final int MANY_ROWS = 1024;
 
-  private static final OuterKernels FLAT = OuterKernels.best();
+  private static final OuterKernels FLAT = ParallelOuterKernels.INSTANCE;
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
   private final CpuProducts exact;
@@ -52,7 +55,7 @@ public final class CpuDevice implements Device {
   CpuDevice(Gemm gemm, TileGemm layers, RowKernels rows) {
     this.exact = new CpuProducts(layers.exact());
     this.layers = new CpuProducts(layers);
-    this.rows = rows;
+    this.rows = new ParallelRowKernels(rows);
     this.attention = new CpuAttention(gemm, rows);
     boolean scalar = rows == RowKernels.scalar();
     this.images = new CpuImageOps(gemm, scalar ? ImageKernels.scalar() : ImageKernels.best());
@@ -93,7 +96,7 @@ public final class CpuDevice implements Device {
   @Override
   public void upload(Float32Vector source, DeviceVector target) {
     long to = need("target", target, source.length());
-    MemorySegment.copy(source.segment(), 0, ALL, to, source.segment().byteSize());
+    ParallelCopy.bytes(source.segment(), 0, ALL, to, source.segment().byteSize());
   }
 
   @Override
@@ -114,7 +117,7 @@ public final class CpuDevice implements Device {
   @Override
   public void download(DeviceVector source, Float32Vector target) {
     long from = need("source", source, target.length());
-    MemorySegment.copy(ALL, from, target.segment(), 0, target.segment().byteSize());
+    ParallelCopy.bytes(ALL, from, target.segment(), 0, target.segment().byteSize());
     Reference.reachabilityFence(target);
   }
 
@@ -140,7 +143,7 @@ public final class CpuDevice implements Device {
   @Override
   public void copy(DeviceVector from, DeviceVector to) {
     long source = need("from", from, to.length());
-    MemorySegment.copy(ALL, source, ALL, to.address(), Float.BYTES * to.length());
+    ParallelCopy.bytes(ALL, source, ALL, to.address(), Float.BYTES * to.length());
   }
 
   @Override
@@ -234,10 +237,7 @@ public final class CpuDevice implements Device {
       DeviceVector from, int fromWidth, DeviceVector to, int toWidth, int rows, int columns) {
     long source = need("from", from, (rows - 1L) * fromWidth + columns);
     long target = need("to", to, (rows - 1L) * toWidth + columns);
-    for (int r = 0; r < rows; r++) {
-      MemorySegment.copy(
-          ALL, source + 4L * r * fromWidth, ALL, target + 4L * r * toWidth, 4L * columns);
-    }
+    ParallelCopy.block(source, fromWidth, target, toWidth, rows, columns);
   }
 
   @Override
@@ -404,7 +404,7 @@ public final class CpuDevice implements Device {
 
   @Override
   public long attentionKept(AttentionShape shape) {
-    return CpuAttention.kept(shape);
+    return 0;
   }
 
   @Override
@@ -430,9 +430,19 @@ public final class CpuDevice implements Device {
     long inputs = shape.inputWidth();
     attention.forward(
         need("out", out, row * width, shape.rows() * width),
-        need("kept", kept, keptAt, CpuAttention.kept(shape)),
         need("qkv", qkv, row * inputs, shape.rows() * inputs),
-        shape);
+        CpuAttention.examples(shape));
+  }
+
+  @Override
+  public void attention(
+      DeviceVector out, DeviceVector kept, DeviceVector qkv, PackedExamples examples) {
+    long rows = examples.rows();
+    if (rows > 0) {
+      AttentionShape s = examples.shape(0);
+      attention.forward(
+          need("out", out, rows * s.width()), need("qkv", qkv, rows * s.inputWidth()), examples);
+    }
   }
 
   @Override
@@ -463,10 +473,30 @@ public final class CpuDevice implements Device {
     attention.backward(
         need("dQkv", dQkv, row * inputs, shape.rows() * inputs),
         need("dOut", dOut, row * width, shape.rows() * width),
-        need("kept", kept, keptAt, CpuAttention.kept(shape)),
         need("qkv", qkv, row * inputs, shape.rows() * inputs),
         need("scratch", scratch, CpuAttention.scratch(shape)),
-        shape);
+        CpuAttention.examples(shape));
+  }
+
+  @Override
+  public void attentionBackward(
+      DeviceVector dQkv,
+      DeviceVector dOut,
+      DeviceVector out,
+      DeviceVector kept,
+      DeviceVector qkv,
+      DeviceVector scratch,
+      PackedExamples examples) {
+    long rows = examples.rows();
+    if (rows > 0) {
+      AttentionShape s = examples.shape(0);
+      attention.backward(
+          need("dQkv", dQkv, rows * s.inputWidth()),
+          need("dOut", dOut, rows * s.width()),
+          need("qkv", qkv, rows * s.inputWidth()),
+          need("scratch", scratch, CpuAttention.scratch(examples)),
+          examples);
+    }
   }
 
   @Override

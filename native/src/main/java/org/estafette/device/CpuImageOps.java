@@ -7,16 +7,30 @@ import static org.estafette.device.OperandChecks.requireUnpadded;
 
 import org.estafette.kernel.Gemm;
 import org.estafette.kernel.ImageKernels;
+import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
+import org.estafette.kernel.ParallelImageKernels;
+import org.estafette.kernel.Piece;
 import org.estafette.kernel.Windows;
 
 /**
  * Operations on images on the CPU. A convolution unfolds as many windows as fit in the L2 cache
- * (im2col), multiplies them with the filters, and continues with the next ones.
+ * (im2col), multiplies them with the filters, and continues with the next ones. Each thread unfolds
+ * into its own working space.
  */
 final class CpuImageOps implements ImageOps {
   /** Elements of unfolded windows that fit in the L2 cache together with filters and output. */
   private static final int CACHED = 1 << 16;
+
+  /**
+   * Each piece of a weight gradient has its own sum: these limit their number and their elements.
+   */
+  private static final int MAX_SUMS = 32;
+
+  private static final int MAX_SUMMED = 1 << 22;
+
+  /** With fewer windows, a piece would spend a noticeable time on clearing and adding its sum. */
+  private static final int MIN_SUMMED_ROWS = 256;
 
   private static final OuterKernels FLAT = OuterKernels.best();
 
@@ -25,7 +39,7 @@ final class CpuImageOps implements ImageOps {
 
   CpuImageOps(Gemm gemm, ImageKernels kernels) {
     this.gemm = gemm;
-    this.kernels = kernels;
+    this.kernels = new ParallelImageKernels(kernels);
   }
 
   /** Number of windows to unfold at once. */
@@ -35,7 +49,7 @@ final class CpuImageOps implements ImageOps {
 
   @Override
   public long convolutionScratch(ConvolutionShape shape) {
-    return shape.windows().isPixels() ? 0 : (long) block(shape) * shape.windows().windowSize();
+    return 0;
   }
 
   @Override
@@ -45,39 +59,32 @@ final class CpuImageOps implements ImageOps {
       DeviceVector weight,
       DeviceVector scratch,
       ConvolutionShape shape) {
-    long to = need("out", out, shape.outSize());
-    long from = need("in", in, shape.inSize());
-    long filters = need("weight", weight, shape.weightSize());
-    long patches = need("scratch", scratch, convolutionScratch(shape));
-    Windows w = shape.windows();
+    KernelCall.over(shape.rows(), shape.filters(), block(shape))
+        .split(need("out", out, shape.outSize()))
+        .with(need("in", in, shape.inSize()))
+        .with(need("weight", weight, shape.weightSize()))
+        .withObject(shape.windows())
+        .run(this, CpuImageOps::convolution);
+  }
+
+  private void convolution(Piece p) {
+    long out = p.address();
+    long in = p.address();
+    long weight = p.address();
+    Windows w = p.object(Windows.class);
     int size = w.windowSize();
-    int block = block(shape);
-    for (long row = 0; row < shape.rows(); row += block) {
-      int count = (int) Math.min(block, shape.rows() - row);
-      long rows = unfolded(patches, from, w, row, count);
-      long at = to + 4L * row * shape.filters();
-      gemm.sgemm(
-          false,
-          true,
-          count,
-          shape.filters(),
-          size,
-          1f,
-          rows,
-          size,
-          filters,
-          size,
-          0f,
-          at,
-          shape.filters());
-    }
+    int filters = p.width();
+    long rows = unfolded(p, in, w, p.from(), p.size());
+    gemm.sgemm(
+        false, true, p.size(), filters, size, 1f, rows, size, weight, size, 0f, out, filters);
   }
 
   /** Returns the windows as rows of a matrix; for 1×1 windows, that is the input itself. */
-  private long unfolded(long patches, long in, Windows w, long row, int count) {
+  private long unfolded(Piece p, long in, Windows w, long row, int count) {
     if (w.isPixels()) {
       return in + 4L * row * w.channels();
     }
+    long patches = p.scratch((long) count * w.windowSize());
     kernels.unfold(patches, in, w, row, count);
     return patches;
   }
@@ -89,31 +96,32 @@ final class CpuImageOps implements ImageOps {
       DeviceVector in,
       DeviceVector scratch,
       ConvolutionShape shape) {
-    long to = need("dWeight", dWeight, shape.weightSize());
-    long d = need("dOut", dOut, shape.outSize());
-    long from = need("in", in, shape.inSize());
-    long patches = need("scratch", scratch, convolutionScratch(shape));
-    Windows w = shape.windows();
-    int size = w.windowSize();
     int block = block(shape);
-    for (long row = 0; row < shape.rows(); row += block) {
-      int count = (int) Math.min(block, shape.rows() - row);
-      long rows = unfolded(patches, from, w, row, count);
-      long at = d + 4L * row * shape.filters();
-      gemm.sgemm(
-          true,
-          false,
-          shape.filters(),
-          size,
-          count,
-          1f,
-          at,
-          shape.filters(),
-          rows,
-          size,
-          1f,
-          to,
-          size);
+    long pieces = Math.clamp(MAX_SUMMED / shape.weightSize(), 2, MAX_SUMS);
+    long blocks =
+        Math.max(Math.ceilDiv(shape.rows(), pieces * block), Math.ceilDiv(MIN_SUMMED_ROWS, block));
+    KernelCall.over(shape.rows(), shape.filters(), blocks * block)
+        .summed(need("dWeight", dWeight, shape.weightSize()), shape.weightSize())
+        .split(need("dOut", dOut, shape.outSize()))
+        .with(need("in", in, shape.inSize()))
+        .withObject(shape.windows())
+        .with(block)
+        .run(this, CpuImageOps::weightGradient);
+  }
+
+  private void weightGradient(Piece p) {
+    long dWeight = p.address();
+    long dOut = p.address();
+    long in = p.address();
+    Windows w = p.object(Windows.class);
+    int block = p.integer();
+    int size = w.windowSize();
+    int filters = p.width();
+    for (int row = 0; row < p.size(); row += block) {
+      int count = Math.min(block, p.size() - row);
+      long rows = unfolded(p, in, w, p.from() + row, count);
+      long d = dOut + 4L * row * filters;
+      gemm.sgemm(true, false, filters, size, count, 1f, d, filters, rows, size, 1f, dWeight, size);
     }
   }
 
@@ -124,36 +132,37 @@ final class CpuImageOps implements ImageOps {
       DeviceVector weight,
       DeviceVector scratch,
       ConvolutionShape shape) {
-    long to = need("dIn", dIn, shape.inSize());
-    long d = need("dOut", dOut, shape.outSize());
-    long filters = need("weight", weight, shape.weightSize());
-    long patches = need("scratch", scratch, convolutionScratch(shape));
     Windows w = shape.windows();
-    int size = w.windowSize();
     int block = block(shape);
+    // The windows of an image overlap, so a piece has whole images.
+    KernelCall.over(shape.images(), shape.filters(), Math.max(1, block / w.count()))
+        .split(need("dIn", dIn, shape.inSize()), w.imageSize())
+        .split(need("dOut", dOut, shape.outSize()), (long) w.count() * shape.filters())
+        .with(need("weight", weight, shape.weightSize()))
+        .withObject(w)
+        .with(block)
+        .run(this, CpuImageOps::inputGradient);
+  }
+
+  private void inputGradient(Piece p) {
+    long dIn = p.address();
+    long dOut = p.address();
+    long weight = p.address();
+    Windows w = p.object(Windows.class);
+    int block = p.integer();
+    int size = w.windowSize();
+    int filters = p.width();
+    long windows = (long) p.size() * w.count();
     if (!w.isPixels()) {
-      FLAT.fill(to, shape.inSize(), 0);
+      FLAT.fill(dIn, (long) p.size() * w.imageSize(), 0);
     }
-    for (long row = 0; row < shape.rows(); row += block) {
-      int count = (int) Math.min(block, shape.rows() - row);
-      long rows = w.isPixels() ? to + 4L * row * size : patches;
-      long at = d + 4L * row * shape.filters();
-      gemm.sgemm(
-          false,
-          false,
-          count,
-          size,
-          shape.filters(),
-          1f,
-          at,
-          shape.filters(),
-          filters,
-          size,
-          0f,
-          rows,
-          size);
+    for (long row = 0; row < windows; row += block) {
+      int count = (int) Math.min(block, windows - row);
+      long rows = w.isPixels() ? dIn + 4L * row * size : p.scratch((long) count * size);
+      long d = dOut + 4L * row * filters;
+      gemm.sgemm(false, false, count, size, filters, 1f, d, filters, weight, size, 0f, rows, size);
       if (!w.isPixels()) {
-        kernels.fold(to, patches, w, row, count);
+        kernels.fold(dIn, rows, w, row, count);
       }
     }
   }

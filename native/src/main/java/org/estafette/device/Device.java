@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * changes.
  *
  * <p>Several threads may use a device as long as they use different vectors. The CPU computes on
- * the calling thread.
+ * the calling thread and on as many of the {@link org.estafette.kernel.ComputeThreads} as that
+ * thread's limit allows. Its results do not depend on their number.
  */
 public interface Device extends AutoCloseable {
   /** The name for {@link Devices#open}, such as {@code cpu} or {@code cuda:0}. */
@@ -329,7 +330,7 @@ public interface Device extends AutoCloseable {
       int period,
       int width);
 
-  /** Elements that {@link #attention} saves for its gradient. */
+  /** Elements that {@link #attention} saves for its gradient; 0 if it computes them again. */
   long attentionKept(AttentionShape shape);
 
   /** Elements of working space that {@link #attentionBackward} needs. */
@@ -365,6 +366,21 @@ public interface Device extends AutoCloseable {
         kept.from(keptAt),
         qkv.from((long) row * shape.inputWidth()),
         shape);
+  }
+
+  /**
+   * As {@link #attention}, within each of several examples. Rows of {@code out} that the examples
+   * call unused may stay unwritten.
+   *
+   * @param kept the sum of {@link #attentionKept} over the examples
+   */
+  default void attention(
+      DeviceVector out, DeviceVector kept, DeviceVector qkv, PackedExamples examples) {
+    long keptAt = 0;
+    for (int e = 0; e < examples.count(); e++) {
+      attention(out, kept, qkv, examples.shape(e), examples.firstRow(e), keptAt);
+      keptAt += attentionKept(examples.shape(e));
+    }
   }
 
   /**
@@ -408,6 +424,28 @@ public interface Device extends AutoCloseable {
         qkv.from(input),
         scratch,
         shape);
+  }
+
+  /**
+   * As {@link #attentionBackward}, within each of several examples.
+   *
+   * @param scratch {@link #attentionScratch} of a shape with at least as many rows, whose sequences
+   *     are as long as any example
+   */
+  default void attentionBackward(
+      DeviceVector dQkv,
+      DeviceVector dOut,
+      DeviceVector out,
+      DeviceVector kept,
+      DeviceVector qkv,
+      DeviceVector scratch,
+      PackedExamples examples) {
+    long keptAt = 0;
+    for (int e = 0; e < examples.count(); e++) {
+      AttentionShape shape = examples.shape(e);
+      attentionBackward(dQkv, dOut, out, kept, qkv, scratch, shape, examples.firstRow(e), keptAt);
+      keptAt += attentionKept(shape);
+    }
   }
 
   /**

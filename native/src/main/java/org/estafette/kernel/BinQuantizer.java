@@ -6,6 +6,7 @@ import static org.estafette.kernel.RawMemory.set;
 
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.lang.ref.Reference;
 
 /**
  * Quantizes float32 vectors to one or two bits per element, with error feedback.
@@ -22,7 +23,8 @@ import java.lang.foreign.ValueLayout;
  * <p>Encoded, a block is the means of its 2 or 4 parts, in ascending order, then for each split a
  * bit for each element: whether it is in the upper part. Bits are packed least significant first.
  *
- * <p>Addresses point to float32 elements owned by the caller. Thread-safe.
+ * <p>Addresses point to float32 elements owned by the caller. Thread-safe; long vectors are shared
+ * among the {@link ComputeThreads}.
  */
 public final class BinQuantizer {
   /** Elements that share their levels. */
@@ -79,6 +81,19 @@ public final class BinQuantizer {
    * @param to {@link #bytes} bytes
    */
   public void encode(long error, long x, long length, long to) {
+    KernelCall.overElements(length)
+        .split(error, error == 0 ? 0 : 1)
+        .split(x)
+        .with(to)
+        .run(this, (q, p) -> q.encodeBlocks(p.address(), p.address(), p.size(), q.encoded(p)));
+  }
+
+  /** Where a piece begins in the encoded vector that is its next operand. */
+  private long encoded(Piece p) {
+    return p.address() + bytes(p.from());
+  }
+
+  private void encodeBlocks(long error, long x, int length, long to) {
     long at = to;
     for (long from = 0; from < length; from += BLOCK) {
       int n = (int) Math.min(BLOCK, length - from);
@@ -206,7 +221,15 @@ public final class BinQuantizer {
       throw new IllegalArgumentException(
           "bytes=" + from.byteSize() + " (expected " + bytes(length) + ")");
     }
-    long at = from.address();
+    KernelCall.overElements(length)
+        .with(from.address())
+        .split(x)
+        .run(this, (q, p) -> q.decodeBlocks(q.encoded(p), p.address(), p.size()));
+    Reference.reachabilityFence(from);
+  }
+
+  private void decodeBlocks(long from, long x, int length) {
+    long at = from;
     float[] means = new float[1 << bits];
     for (long done = 0; done < length; done += BLOCK) {
       int n = (int) Math.min(BLOCK, length - done);

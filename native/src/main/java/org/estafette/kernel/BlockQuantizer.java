@@ -23,7 +23,7 @@ import java.util.Locale;
  *
  * <p>A block with NaN, infinity or more than L·2^(129 − bits) is left unchanged, so that later
  * checks detect it; such a vector has no packed form. Addresses point to float32 elements owned by
- * the caller. Thread-safe.
+ * the caller. Thread-safe; long vectors are shared among the {@link ComputeThreads}.
  */
 public final class BlockQuantizer {
   /** Elements that share a scale. */
@@ -85,11 +85,19 @@ public final class BlockQuantizer {
    * @param key random seed: the same key and vector give the same result, on every processor
    */
   public void quantize(long x, long length, long key) {
+    KernelCall.overElements(length)
+        .split(x)
+        .with(key)
+        .run(this, (q, p) -> q.quantize(p.address(), p.size(), p.longValue(), p.from()));
+  }
+
+  /** Quantizes the part of a vector that begins with element {@code first}, at address x. */
+  private void quantize(long x, int length, long key, long first) {
     for (long from = 0; from < length; from += BLOCK) {
       int n = (int) Math.min(BLOCK, length - from);
       int largest = largest(x + 4 * from, n);
       if (largest <= limit) {
-        round(x + 4 * from, n, exponent(largest), key, from / 4);
+        round(x + 4 * from, n, exponent(largest), key, (first + from) / 4);
       }
     }
   }
@@ -153,6 +161,19 @@ public final class BlockQuantizer {
    * @return false if it is not on the grid; the output is then undefined
    */
   public boolean pack(long x, long length, long to) {
+    return KernelCall.overElements(length)
+            .split(x)
+            .with(to)
+            .sum(this, (q, p) -> p.add(q.packBlocks(p.address(), p.size(), q.packed(p)) ? 0 : 1))
+        == 0;
+  }
+
+  /** Where a piece begins in the packed vector that is its next operand. */
+  private long packed(Piece p) {
+    return p.address() + packedBytes(p.from());
+  }
+
+  private boolean packBlocks(long x, int length, long to) {
     long at = to;
     for (long from = 0; from < length; from += BLOCK) {
       int n = (int) Math.min(BLOCK, length - from);
@@ -212,6 +233,14 @@ public final class BlockQuantizer {
    * @param to {@link #packedBytes} bytes, not overlapping the vectors
    */
   public void encode(long error, long x, long length, long to) {
+    KernelCall.overElements(length)
+        .split(error, error == 0 ? 0 : 1)
+        .split(x)
+        .with(to)
+        .run(this, (q, p) -> q.encodeBlocks(p.address(), p.address(), p.size(), q.packed(p)));
+  }
+
+  private void encodeBlocks(long error, long x, int length, long to) {
     long at = to;
     for (long from = 0; from < length; from += BLOCK) {
       int n = (int) Math.min(BLOCK, length - from);
@@ -256,10 +285,37 @@ public final class BlockQuantizer {
    * @throws IllegalArgumentException if a scale is invalid; {@code x} may be partly written
    */
   public void unpack(long packed, long length, long x) {
-    // From the end, since a vector is longer than its packed form.
-    long at = packed + packedBytes(length);
-    for (long block = (length + BLOCK - 1) / BLOCK - 1; block >= 0; block--) {
-      int n = (int) Math.min(BLOCK, length - block * BLOCK);
+    // From the end, since a vector is longer than its packed form. In place, only those blocks can
+    // be unpacked at the same time that overwrite nothing packed.
+    long end = length;
+    while (end > KernelCall.GRAIN) {
+      long covered = packed >= x + 4 * length ? 0 : packed + packedBytes(end) - x;
+      long start = Math.ceilDiv(Math.max(0, covered), 4L * BLOCK) * BLOCK;
+      if (start >= end) {
+        break;
+      }
+      KernelCall.overElements(end - start)
+          .with(packed)
+          .with(x)
+          .with(start)
+          .run(this, BlockQuantizer::unpackPiece);
+      end = start;
+    }
+    unpackBlocks(packed, x, 0, end);
+  }
+
+  private void unpackPiece(Piece p) {
+    long packed = p.address();
+    long x = p.address();
+    long from = p.longValue() + p.from();
+    unpackBlocks(packed, x, from, from + p.size());
+  }
+
+  /** Unpacks the elements {@code from} … {@code to − 1}, the last block first. */
+  private void unpackBlocks(long packed, long x, long from, long to) {
+    long at = packed + packedBytes(to);
+    for (long block = (to + BLOCK - 1) / BLOCK - 1; block >= from / BLOCK; block--) {
+      int n = (int) Math.min(BLOCK, to - block * BLOCK);
       at -= packedBlock(n);
       unpackBlock(at, n, x + 4 * block * BLOCK, block);
     }

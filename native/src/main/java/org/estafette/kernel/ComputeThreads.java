@@ -22,9 +22,16 @@ public final class ComputeThreads {
     void run(long from, long to);
   }
 
-  /** The time during which a thread has a limit of its own. */
+  /** Does work of several pieces in place of the pool. */
+  @FunctionalInterface
+  public interface Runner {
+    /** Does each piece of {@link ComputeThreads#run} once, in any order. */
+    void run(Work work, long count, long grain);
+  }
+
+  /** The time during which a thread has a setting of its own. */
   public interface Scope extends AutoCloseable {
-    /** Restores the limit that the thread had before. */
+    /** Restores the setting that the thread had before. */
     @Override
     void close();
   }
@@ -56,6 +63,14 @@ public final class ComputeThreads {
     return () -> caller.limit = before;
   }
 
+  /** Hands the work that the calling thread would share to a runner, which may time its pieces. */
+  public static Scope redirect(Runner runner) {
+    Caller caller = CALLERS.get();
+    Runner before = caller.runner;
+    caller.runner = runner;
+    return () -> caller.runner = before;
+  }
+
   /** The most threads that work for the calling thread, itself included. */
   public static int limit() {
     return CALLERS.get().threads();
@@ -70,6 +85,9 @@ public final class ComputeThreads {
    */
   public static void run(Work work, long count, long grain) {
     if (count > grain) {
+      if (grain < 1) {
+        throw new IllegalArgumentException("grain=" + grain + " (expected >= 1)");
+      }
       CALLERS.get().run(work, count, grain);
     } else if (count > 0) {
       work.run(0, count);
@@ -114,6 +132,7 @@ public final class ComputeThreads {
     private long count;
     private long grain;
     private boolean sharing;
+    private @Nullable Runner runner;
 
     /** 0 for the default. */
     private int limit;
@@ -123,6 +142,15 @@ public final class ComputeThreads {
     }
 
     void run(Work work, long count, long grain) {
+      if (runner != null && !sharing) {
+        sharing = true;
+        try {
+          runner.run(work, count, grain);
+        } finally {
+          sharing = false;
+        }
+        return;
+      }
       int threads = threads();
       if (threads == 1) {
         for (long from = 0; from < count; from += grain) {
@@ -174,7 +202,7 @@ public final class ComputeThreads {
         for (long from = next.getAndAdd(grain); from < count; from = next.getAndAdd(grain)) {
           work.run(from, Math.min(count, from + grain));
         }
-      } catch (RuntimeException | Error e) {
+      } catch (Throwable e) { // Also a checked one, or the caller would wait for ever.
         next.set(count);
         if (failure == null) {
           failure = e;
@@ -189,7 +217,7 @@ public final class ComputeThreads {
         if (thrown instanceof Error error) {
           throw error;
         }
-        throw (RuntimeException) thrown;
+        throw thrown instanceof RuntimeException e ? e : new IllegalStateException(thrown);
       }
     }
   }
@@ -252,6 +280,8 @@ public final class ComputeThreads {
           asleep = true;
           if (state.get() == null) {
             LockSupport.park(this);
+            // An interrupt would end every later sleep at once.
+            Thread.interrupted();
           }
           asleep = false;
           since = System.nanoTime();

@@ -60,8 +60,23 @@ public final class LowRank {
 
   /** X ← P·Qᵀ. */
   public static void product(long p, long q, int rank, int rows, int columns, long x) {
-    OuterKernels kernels = OuterKernels.best();
-    for (int i = 0; i < rows; i++) {
+    KernelCall.over(rows, columns, KernelCall.grain((long) rank * columns))
+        .split(p, 1)
+        .with(q)
+        .with(rank)
+        .with(rows)
+        .split(x)
+        .run(OuterKernels.best(), LowRank::product);
+  }
+
+  private static void product(OuterKernels kernels, Piece piece) {
+    long p = piece.address();
+    long q = piece.address();
+    int rank = piece.integer();
+    int rows = piece.integer();
+    long x = piece.address();
+    int columns = piece.width();
+    for (int i = 0; i < piece.size(); i++) {
       long row = x + 4L * i * columns;
       kernels.fill(row, columns, 0);
       for (int k = 0; k < rank; k++) {

@@ -38,6 +38,7 @@ public final class TopK {
   /** Elements that share their bins and a count. */
   private static final int SECTION = 1 << 14;
 
+  private static final int SECTIONS_PER_PIECE = 4;
   private static final int BINS = 4;
   private static final double BIN_IN_SIGMAS = 1.5;
   private static final int HEADER_BYTES = 5 + 4 * BINS;
@@ -62,6 +63,13 @@ public final class TopK {
   private final double[] centres = new double[BINS];
   private final int[] members = new int[BINS];
   private int count;
+
+  /** An encoder with its own working arrays for each thread. */
+  @SuppressWarnings("ThreadLocalUsage") // They have this instance's settings.
+  private final ThreadLocal<TopK> copies;
+
+  /** Bytes of each piece. */
+  private long[] written = {};
 
   /** The previous chunk's threshold: a good first guess for the next one. */
   private int lastThreshold;
@@ -93,6 +101,7 @@ public final class TopK {
     this.chunk = chunk;
     this.most = most;
     this.magnitudes = new int[chunk];
+    this.copies = ThreadLocal.withInitial(() -> new TopK(chunk, most, levels, vectorized));
   }
 
   /** Elements of a whole chunk. */
@@ -136,6 +145,40 @@ public final class TopK {
    * @return bytes written
    */
   public long encode(long error, long x, long length, long to) {
+    int grain = SECTIONS_PER_PIECE * section();
+    if (length <= grain) {
+      return encodeSections(error, x, length, to);
+    }
+    // The size of a piece is not known in advance, so each gets the most that it can need, and the
+    // gaps are closed afterwards.
+    int pieces = Math.toIntExact(Math.ceilDiv(length, grain));
+    if (written.length < pieces) {
+      written = new long[pieces];
+    }
+    long room = maxBytes(grain);
+    KernelCall.over(length, 1, grain)
+        .split(error, error == 0 ? 0 : 1)
+        .split(x)
+        .with(to)
+        .with(room)
+        .run(this, TopK::encodePiece);
+    long bytes = 0;
+    for (int i = 0; i < pieces; i++) {
+      MemorySegment.copy(ALL, to + i * room, ALL, to + bytes, written[i]);
+      bytes += written[i];
+    }
+    return bytes;
+  }
+
+  private void encodePiece(Piece p) {
+    int index = (int) (p.from() / ((long) SECTIONS_PER_PIECE * section()));
+    long error = p.address();
+    long x = p.address();
+    long to = p.address() + index * p.longValue();
+    written[index] = copies.get().encodeSections(error, x, p.size(), to);
+  }
+
+  private long encodeSections(long error, long x, long length, long to) {
     long at = to;
     for (long from = 0; from < length; from += section()) {
       int n = (int) Math.min(section(), length - from);
@@ -364,7 +407,7 @@ public final class TopK {
     ALL.set(ValueLayout.JAVA_INT_UNALIGNED, to, count);
     ALL.set(ValueLayout.JAVA_BYTE, to + 4, (byte) r);
     for (int bin = 0; bin < BINS; bin++) {
-      ALL.set(ValueLayout.JAVA_FLOAT_UNALIGNED, to + 5 + 4 * bin, count == 0 ? 0 : means[bin]);
+      ALL.set(ValueLayout.JAVA_FLOAT_UNALIGNED, to + 5 + 4L * bin, count == 0 ? 0 : means[bin]);
     }
     long at = to + HEADER_BYTES;
     long bits = 0;

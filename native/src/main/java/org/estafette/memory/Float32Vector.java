@@ -3,11 +3,10 @@ package org.estafette.memory;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
-import java.util.Arrays;
 import org.estafette.kernel.AdamStep;
-import org.estafette.kernel.CoordinateSort;
 import org.estafette.kernel.LinearStep;
-import org.estafette.kernel.OuterKernels;
+import org.estafette.kernel.ParallelCopy;
+import org.estafette.kernel.ParallelOuterKernels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,17 +21,13 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReachabilityFenceUsage")
 public final class Float32Vector implements FlatVector {
   private static final ValueLayout.OfFloat F32 = ValueLayout.JAVA_FLOAT;
-  private static final OuterKernels KERNELS = OuterKernels.best();
+  private static final ParallelOuterKernels KERNELS = ParallelOuterKernels.INSTANCE;
   private static final long[] NONE = {};
-
-  /** Elements per block in {@link #gram}: blocks of 16 vectors fit in the L2 cache. */
-  private static final int BLOCK = 4096;
 
   private final MemorySegment segment;
   private final long address;
   private final long length;
   private long[] operands = NONE;
-  private @Nullable CoordinateSort sort;
 
   private Float32Vector(MemorySegment segment) {
     this.segment = segment;
@@ -143,7 +138,7 @@ public final class Float32Vector implements FlatVector {
       throw wrongLength("source", source);
     }
     switch (source) {
-      case Float32Vector f -> segment.copyFrom(f.segment);
+      case Float32Vector f -> ParallelCopy.bytes(f.segment, 0, segment, 0, segment.byteSize());
       case Float64Vector d -> {
         double[] from = d.array();
         for (int i = 0; i < from.length; i++) {
@@ -192,12 +187,7 @@ public final class Float32Vector implements FlatVector {
     Operands.checkCount(count, xs.length, "xs");
     Operands.checkTrim(count, trim);
     long[] addresses = addresses("xs", xs, count);
-    CoordinateSort s = sort;
-    if (s == null) {
-      s = new CoordinateSort();
-      sort = s;
-    }
-    s.trimmedMean(address, addresses, count, trim, length);
+    KERNELS.trimmedMean(address, addresses, count, trim, length);
     Reference.reachabilityFence(this);
     Reference.reachabilityFence(xs);
   }
@@ -207,16 +197,7 @@ public final class Float32Vector implements FlatVector {
     Operands.checkCount(count, xs.length, "xs");
     Operands.checkCount(count * count, into.length, "into");
     long[] addresses = addresses("xs", xs, count);
-    Arrays.fill(into, 0, count * count, 0);
-    for (long done = 0; done < length; done += BLOCK) {
-      long n = Math.min(BLOCK, length - done);
-      long o = done * Float.BYTES;
-      for (int i = 0; i < count; i++) {
-        for (int j = i; j < count; j++) {
-          into[i * count + j] += KERNELS.dot(addresses[i] + o, addresses[j] + o, n);
-        }
-      }
-    }
+    KERNELS.gram(addresses, count, length, into);
     Operands.mirror(into, count);
     Reference.reachabilityFence(xs);
   }

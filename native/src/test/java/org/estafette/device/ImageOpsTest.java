@@ -157,8 +157,8 @@ class ImageOpsTest {
       assertThatThrownBy(() -> device.images().convolution(all.slice(0, 47), all, all, all, s))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("out: length=47 (expected >= 48)");
-      assertThatThrownBy(() -> device.images().convolution(all, all, all, all.slice(0, 1), s))
-          .hasMessageContaining("scratch: length=1 (expected >= 288)");
+      assertThatThrownBy(() -> device.images().convolution(all, all, all.slice(0, 1), all, s))
+          .hasMessageContaining("weight: length=1 (expected >= 54)");
       assertThatThrownBy(() -> device.images().maxPool(all, all, s.windows(), 1))
           .hasMessageContaining("padding=1 (expected 0)");
       assertThat(device.squaredNorm(all)).isZero();

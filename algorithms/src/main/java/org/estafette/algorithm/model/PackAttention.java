@@ -1,10 +1,10 @@
 package org.estafette.algorithm.model;
 
 import java.util.function.IntFunction;
-import org.estafette.device.AttentionShape;
 import org.estafette.device.DecoderOps;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
+import org.estafette.device.PackedExamples;
 
 /**
  * Attention within each example of a {@link Pack}. It needs an example's tokens side by side, so if
@@ -19,6 +19,11 @@ final class PackAttention {
 
   /** The tokens of each example. */
   private final int[] lengths;
+
+  /** How many of them use the rows of the example before. */
+  private final int[] sharedTokens;
+
+  private final PackedExamples packed;
 
   /** The row of each token, and the first token of each row. */
   private final int[] rowOfToken;
@@ -52,6 +57,8 @@ final class PackAttention {
     this.width = largest.block(0).width();
     this.inputWidth = largest.block(0).inputWidth();
     this.lengths = new int[capacity];
+    this.sharedTokens = new int[capacity];
+    this.packed = new PackedExamples(capacity);
     this.rowOfToken = new int[capacity];
     this.tokenOfRow = new int[capacity];
     this.rowOfTokenOnDevice = allocator.next(capacity);
@@ -96,6 +103,7 @@ final class PackAttention {
       tokenOfRow[rows++] = token;
     }
     tokens += length;
+    sharedTokens[examples] = shared;
     lengths[examples++] = length;
   }
 
@@ -110,23 +118,20 @@ final class PackAttention {
   /** See {@link Device#attention}. */
   void forward(int layer, DeviceVector out, DeviceVector kept, DeviceVector qkv) {
     if (rows == tokens) {
-      forwardEach(layer, out, kept, qkv);
+      device.attention(out, kept, qkv, examples(layer));
       return;
     }
     ops.lookup(qkvCopy, rowOfTokenOnDevice, qkv, tokens, inputWidth);
-    forwardEach(layer, outCopy, kept, qkvCopy);
+    device.attention(outCopy, kept, qkvCopy, examples(layer));
     ops.lookup(out, tokenOfRowOnDevice, outCopy, rows, width);
   }
 
-  private void forwardEach(int layer, DeviceVector out, DeviceVector kept, DeviceVector qkv) {
-    int token = 0;
-    long keptAt = 0;
+  private PackedExamples examples(int layer) {
+    packed.clear();
     for (int e = 0; e < examples; e++) {
-      AttentionShape shape = shapes.apply(lengths[e]).block(layer);
-      device.attention(out, kept, qkv, shape, token, keptAt);
-      token += lengths[e];
-      keptAt += device.attentionKept(shape);
+      packed.add(shapes.apply(lengths[e]).block(layer), sharedTokens[e]);
     }
+    return packed;
   }
 
   /** See {@link Device#attentionBackward}. */
@@ -139,7 +144,7 @@ final class PackAttention {
       DeviceVector qkv,
       DeviceVector scratch) {
     if (rows == tokens) {
-      backwardEach(layer, dQkv, dOut, out, kept, qkv, scratch);
+      device.attentionBackward(dQkv, dOut, out, kept, qkv, scratch, examples(layer));
       return;
     }
     ops.lookup(qkvCopy, rowOfTokenOnDevice, qkv, tokens, inputWidth);
@@ -147,26 +152,8 @@ final class PackAttention {
     // Only the result of a row's first token was used, but the keys and values of all were.
     device.fill(dOutCopy, 0);
     ops.lookupBackward(dOutCopy, tokenOfRowOnDevice, dOut, rows, width);
-    backwardEach(layer, dQkvCopy, dOutCopy, outCopy, kept, qkvCopy, scratch);
+    device.attentionBackward(dQkvCopy, dOutCopy, outCopy, kept, qkvCopy, scratch, examples(layer));
     device.fill(dQkv, 0);
     ops.lookupBackward(dQkv, rowOfTokenOnDevice, dQkvCopy, tokens, inputWidth);
-  }
-
-  private void backwardEach(
-      int layer,
-      DeviceVector dQkv,
-      DeviceVector dOut,
-      DeviceVector out,
-      DeviceVector kept,
-      DeviceVector qkv,
-      DeviceVector scratch) {
-    int token = 0;
-    long keptAt = 0;
-    for (int e = 0; e < examples; e++) {
-      AttentionShape shape = shapes.apply(lengths[e]).block(layer);
-      device.attentionBackward(dQkv, dOut, out, kept, qkv, scratch, shape, token, keptAt);
-      token += lengths[e];
-      keptAt += device.attentionKept(shape);
-    }
   }
 }
