@@ -48,6 +48,9 @@ import picocli.CommandLine.Option;
       "  estafette node --join 192.168.1.10:25520 -- python3 train.py",
     })
 final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
+  private static final String LEAVING =
+      "  interrupted: leaving after the current round, or after cluster.leave-within";
+
   private final TrainingProgram program = new TrainingProgram();
 
   @Option(
@@ -231,6 +234,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     try (Node node = WorkerRole.start(plan)) {
       InterruptHandler.onFirst(() -> {
         stopRequested.set(true);
+        System.out.println(LEAVING);
         node.stop("interrupted");
       });
       if (stopRequested.get()) {
@@ -254,7 +258,10 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   private static int stay(WorkerRole.Plan plan) throws InterruptedException {
     try (RejoinLoop node = new RejoinLoop(plan)) {
-      InterruptHandler.onFirst(node::leave);
+      InterruptHandler.onFirst(() -> {
+        System.out.println(LEAVING);
+        node.leave();
+      });
       node.run();
       return ExitStatus.INTERRUPTED.code();
     }

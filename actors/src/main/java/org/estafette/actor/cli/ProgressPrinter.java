@@ -35,6 +35,8 @@ final class ProgressPrinter {
       display.message("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
     } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
       display.message("  run " + e.kind().json() + ": " + e.text());
+    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.INTERRUPTED)) {
+      display.message("  " + e.text());
     }
   }
 
@@ -82,7 +84,7 @@ final class ProgressPrinter {
       try {
         return result.get(500, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
-        RunMonitor.Snapshot now = monitor.now();
+        RunMonitor.Snapshot now = monitor.now().withUnpushed();
         display.target(now.budgetTokens());
         display.update(shown.next(now, (System.nanoTime() - began) / 1e9));
       }

@@ -235,8 +235,10 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   public synchronized RunStatus status() {
     RunMonitor.Snapshot s = now.get();
     RunState state = state(s);
-    double speed = rate > 0 ? rate : s.tokensPerSecond();
-    long left = Math.max(0, s.budgetTokens() - s.tokens());
+    // The counts stay those of the model: steps that are not pushed yet may still be lost.
+    RunMonitor.Snapshot latest = state == RunState.TRAINING ? s.withUnpushed() : s;
+    double speed = rate > 0 ? rate : latest.tokensPerSecond();
+    long left = Math.max(0, s.budgetTokens() - latest.tokens());
     return new RunStatus(
         Long.toHexString(identity.run()),
         identity.name(),
@@ -250,7 +252,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         state == RunState.TRAINING && speed > 0 ? (Double) (left / speed) : null,
         speed,
         s.localSteps(),
-        Double.isNaN(s.trainLoss()) ? null : (Double) s.trainLoss(),
+        Double.isNaN(latest.trainLoss()) ? null : (Double) latest.trainLoss(),
         s.validationLoss(),
         s.validationAccuracy(),
         s.version(),

@@ -54,6 +54,7 @@ public final class RunMonitor {
   private final Throughput throughput = new Throughput();
   private final ParticipantTracker participants = new ParticipantTracker();
   private final TelemetryCollector telemetry = new TelemetryCollector();
+  private final OpenRounds openRounds = new OpenRounds();
   private long budgetTokens;
   private boolean budgetEstimated;
   private double loss = Double.NaN;
@@ -102,6 +103,7 @@ public final class RunMonitor {
    * @param wasted training in discarded rounds; null if there was none
    * @param telemetry the newest; null if there is none
    * @param epsilon privacy budget spent so far; null without differential privacy
+   * @param unpushed steps that the other counts lack; null if none were reported
    */
   public record Snapshot(
       double seconds,
@@ -122,7 +124,35 @@ public final class RunMonitor {
       double trainedBefore,
       @Nullable DiscardedWork wasted,
       @Nullable Telemetry telemetry,
-      @Nullable Double epsilon) {
+      @Nullable Double epsilon,
+      @Nullable UnpushedSteps unpushed) {
+
+    /** The counts as they would be if all reported steps were pushed now; for display only. */
+    public Snapshot withUnpushed() {
+      return unpushed == null
+          ? this
+          : new Snapshot(
+              Math.max(seconds, unpushed.at()),
+              beganAt,
+              tokens + unpushed.tokens(),
+              tokensBefore,
+              budgetTokens,
+              localSteps + unpushed.steps(),
+              smoothed(trainLoss, unpushed.meanLoss()),
+              validationLoss,
+              validationAccuracy,
+              version,
+              workers,
+              restarts,
+              pushes,
+              staleness,
+              exchanges,
+              trainedBefore,
+              wasted,
+              telemetry,
+              epsilon,
+              null);
+    }
 
     /** Training seconds including those before a resume, if known. */
     public double totalSeconds() {
@@ -287,6 +317,7 @@ public final class RunMonitor {
 
   /** Records a decision of the server or, in a run without a server, of a worker. */
   public void decided(double at, Decision decision) {
+    openRounds.decided(decision);
     switch (decision) {
       case Decision.Applied a -> applied(at, a);
       case Decision.Refused r -> {
@@ -363,11 +394,17 @@ public final class RunMonitor {
     if (!Double.isFinite(meanLoss)) {
       return; // The round diverged. It is counted, but would make the moving average NaN for ever.
     }
-    loss = Double.isNaN(loss) ? meanLoss : (1 - SMOOTHING) * loss + SMOOTHING * meanLoss;
+    loss = smoothed(loss, meanLoss);
     synchronized (losses) {
-      losses.merge(
-          worker.toString(), meanLoss, (before, now) -> (1 - SMOOTHING) * before + SMOOTHING * now);
+      losses.merge(worker.toString(), meanLoss, RunMonitor::smoothed);
     }
+  }
+
+  private static double smoothed(double average, double newest) {
+    if (!Double.isFinite(newest)) {
+      return average;
+    }
+    return Double.isNaN(average) ? newest : (1 - SMOOTHING) * average + SMOOTHING * newest;
   }
 
   /**
@@ -419,6 +456,12 @@ public final class RunMonitor {
    */
   public void trained(PeerId worker, String node, double learningRate, double gradientNorm) {
     telemetry.trained(worker, node, learningRate, gradientNorm);
+  }
+
+  /** A worker reports all steps so far of a round that it has not pushed yet. */
+  public void stepped(PeerId worker, long round, UnpushedSteps steps) {
+    openRounds.reported(worker, round, steps);
+    snapshot = takeSnapshot(snapshot.seconds());
   }
 
   /**
@@ -549,7 +592,8 @@ public final class RunMonitor {
         trainedBefore,
         counts.wasted(),
         telemetry.now(),
-        epsilon());
+        epsilon(),
+        openRounds.sum());
   }
 
   private @Nullable Double epsilon() {

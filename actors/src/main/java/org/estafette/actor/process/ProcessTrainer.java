@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.train.LearningRate;
+import org.estafette.algorithm.train.RoundTally;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
@@ -46,6 +47,7 @@ final class ProcessTrainer implements ExternalTrainer {
   private final JoinedProcess process;
   private final SharedVectors vectors;
   private final TrainerPlan plan;
+  private final RoundTally tally = new RoundTally();
   private final Consumer<JsonNode> state;
   private final Float32Vector in;
   private final Float32Vector out;
@@ -131,6 +133,11 @@ final class ProcessTrainer implements ExternalTrainer {
   }
 
   @Override
+  public TrainedRound soFar() {
+    return tally.round(Double.NaN);
+  }
+
+  @Override
   public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
     shard = order.shard();
     shardStep = order.shardStep();
@@ -140,6 +147,7 @@ final class ProcessTrainer implements ExternalTrainer {
     long tokens = 0;
     int taken = 0;
     double rates = 0;
+    tally.set(0, 0, Double.NaN, Double.NaN);
     while (taken < order.steps() && !last && !interrupted.getAsBoolean()) {
       double rate = schedule.at(order.scheduleStep() + taken * order.scheduleStride());
       JsonNode answer = step(rate, from + taken);
@@ -151,6 +159,7 @@ final class ProcessTrainer implements ExternalTrainer {
         tokens += answer.path("tokens").asLong();
         rates += rate;
         taken++;
+        tally.set(taken, tokens, Double.NaN, rate); // A process tells its losses after the round.
       }
     }
     reached = from + taken;

@@ -161,6 +161,7 @@ public sealed interface ServerMessage {
    * @param memoryBytes main memory that the process uses; -1 if unknown
    * @param processors processor seconds per second of the process; NaN if unknown
    * @param gpus on which the process trains
+   * @param open the round that is not pushed yet; null if there is none, and from older releases
    */
   record Telemetry(
       int slot,
@@ -169,8 +170,16 @@ public sealed interface ServerMessage {
       double gradientNorm,
       long memoryBytes,
       double processors,
-      List<DeviceUse> gpus)
+      List<DeviceUse> gpus,
+      @Nullable OpenRound open)
       implements ServerMessage, ControlMessage {}
+
+  /**
+   * What a worker has done so far in a round.
+   *
+   * @param meanLoss NaN if unknown
+   */
+  record OpenRound(long round, int steps, long tokens, double meanLoss) {}
 
   /** A worker was asked for its parameters but has none yet. */
   record NoParameters(int slot, int incarnation, long id)

@@ -239,6 +239,9 @@ public sealed interface WorkerMessage {
       boolean overlaps)
       implements WorkerMessage {}
 
+  /** A round that takes long has taken further steps; {@code soFar} covers all of them. */
+  record Stepped(int registration, long round, TrainedRound soFar) implements WorkerMessage {}
+
   /** An overlapped round was abandoned; {@code result} covers the steps that were taken. */
   record RoundDropped(int registration, long round, TrainedRound result, String why)
       implements WorkerMessage {}

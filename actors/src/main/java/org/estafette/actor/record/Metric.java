@@ -24,6 +24,9 @@ public sealed interface Metric {
   /** The first word of the notes that announce a long validation. */
   String VALIDATING = "validating";
 
+  /** How the note begins that says what a run does after Ctrl+C. */
+  String INTERRUPTED = "interrupted: ";
+
   /** Seconds since the run began. */
   double seconds();
 

@@ -8,11 +8,25 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.validation.ModelAt;
 import org.estafette.actor.validation.Validator;
+import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a {@link Validator} on another thread than the actor's. */
-record Evaluator(Validator validator, Executor executor) implements ModelEvaluator {
+/** Runs a {@link Validator} on another thread than the actor's, and cancels it when closed. */
+final class Evaluator implements ModelEvaluator {
+  private final Validator validator;
+  private final Executor executor;
+  private volatile boolean closed;
+
+  Evaluator(Validator validator, Executor executor) {
+    this.validator = validator;
+    this.executor = executor;
+  }
+
+  Validator validator() {
+    return validator;
+  }
+
   @Override
   public CompletionStage<@Nullable Validation> validate(
       Lease parameters, long version, long tokens, RunConfig config, boolean last) {
@@ -20,7 +34,9 @@ record Evaluator(Validator validator, Executor executor) implements ModelEvaluat
         () -> {
           try (parameters) {
             ModelAt model = new ModelAt(parameters.vector(), version, tokens);
-            return validator.validate(model, config, last || validator.hasTimeForSample(), last);
+            boolean sample = last || validator.hasTimeForSample();
+            return Cancellation.call(
+                () -> closed, () -> validator.validate(model, config, sample, last));
           }
         },
         executor);
@@ -29,11 +45,13 @@ record Evaluator(Validator validator, Executor executor) implements ModelEvaluat
   /** See {@link Validator#validateUntrained}. */
   CompletionStage<Validation> validateUntrained(RunConfig config, Consumer<Validation> early) {
     return CompletableFuture.supplyAsync(
-        () -> validator.validateUntrained(config, early), executor);
+        () -> Cancellation.call(() -> closed, () -> validator.validateUntrained(config, early)),
+        executor);
   }
 
   @Override
   public void close() {
+    closed = true;
     validator.close();
   }
 }

@@ -59,6 +59,9 @@ final class MeanModel implements ModelSource {
   /** The pending request for parameters; null if there is none. */
   private @Nullable ParameterCollection collection;
 
+  /** Seconds of the longest recent round. */
+  private double longestRound;
+
   /** The round from which the final parameters are taken; later rounds do not count. */
   private long lastRound = -1;
 
@@ -170,6 +173,7 @@ final class MeanModel implements ModelSource {
       return;
     }
     rounds.put(m.slot(), m.round());
+    longestRound = Math.max(m.seconds(), 0.9 * longestRound);
     outdated = true;
     monitor.superseded(m.superseded());
     RoundReport report =
@@ -279,7 +283,9 @@ final class MeanModel implements ModelSource {
       w.actor().tell(new WorkerMessage.ParametersWanted(c.id(), round));
     }
     Duration timeout = stopped ? STOP_TIMEOUT : config.workers().timeout();
-    pausable.start(GATHER, new ServerMessage.TimerDue(GATHER), timeout.toNanos() / 1e9);
+    // A worker answers up to two rounds later, and a round of a large model takes minutes.
+    double seconds = timeout.toNanos() / 1e9 + (now ? 0 : 3 * longestRound);
+    pausable.start(GATHER, new ServerMessage.TimerDue(GATHER), seconds);
     closeCollection();
   }
 

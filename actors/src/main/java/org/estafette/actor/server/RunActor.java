@@ -26,9 +26,11 @@ import org.estafette.actor.fault.CrashInjection;
 import org.estafette.actor.monitor.LiveRun;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.monitor.UnpushedSteps;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.ConfiguredServers;
 import org.estafette.actor.run.ConfiguredTrainers;
@@ -103,6 +105,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** The reason given when a run has used up its token budget. */
   public static final String FINISHED = "finished";
 
+  /** The reason given for a run that was ended by a signal, such as that of Ctrl+C. */
+  public static final String INTERRUPTED = "interrupted";
+
   /** Prefix of the reason given for a run that was stopped by a command. */
   public static final String STOPPED_BY = "stopped by ";
 
@@ -126,6 +131,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   /** The budget of local steps as derived from training processes' reports; 0 until then. */
   private long measuredBudget;
 
+  private boolean interrupted;
   private boolean validatedLast;
   private boolean savedLast;
   private boolean over;
@@ -274,7 +280,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       case ServerMessage.FreezeServer m -> setup.faults().freeze(m.seconds());
       case ServerMessage.CrashServer m -> setup.faults().crash();
       case ServerMessage.MailboxFailed m -> throw m.cause();
-      case ServerMessage.StopRun m -> end(m.reason());
+      case ServerMessage.StopRun m -> stop(m.reason());
       default -> model.on(message);
     }
     runDueWork();
@@ -421,6 +427,14 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       ProcessUsage.Reading own = setup.trainers().usage().now();
       monitor.resourceUsage(nodes.self(), own.memoryBytes(), own.processors(), own.gpus());
       monitor.resourceUsage(node, m.memoryBytes(), m.processors(), m.gpus());
+      ServerMessage.OpenRound open = m.open();
+      if (open != null) {
+        double at = setup.clock().getAsDouble();
+        monitor.stepped(
+            worker.id(),
+            open.round(),
+            new UnpushedSteps(open.steps(), open.tokens(), open.meanLoss(), at));
+      }
     }
   }
 
@@ -488,6 +502,28 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   // Shutdown.
 
+  /** Someone who interrupts a run does not want to wait for its last validation either. */
+  private void stop(String reason) {
+    if (reason.equals(INTERRUPTED) && !interrupted) {
+      interrupted = true;
+      log.event(Metric.RunKind.NOTE, Metric.INTERRUPTED + whatAnInterruptDoes());
+    }
+    end(reason);
+  }
+
+  private String whatAnInterruptDoes() {
+    if (ending.equals(FINISHED) && !savedLast) {
+      return "saving the final model without its last validation";
+    }
+    UnpushedSteps lost = monitor.now().unpushed();
+    if (lost == null) {
+      return "saving a checkpoint";
+    }
+    return "saving a checkpoint, without the "
+        + (lost.steps() == 1 ? "step" : lost.steps() + " steps")
+        + " of unfinished rounds";
+  }
+
   private void end(String reason) {
     if (!ending.isEmpty()) {
       return;
@@ -505,7 +541,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return;
     }
     ServerState last = model.last();
-    if (ending.equals(FINISHED)) {
+    if (ending.equals(FINISHED) && !interrupted) {
       if (!validations.inProgress() && !validatedLast && last != null) {
         validatedLast = true;
         validations.start(last, true);

@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.algorithm.train.Measurement;
+import org.estafette.device.Cancellation;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.memory.FlatVector;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +95,7 @@ final class BatchScorer implements AutoCloseable {
     }
     try (trainer) {
       trainer.load(parameters);
-      score(trainer, next, scores);
+      Cancellation.run(() -> cancelled, () -> score(trainer, next, scores));
     }
   }
 

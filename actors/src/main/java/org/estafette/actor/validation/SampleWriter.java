@@ -1,5 +1,6 @@
 package org.estafette.actor.validation;
 
+import java.util.concurrent.CancellationException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.HeldOutQuestion;
 import org.estafette.actor.run.TextSampler;
@@ -72,6 +73,8 @@ final class SampleWriter {
           question != null
               ? question.answer(trainer, answerTokens)
               : TextSampler.write(trainer, data.tokenizer(), textTokens, seed));
+    } catch (CancellationException e) {
+      throw e;
     } catch (RuntimeException e) {
       LOG.warn("could not generate a text sample", e);
       return null;

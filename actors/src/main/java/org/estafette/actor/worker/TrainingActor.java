@@ -191,7 +191,16 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
           exchange.onEvent(
               new Event.RoundTrained(
                   m.round(), m.result(), m.seconds(), m.delta(), m.overlaps(), now()));
-          tellTelemetry(m.result());
+          if (now() >= telemetryDue) {
+            tellTelemetry(m.result(), null);
+          }
+        }
+      }
+      case WorkerMessage.Stepped m -> {
+        if (current(m.registration())) {
+          TrainedRound r = m.soFar();
+          tellTelemetry(
+              r, new ServerMessage.OpenRound(m.round(), r.steps(), r.tokens(), r.meanLoss()));
         }
       }
       case WorkerMessage.RoundDropped m -> dropped(m);
@@ -217,12 +226,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     return exchange.started() && registration == slot.registration();
   }
 
-  private void tellTelemetry(TrainedRound round) {
+  private void tellTelemetry(TrainedRound round, ServerMessage.@Nullable OpenRound open) {
     PeerId self = slot.id();
-    if (server.understandsTelemetry()
-        && self != null
-        && round.steps() > 0
-        && now() >= telemetryDue) {
+    if (server.understandsTelemetry() && self != null && round.steps() > 0) {
       telemetryDue = now() + TELEMETRY_EVERY;
       ProcessUsage.Reading used = usage.now();
       server.tell(
@@ -233,7 +239,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
               round.gradientNorm(),
               used.memoryBytes(),
               used.processors(),
-              used.gpus()));
+              used.gpus(),
+              open));
     }
   }
 

@@ -1,6 +1,7 @@
 package org.estafette.actor.worker;
 
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -12,11 +13,15 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
+import org.estafette.device.Cancellation;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** The thread that takes a worker's local steps. The trainer is used by this thread only. */
 final class TrainingThread extends Thread {
+  /** Steps are reported at most this often, so that a quick round is only seen by its push. */
+  private static final long REPORT_NANOS = 1_000_000_000;
+
   sealed interface Task {
     /** Releases its vectors. */
     default void close() {}
@@ -228,7 +233,7 @@ final class TrainingThread extends Thread {
     return loaded && !ending;
   }
 
-  /** Ends after the current step. */
+  /** Ends without finishing the current step, if the model can be cancelled. */
   void end() {
     ending = true;
     tasks.add(new End());
@@ -265,7 +270,9 @@ final class TrainingThread extends Thread {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (Throwable e) {
-      tell.accept(new WorkerMessage.TrainingFailed(String.valueOf(e.getMessage()), e));
+      if (!(ending && e instanceof CancellationException)) {
+        tell.accept(new WorkerMessage.TrainingFailed(String.valueOf(e.getMessage()), e));
+      }
     } finally {
       ending = true;
       if (upcoming != null) {
@@ -332,8 +339,8 @@ final class TrainingThread extends Thread {
       task.close();
     }
     TrainOrder order = task.order();
-    Pace pace = new Pace(task.registration());
-    TrainedRound result = t.train(order, pace::betweenSteps);
+    Pace pace = new Pace(t, task.registration(), task.round());
+    TrainedRound result = takeSteps(t, order, pace::betweenSteps);
     FinishedRound done = new FinishedRound(task.registration(), task.round(), result, pace.end());
     stepsTaken += result.steps();
     if (result.steps() == 0 && reportsOutOfData(t)) {
@@ -347,8 +354,8 @@ final class TrainingThread extends Thread {
         && tasks.peek() == null) {
       order = overlapped;
       try (OverlappedRound overlap = new OverlappedRound(t, leases, tell, done)) {
-        pace = new Pace(task.registration());
-        result = t.train(order, betweenSteps(t, pace, overlap));
+        pace = new Pace(t, task.registration(), done.round() + 1);
+        result = takeSteps(t, order, betweenSteps(t, pace, overlap));
         done = new FinishedRound(task.registration(), done.round() + 1, result, pace.end());
         stepsTaken += result.steps();
         awaitBase(t, overlap, task.registration());
@@ -369,6 +376,10 @@ final class TrainingThread extends Thread {
       throw e;
     }
     tell.accept(done.message(delta, false));
+  }
+
+  private TrainedRound takeSteps(LocalTrainer t, TrainOrder order, BooleanSupplier interrupted) {
+    return Cancellation.call(() -> ending, () -> t.train(order, interrupted));
   }
 
   private boolean over(int roundRegistration) {
@@ -429,22 +440,29 @@ final class TrainingThread extends Thread {
   }
 
   /**
-   * Measures a round's duration without pauses, and delays a worker that is configured to be slow.
+   * Measures a round's duration without pauses, reports its steps, and delays a worker that is
+   * configured to be slow.
    */
   private final class Pace {
     private final long began = System.nanoTime();
     private long stepBegan = began;
+    private long reportedAt = began;
+    private final LocalTrainer trainer;
     private final int roundRegistration;
+    private final long round;
     private boolean first = true;
     private long pausedNanos;
 
-    Pace(int roundRegistration) {
+    Pace(LocalTrainer trainer, int roundRegistration, long round) {
+      this.trainer = trainer;
+      this.round = round;
       this.roundRegistration = roundRegistration;
     }
 
     boolean betweenSteps() {
       if (!first) {
         waitAfterStep();
+        report();
       }
       first = false;
       pausedNanos += gate.pass(this::over);
@@ -456,8 +474,18 @@ final class TrainingThread extends Thread {
       return TrainingThread.this.over(roundRegistration);
     }
 
+    private void report() {
+      long now = System.nanoTime();
+      TrainedRound soFar = now - reportedAt < REPORT_NANOS ? null : trainer.soFar();
+      if (soFar != null) {
+        reportedAt = now;
+        tell.accept(new WorkerMessage.Stepped(roundRegistration, round, soFar));
+      }
+    }
+
     double end() {
       waitAfterStep();
+      report(); // The push may take long, or wait for those of slower workers.
       return (System.nanoTime() - began - pausedNanos) / 1e9;
     }
 

@@ -5,8 +5,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The training threads of a node. A thread may outlive its actor, because a step is not
- * interrupted, and uses the node's device until it ends.
+ * The training threads of a node. A thread may outlive its actor, because a step is cancelled only
+ * between layers, and uses the node's device until it ends.
  */
 public final class TrainingThreads {
   private final Set<TrainingThread> running = ConcurrentHashMap.newKeySet();

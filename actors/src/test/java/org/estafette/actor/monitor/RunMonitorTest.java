@@ -7,7 +7,9 @@ import java.util.List;
 import org.estafette.actor.record.DiscardedWork;
 import org.estafette.actor.record.Telemetry;
 import org.estafette.algorithm.Decision;
+import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.RoundReport;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.DeviceUse;
 import org.junit.jupiter.api.Test;
@@ -75,6 +77,40 @@ final class RunMonitorTest {
     monitor.resourceUsage("a:2", 1, 1, List.of(first, new DeviceUse("GPU-2", 20, 1)));
     monitor.resourceUsage("b:1", 1, 1, List.of(new DeviceUse("GPU-3", 3, Double.NaN)));
     assertThat(after(monitor)).isEqualTo(new Telemetry(null, null, 3L, 3.0, 123L, 0.75));
+  }
+
+  @Test
+  void shouldShowTheStepsOfOpenRoundsWithoutCountingThem() {
+    RunMonitor monitor = monitor();
+    monitor.graph(10, 1, false);
+    monitor.stepped(PeerId.worker(0), 1, new UnpushedSteps(1, 100, 5, 20));
+    monitor.stepped(PeerId.worker(0), 1, new UnpushedSteps(3, 300, 4, 40));
+    monitor.stepped(PeerId.worker(1), 1, new UnpushedSteps(1, 100, 2, 50));
+    RunMonitor.Snapshot shown = monitor.now().withUnpushed();
+    assertThat(shown.localSteps()).isEqualTo(4);
+    assertThat(shown.tokens()).isEqualTo(400);
+    assertThat(shown.trainLoss()).isEqualTo(3.5);
+    assertThat(shown.tokensPerSecond()).isEqualTo(10);
+    assertThat(monitor.now().tokens()).isZero();
+    monitor.decided(60, new Decision.Left(PeerId.worker(0), 1, 3));
+    giveUp(monitor, 1, 100);
+    assertThat(monitor.now().withUnpushed().tokens())
+        .as("round 7 was given up, not 1")
+        .isEqualTo(100);
+  }
+
+  @Test
+  void shouldShowARoundOnceWhetherItsReportComesBeforeOrAfterItsPush() {
+    RunMonitor monitor = monitor();
+    PeerId worker = PeerId.worker(0);
+    monitor.stepped(worker, 1, new UnpushedSteps(1, 100, 5, 1));
+    monitor.stepped(worker, 2, new UnpushedSteps(1, 100, 5, 3));
+    Header push = new Header(1, worker, 1, 1, 1, 0, 1);
+    monitor.decided(
+        4, new Decision.Applied(push, new RoundReport(2, 200, 2, 5, 0), 0, 1, 1, false));
+    assertThat(monitor.now().withUnpushed().tokens()).isEqualTo(300);
+    monitor.stepped(worker, 1, new UnpushedSteps(2, 200, 5, 5));
+    assertThat(monitor.now().withUnpushed().tokens()).isEqualTo(300);
   }
 
   private static Telemetry after(RunMonitor monitor) {

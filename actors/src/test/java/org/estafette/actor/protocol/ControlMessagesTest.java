@@ -99,7 +99,14 @@ final class ControlMessagesTest {
         new ServerMessage.NeighbourRefused(1, 2, 3, 4, 5, 6, 7, 8, Refusal.OLD_EPOCH, "epoch=6"),
         new ServerMessage.Rewired(1, 2, 3, List.of(0, 4)),
         new ServerMessage.Telemetry(
-            1, 2, 0.003, Double.NaN, 1L << 40, 1.5, List.of(new DeviceUse("GPU-1", 5, Double.NaN))),
+            1,
+            2,
+            0.003,
+            Double.NaN,
+            1L << 40,
+            1.5,
+            List.of(new DeviceUse("GPU-1", 5, Double.NaN)),
+            new ServerMessage.OpenRound(7, 3, 1536, Double.NaN)),
         new ServerMessage.NoParameters(1, 2, 3),
         new WorkerMessage.PeerRegistered(1, 2, both, 400, WorkerMessage.First.NEIGHBOUR, true),
         new WorkerMessage.LiveWorkers(

@@ -17,6 +17,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.algorithm.train.TrainerState;
+import org.estafette.device.Cancellation;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -66,11 +67,37 @@ final class TrainingThreadTest {
     assertThat(all).noneMatch(Thread::isAlive);
   }
 
+  @Test
+  void aThreadShouldEndWithinAStepThatChecksForCancellation() throws Exception {
+    LinkedBlockingQueue<WorkerMessage> heard = new LinkedBlockingQueue<>();
+    Semaphore inStep = new Semaphore(0);
+    LocalTrainer endless =
+        new Slow() {
+          @Override
+          public TrainedRound train(TrainOrder order, BooleanSupplier interrupted) {
+            inStep.release();
+            while (true) {
+              Cancellation.check();
+              Thread.yield();
+            }
+          }
+        };
+    TrainingThread own =
+        new TrainingThread(
+            "endless", () -> endless, pool::lease, new WorkerFaults(null, () -> {}), heard::add);
+    own.start();
+    own.train(1, 1, order(0), null, lease(0), List.of());
+    inStep.acquire();
+    own.end();
+    own.join();
+    assertThat(heard).singleElement().isInstanceOf(WorkerMessage.Ready.class);
+  }
+
   /**
    * Adds 1 in each step, takes a step only when permitted, and completes copies only when forced
    * to.
    */
-  private final class Slow implements LocalTrainer {
+  private class Slow implements LocalTrainer {
     private double x;
     private double start;
     private double brought;

@@ -1,6 +1,7 @@
 package org.estafette.algorithm.model;
 
 import java.util.Arrays;
+import org.estafette.device.Cancellation;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.jspecify.annotations.Nullable;
@@ -155,6 +156,7 @@ final class GptPasses extends DecoderPasses {
     int last = config.layers() - 1;
     normBackward(a.last, a.residual, layers.norm, rowsAfterAttention(last, shape), false);
     for (int l = last; l >= 0 && layers.blocks[l].isReached; l--) {
+      Cancellation.check();
       if (recompute && l < last) {
         firstNorm(l, shape.rows());
         block(l, shape, null);

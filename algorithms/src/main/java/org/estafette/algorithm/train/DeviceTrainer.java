@@ -61,6 +61,7 @@ public final class DeviceTrainer implements LocalTrainer {
   private boolean answered;
 
   private double gradientNorm;
+  private final RoundTally tally = new RoundTally();
 
   /**
    * Allocates all memory; the parameters are zero until {@link #load}.
@@ -196,6 +197,7 @@ public final class DeviceTrainer implements LocalTrainer {
     double rates = 0;
     double rate = Double.NaN;
     gradientNorm = Double.NaN;
+    tally.set(0, 0, Double.NaN, Double.NaN);
     losses.begin(shard, shardStep);
     TrainedRound exchanged = step.exchange(order);
     answered = exchanged != null;
@@ -233,6 +235,7 @@ public final class DeviceTrainer implements LocalTrainer {
       } else {
         device.axpy((float) weight(terms), gradient, Objects.requireNonNull(memory.sum));
       }
+      tally.set(taken, tokens, sum / weight(counted), rate);
     }
     if (since < taken) {
       device.fill(Objects.requireNonNull(memory.sum), 0); // Interrupted within a step.
@@ -242,6 +245,11 @@ public final class DeviceTrainer implements LocalTrainer {
     boolean noLoss = taken > 0 && counted == 0;
     return new TrainedRound(
         taken, tokens, sum / weight(counted), last, rates, rate, gradientNorm, noLoss, counted);
+  }
+
+  @Override
+  public TrainedRound soFar() {
+    return tally.round(gradientNorm);
   }
 
   /** The weight of that many terms of the loss, where a batch in which all tokens count has 1. */

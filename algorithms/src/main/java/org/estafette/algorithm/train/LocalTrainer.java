@@ -32,6 +32,14 @@ public interface LocalTrainer extends AutoCloseable {
   TrainedRound train(TrainOrder order, BooleanSupplier interrupted);
 
   /**
+   * What the current round has done so far, for display; null if the trainer does not tell. Call it
+   * from {@code interrupted} of {@link #train}, or after it.
+   */
+  default @Nullable TrainedRound soFar() {
+    return null;
+  }
+
+  /**
    * into ← parameters at {@link #load} − current parameters: the pseudo-gradient Δ, after its
    * {@link PushPreparation} if there is one.
    */

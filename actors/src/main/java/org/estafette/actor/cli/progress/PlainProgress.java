@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 import org.estafette.actor.record.Metric;
 import org.jspecify.annotations.Nullable;
 
-/** Prints a line every few seconds: for logs, pipes and {@code --plain}. */
+/** Prints a line every few seconds if the run has moved on: for logs, pipes and {@code --plain}. */
 final class PlainProgress implements ProgressDisplay {
   private static final long EVERY_NANOS = 5_000_000_000L;
 
@@ -14,7 +14,7 @@ final class PlainProgress implements ProgressDisplay {
   private final LongSupplier nanos;
   private @Nullable ProgressView pending;
   private String activity = "";
-  private boolean printed;
+  private Metric.@Nullable ProgressPoint printed;
   private long printedAt;
 
   PlainProgress(PrintStream out, long targetTokens, LongSupplier nanos) {
@@ -26,14 +26,26 @@ final class PlainProgress implements ProgressDisplay {
   @Override
   public synchronized void update(Metric.ProgressPoint point) {
     ProgressView view = state.next(point);
-    if (point.version() == 0) {
+    if (point.version() == 0 && point.localSteps() == 0) {
       return; // There is no progress to log yet, but the untrained model's loss is kept.
+    }
+    if (point.validationLoss() == null && !isNew(point)) {
+      return;
     }
     pending = view;
     long now = nanos.getAsLong();
-    if (!printed || now - printedAt >= EVERY_NANOS || point.validationLoss() != null) {
+    if (printed == null || now - printedAt >= EVERY_NANOS || point.validationLoss() != null) {
       print(view, now);
     }
+  }
+
+  private boolean isNew(Metric.ProgressPoint point) {
+    Metric.ProgressPoint last = printed;
+    return last == null
+        || point.localSteps() != last.localSteps()
+        || point.version() != last.version()
+        || point.workers() != last.workers()
+        || point.pushes().refusals() != last.pushes().refusals();
   }
 
   @Override
@@ -63,7 +75,7 @@ final class PlainProgress implements ProgressDisplay {
     out.println(ProgressLine.plain(view) + (activity.isEmpty() ? "" : "  " + activity));
     out.flush();
     pending = null;
-    printed = true;
+    printed = view.point();
     printedAt = now;
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
+import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.Pushes;
 
@@ -69,6 +70,7 @@ final class ProgressLine {
     if (!Double.isNaN(view.fraction())) {
       line.append(String.format(Locale.ROOT, "  %5.1f %%", 100 * view.fraction()));
     }
+    line.append("  steps ").append(steps(point));
     line.append("  tokens ").append(NumberFormats.count(point.tokens()));
     line.append("  loss ").append(NumberFormats.loss(point.trainLoss()));
     line.append("  validation ").append(NumberFormats.loss(view.validationLoss()));
@@ -116,6 +118,7 @@ final class ProgressLine {
     if (!Double.isNaN(view.fraction())) {
       pieces.add(new Piece(String.format(Locale.ROOT, "%3.0f %%", 100 * view.fraction()), 7, ""));
     }
+    pieces.add(new Piece("step " + steps(point), 5, ""));
     String of = view.targetTokens() > 0 ? "/" + NumberFormats.count(view.targetTokens()) : "";
     pieces.add(new Piece(NumberFormats.count(point.tokens()) + of + " tokens", 3, ""));
     pieces.add(new Piece("loss " + NumberFormats.loss(point.trainLoss()), 9, "1"));
@@ -155,6 +158,11 @@ final class ProgressLine {
       pieces.add(new Piece("ETA " + clock(view.etaSeconds()), 6, "36"));
     }
     return pieces;
+  }
+
+  /** Not rounded, so that each step shows. */
+  private static String steps(Metric.ProgressPoint point) {
+    return String.format(Locale.ROOT, "%,d", point.localSteps());
   }
 
   private static String distance(Exchanges exchanges) {

@@ -29,8 +29,9 @@ class ProgressTest {
   void shouldShowEverythingInAWideTerminal() {
     assertThat(ProgressLine.terminal(view(2_700_000, 1.98), 200, ASCII))
         .isEqualTo(
-            "##############................   45 %  2.70 M/6.00 M tokens  loss 1.9312  val 1.9800"
-                + "  97,100 tok/s  126 pushes (2 refused)  stale 2.9/13  4 workers  ETA 0:34");
+            "##############................   45 %  step 1,350  2.70 M/6.00 M tokens  loss 1.9312 "
+                + " val 1.9800  97,100 tok/s  126 pushes (2 refused)  stale 2.9/13  4 workers  ETA"
+                + " 0:34");
   }
 
   @Test
@@ -111,8 +112,8 @@ class ProgressTest {
     ProgressView view = new ProgressView(point(2_700_000, null), null, null, 0, Double.NaN);
     assertThat(ProgressLine.terminal(view, 120, ASCII))
         .isEqualTo(
-            "2.70 M tokens  loss 1.9312  97,100 tok/s  126 pushes (2 refused)  stale 2.9/13  4"
-                + " workers");
+            "step 1,350  2.70 M tokens  loss 1.9312  97,100 tok/s  126 pushes (2 refused)  stale"
+                + " 2.9/13  4 workers");
     assertThat(ProgressLine.plain(view)).doesNotContain("ETA").contains("validation –");
   }
 
@@ -127,9 +128,9 @@ class ProgressTest {
   void shouldNameEveryNumberInAPlainLine() {
     assertThat(ProgressLine.plain(view(2_700_000, 1.98)))
         .isEqualTo(
-            "   27.8 s   45.0 %  tokens 2.70 M  loss 1.9312  validation 1.9800  tokens/s 97,100"
-                + "  workers 4  pushes 123 accepted, 3 merged, 2 refused"
-                + "  staleness 2.87 mean, 13 max  ETA 34.0 s");
+            "   27.8 s   45.0 %  steps 1,350  tokens 2.70 M  loss 1.9312  validation 1.9800 "
+                + " tokens/s 97,100  workers 4  pushes 123 accepted, 3 merged, 2 refused  staleness"
+                + " 2.87 mean, 13 max  ETA 34.0 s");
   }
 
   @Test
@@ -206,6 +207,21 @@ class ProgressTest {
   }
 
   @Test
+  void shouldPrintAPlainLineForEachSlowStepBeforeTheFirstPushAndNoneTwice() {
+    ProgressDisplay display = ProgressDisplay.plain(out, 5120, nanos::get);
+    for (int second = 0; second < 100; second++) {
+      int steps = second / 30;
+      display.update(
+          new Metric.ProgressPoint(
+              second, 512L * steps, steps, 2, null, null, 17, 0, 1, Pushes.NONE, Staleness.NONE));
+      nanos.addAndGet(1_000_000_000);
+    }
+    display.close();
+    assertThat(text().lines().map(l -> l.replaceAll(".*(steps \\d+) .*ETA.*", "$1")))
+        .containsExactly("steps 1", "steps 2", "steps 3");
+  }
+
+  @Test
   void shouldForecastFromASmoothedRate() {
     ProgressState state = new ProgressState(6_000_000);
     assertThat(state.next(point(0, null)).etaSeconds()).isBetween(61.0, 62.0);
@@ -238,7 +254,7 @@ class ProgressTest {
     return new Metric.ProgressPoint(
         27.8,
         tokens,
-        1_320,
+        tokens / 2000,
         1.93124,
         validation,
         null,

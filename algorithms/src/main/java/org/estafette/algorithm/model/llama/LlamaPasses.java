@@ -7,6 +7,7 @@ import org.estafette.algorithm.model.Linear;
 import org.estafette.algorithm.model.PassShape;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.algorithm.model.Weight;
+import org.estafette.device.Cancellation;
 import org.estafette.device.DecoderOps;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
@@ -234,6 +235,7 @@ final class LlamaPasses extends DecoderPasses {
     scale(branch, r, scales.logits());
     normBackward(a.dResidual, branch, a.residual, a.normRstd, layers.norm, r, false);
     for (int l = last; l >= 0 && layers.blocks[l].isReached; l--) {
+      Cancellation.check();
       LlamaLayers.Block w = layers.blocks[l];
       LlamaActivations.Block x = a.blocks[l];
       if (recompute && l < last) {
