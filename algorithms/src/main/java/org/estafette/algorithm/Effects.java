@@ -15,6 +15,14 @@ public interface Effects {
   void load(FlatVector parameters);
 
   /**
+   * Like {@link #load}, for parameters that nobody changes while they are leased. The driver may
+   * retain the lease in place of a copy; the caller closes its own reference.
+   */
+  default void loadShared(Lease parameters) {
+    load(parameters.vector());
+  }
+
+  /**
    * Sets the inner optimizer's moments for the next round (copied before this returns), for methods
    * that exchange momentum too. For workers, before {@link #train}.
    *

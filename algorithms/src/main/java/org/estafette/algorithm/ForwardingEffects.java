@@ -6,7 +6,12 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards every effect. For participants that wrap another one: override what should differ. */
+/**
+ * Forwards every effect. For participants that wrap another one: override what should differ.
+ *
+ * <p>{@link #loadShared} becomes {@link #load}, so that a subclass that overrides only the latter
+ * sees all parameters.
+ */
 public class ForwardingEffects implements Effects {
   private final Effects to;
 

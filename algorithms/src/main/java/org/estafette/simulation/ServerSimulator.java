@@ -227,7 +227,7 @@ public final class ServerSimulator extends Simulator<ServerWorker> {
               n.live,
               n.setup().participant().state(),
               n.loaded == null ? null : n.loaded.vector(),
-              n.setup().trainer().state()));
+              n.setup().trainer().liveState()));
     }
     List<ScheduledEvent> pending = new ArrayList<>();
     for (ScheduledEvent p : queue) {

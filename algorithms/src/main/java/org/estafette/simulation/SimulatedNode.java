@@ -80,10 +80,7 @@ final class SimulatedNode<P extends Participant> implements Effects {
     busyUntil = 0;
     overlapped = null;
     freeAt = 0;
-    if (loaded != null) {
-      loaded.close();
-      loaded = null;
-    }
+    unload();
     if (mailbox != null) {
       mailbox.clear();
     }
@@ -127,18 +124,28 @@ final class SimulatedNode<P extends Participant> implements Effects {
 
   @Override
   public void load(FlatVector parameters) {
-    Lease lease = loaded;
-    if (lease == null) {
-      lease = lease();
-      loaded = lease;
+    unload();
+    loaded = lease();
+    loaded.vector().copyFrom(parameters);
+  }
+
+  @Override
+  public void loadShared(Lease parameters) {
+    unload();
+    loaded = parameters.retain();
+  }
+
+  private void unload() {
+    if (loaded != null) {
+      loaded.close();
+      loaded = null;
     }
-    lease.vector().copyFrom(parameters);
   }
 
   @Override
   public void loadMoments(List<FlatVector> moments) {
     LocalTrainer trainer = setup().trainer();
-    trainer.restore(new TrainerState(trainer.state().optimizerStep(), moments));
+    trainer.restore(new TrainerState(trainer.liveState().optimizerStep(), moments));
   }
 
   @Override

@@ -4,6 +4,7 @@ import org.estafette.algorithm.train.LocalTrainer;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,9 +68,9 @@ final class SimulatedOverlap {
   }
 
   /** Takes all steps; {@code loaded} is the starting point or, if it overlaps, the base. */
-  TrainedRound train(LocalTrainer trainer, FlatVector loaded) {
+  TrainedRound train(LocalTrainer trainer, Lease loaded) {
     if (!overlaps) {
-      trainer.load(loaded);
+      trainer.loadShared(loaded);
       return trainer.train(order, () -> false);
     }
     trainer.startOverlap();
@@ -79,12 +80,12 @@ final class SimulatedOverlap {
             order,
             () -> {
               if (taken[0]++ == stepsBeforeBase) {
-                endOverlap(trainer, loaded);
+                endOverlap(trainer, loaded.vector());
               }
               return false;
             });
     if (stepsBeforeBase == order.steps()) {
-      endOverlap(trainer, loaded);
+      endOverlap(trainer, loaded.vector());
     }
     return result;
   }

@@ -23,7 +23,6 @@ import org.estafette.algorithm.train.TrainedRound;
 import org.estafette.fault.ActiveFaults;
 import org.estafette.fault.FaultEvent;
 import org.estafette.history.HistoryListener;
-import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 
 /**
@@ -231,16 +230,15 @@ public abstract sealed class Simulator<P extends Participant> implements AutoClo
       return;
     }
     LocalTrainer trainer = node.setup().trainer();
-    FlatVector loaded = Objects.requireNonNull(node.loaded).vector();
+    Lease loaded = Objects.requireNonNull(node.loaded);
     TrainedRound result;
     if (overlapped == null) {
-      trainer.load(loaded);
+      trainer.loadShared(loaded);
       result = trainer.train(t.order(), NEVER);
     } else {
       result = overlapped.train(trainer, loaded);
     }
-    Lease delta = leases.get();
-    trainer.pseudoGradient(delta.vector());
+    Lease delta = trainer.finishRound(leases);
     boolean continues = overlapped != null && node.continueFrom(overlapped, result);
     tell(node, new Event.RoundTrained(t.round(), result, t.seconds(), delta, continues, now));
   }

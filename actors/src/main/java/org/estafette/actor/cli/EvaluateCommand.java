@@ -22,7 +22,7 @@ import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.loss.CrossEntropy;
 import org.estafette.algorithm.loss.Dpo;
-import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.GradientReport;
 import org.estafette.algorithm.train.Measurement;
 import org.estafette.format.data.UnreadableDataException;
@@ -256,13 +256,13 @@ final class EvaluateCommand implements Callable<Integer> {
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
-    try (DeviceTrainer trainer = trainers.newTrainer()) {
-      trainer.load(parameters);
-      Measurement measured = trainer.measure(limit);
+    try (DeviceValidator validator = trainers.newValidator()) {
+      validator.load(parameters);
+      Measurement measured = validator.measure(limit);
       double ofAverage = Double.NaN;
       if (average != null) {
-        trainer.load(average);
-        ofAverage = trainer.measure(limit).score().loss();
+        validator.load(average);
+        ofAverage = validator.measure(limit).score().loss();
       }
       Dataset dataset = trainers.dataset();
       boolean text = dataset.newBatch(1) instanceof Batch.Tokens;

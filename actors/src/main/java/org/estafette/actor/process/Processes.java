@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /** The processes that train for a node's workers. Thread-safe. */
 public final class Processes implements AutoCloseable {
+  /** The vectors of the model's size that a worker shares with its process. */
+  public static final int SHARED_VECTORS = SharedVectors.COUNT;
+
   private static final Logger LOG = LoggerFactory.getLogger(Processes.class);
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -27,7 +27,8 @@ final class SharedVectors implements AutoCloseable {
   /** Read by the process: parameters to evaluate. Takes memory only when used. */
   static final int EVALUATED = 2;
 
-  private static final int COUNT = 3;
+  static final int COUNT = 3;
+
   private static final long PAGE = 4096;
 
   private final Path file;

@@ -61,12 +61,21 @@ public final class ConfiguredCodecs {
    */
   Optional<PushEncoder> pushes(PersistentMemory memory) {
     return MethodKind.CODEC.make(
-        choice,
-        provider ->
-            PushEncoder.of(
-                provider,
-                request(provider).with(feedback(provider)).flushing(config.exchange().flushEvery()),
-                memory));
+        choice, provider -> PushEncoder.of(provider, pushRequest(provider), memory));
+  }
+
+  /**
+   * What a worker holds for such an encoder.
+   *
+   * @throws ConfigException as {@link #pushes} does
+   */
+  PushEncoder.Memory pushMemory(boolean slowLink) {
+    return MethodKind.CODEC.make(
+        choice, provider -> PushEncoder.memory(provider, pushRequest(provider), slowLink));
+  }
+
+  private CodecProvider.Request pushRequest(CodecProvider provider) {
+    return request(provider).with(feedback(provider)).flushing(config.exchange().flushEvery());
   }
 
   /** A server that encodes its answers as its workers encode their pushes. */

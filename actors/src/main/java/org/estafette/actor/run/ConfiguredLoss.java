@@ -28,6 +28,7 @@ import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
 
 /** The loss of a run: chosen by the configuration or by the data, and checked against both. */
 public final class ConfiguredLoss {
@@ -129,9 +130,22 @@ public final class ConfiguredLoss {
 
   /** The model with this loss. Closes the model if that fails. */
   Model applyTo(Model model, Device device) {
+    return checked(model, () -> loss.applyTo(model, device));
+  }
+
+  /** The same for a model that is only validated. */
+  Model applyForValidation(Model model, Device device) {
+    return checked(model, () -> loss.applyForValidation(model, device));
+  }
+
+  /** What the loss holds, once on each node. */
+  Footprint footprint() {
+    return loss.footprint();
+  }
+
+  private Model checked(Model model, Supplier<Model> wrapper) {
     try {
-      Model result =
-          UserClasses.call(MethodKind.LOSS.key(), choice.name(), () -> loss.applyTo(model, device));
+      Model result = UserClasses.call(MethodKind.LOSS.key(), choice.name(), wrapper::get);
       if (!result.layout().equals(model.layout())) {
         throw new ConfigException(
             String.format(

@@ -54,6 +54,11 @@ final class ConfiguredMethods {
         .orElse(rule);
   }
 
+  /** Whether a round takes several exchanges. */
+  static boolean hasStages(RunConfig config) {
+    return stages(config, 1, Precision.FLOAT32).isPresent();
+  }
+
   private static Optional<RoundStages> stages(RunConfig config, long length, Precision precision) {
     MethodChoice inner = config.inner().optimizer();
     return MethodKind.INNER.make(
@@ -319,7 +324,7 @@ final class ConfiguredMethods {
    */
   static void check(RunConfig config) {
     ConfiguredPrivacy.check(config);
-    if (stages(config, 1, Precision.FLOAT32).isPresent()) {
+    if (hasStages(config)) {
       checkStages(config);
     }
     outer(config, 1, Precision.FLOAT32);

@@ -90,7 +90,7 @@ public final class ConfiguredModel {
         .close(); // A loss that does not suit the model says so before the run starts.
   }
 
-  private ModelProvider.Request request(Device on, ModelProvider provider, boolean recomputing) {
+  private ModelProvider.Request request(Device on, ModelProvider provider, TextLimits limits) {
     ModelSection m = config.model();
     return new ModelProvider.Request(
         on,
@@ -99,7 +99,12 @@ public final class ConfiguredModel {
         m.context(),
         MethodKind.MODEL.values(m.kind(), provider),
         m.kind().options(),
-        new TextLimits(m.stepBatch(), m.batch(), m.context(), recomputing));
+        limits);
+  }
+
+  private TextLimits limits(boolean recomputing) {
+    ModelSection m = config.model();
+    return new TextLimits(m.stepBatch(), m.batch(), m.context(), recomputing);
   }
 
   /** A new model for one trainer, with the run's loss. */
@@ -109,12 +114,17 @@ public final class ConfiguredModel {
 
   /** The same for validation, which needs no gradient, and so the activations of one block only. */
   Model createValidated(Device on) {
-    return loss.applyTo(create(on, languageModel || recompute), on);
+    return validated(on, SharedBase::on);
   }
 
-  /** Elements of device memory that such a model needs besides its vectors. */
-  long validatedActivations() {
-    return activations(languageModel || recompute);
+  /** Such a model only to look at, like {@link #inspect()}. */
+  Model inspectValidated() {
+    return validated(device, SharedBase::inspected);
+  }
+
+  private Model validated(Device on, BiFunction<SharedBase, Device, FrozenBase> weights) {
+    TextLimits limits = languageModel ? limits(true).withoutGradients() : limits(recompute);
+    return loss.applyForValidation(create(on, limits, weights), on);
   }
 
   /** The parameters of the model without adapters. */
@@ -132,21 +142,21 @@ public final class ConfiguredModel {
   }
 
   private Model inspect(boolean recomputing) {
-    return loss.applyTo(create(device, recomputing, SharedBase::inspected), device);
+    return loss.applyTo(create(device, limits(recomputing), SharedBase::inspected), device);
   }
 
   private Model create(Device on, boolean recomputing) {
-    return create(on, recomputing, SharedBase::on);
+    return create(on, limits(recomputing), SharedBase::on);
   }
 
   private Model create(
-      Device on, boolean recomputing, BiFunction<SharedBase, Device, FrozenBase> weights) {
+      Device on, TextLimits limits, BiFunction<SharedBase, Device, FrozenBase> weights) {
     if (frozen == null) {
-      return createBase(on, recomputing);
+      return createBase(on, limits);
     }
     FrozenBase base = weights.apply(frozen.weights(), on);
     return FrozenModels.adapted(
-        on, (LanguageModel) createBase(on, recomputing), frozen.layout(), base);
+        on, (LanguageModel) createBase(on, limits), frozen.layout(), base);
   }
 
   /**
@@ -192,8 +202,12 @@ public final class ConfiguredModel {
   }
 
   private Model createBase(Device on, boolean recomputing) {
+    return createBase(on, limits(recomputing));
+  }
+
+  private Model createBase(Device on, TextLimits limits) {
     return MethodKind.MODEL.make(
-        config.model().kind(), provider -> provider.create(request(on, provider, recomputing)));
+        config.model().kind(), provider -> provider.create(request(on, provider, limits)));
   }
 
   /** The tensors of the model. */
@@ -251,7 +265,7 @@ public final class ConfiguredModel {
       return m.init().isEmpty() ? Map.of() : InitialModel.siblingConfig(Path.of(m.init()));
     }
     ModelProvider provider = MethodKind.MODEL.provider(m.kind());
-    return provider.transformersConfig(request(device, provider, false));
+    return provider.transformersConfig(request(device, provider, limits(false)));
   }
 
   /** Maps the names of the model's own tensors to those in files. */
@@ -302,7 +316,7 @@ public final class ConfiguredModel {
       return InitialModel.readAdapter(m, baseLayout, layout);
     }
     Float32Vector parameters = Float32Vector.allocate(layout.length());
-    try (Model model = create(device, recompute, SharedBase::inspected)) {
+    try (Model model = create(device, limits(recompute), SharedBase::inspected)) {
       model.initialize(parameters, config.seed());
     }
     return parameters;

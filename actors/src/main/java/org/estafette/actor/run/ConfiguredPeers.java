@@ -80,6 +80,15 @@ public final class ConfiguredPeers {
     return ConfiguredGraph.graph(config).maxDegree();
   }
 
+  /** The vectors that the method holds at the worker with the most neighbours. */
+  static int vectors(RunConfig config) {
+    int neighbours = maxNeighbours(config);
+    // A second tree has sums of its own: one for each neighbour, and one more.
+    return provider(config)
+        .vectors(
+            request(config, 0), config.peers().doubleTrees() ? 2 * neighbours + 1 : neighbours);
+  }
+
   /** Chooses how many local steps each worker without a server takes. */
   public static PeerPaces paces(RunConfig config) {
     // By epochs, the workers have equal parts of the data, so they must take equal numbers of

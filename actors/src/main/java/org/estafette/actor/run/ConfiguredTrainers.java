@@ -6,31 +6,28 @@ import org.estafette.actor.process.Processes;
 import org.estafette.actor.process.TrainerPlan;
 import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.GradientReport;
-import org.estafette.algorithm.train.LearningRate;
 import org.estafette.algorithm.train.LocalTrainer;
-import org.estafette.algorithm.train.Sgd;
 import org.estafette.algorithm.train.TrainerOptions;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceMemoryException;
-import org.estafette.device.HostMemory;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
-import org.estafette.memory.Footprint.Place;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the trainers of a node: on its devices, or in external processes. */
 public final class ConfiguredTrainers {
-  /** Parameters, their copy, the gradient and the vector for exchanges. */
-  private static final int VALIDATOR_VECTORS = 4;
-
   private final RunConfig config;
   private final Dataset dataset;
   private final ConfiguredBatches batches;
   private final ConfiguredModel model;
+  private final ConfiguredCodecs codecs;
   private final StepBudget budget;
   private final WorkerDevices devices;
+  private final ConfiguredThreads threads;
   private final @Nullable Processes processes;
   private final ProcessUsage usage;
 
@@ -39,16 +36,20 @@ public final class ConfiguredTrainers {
       Dataset dataset,
       ConfiguredBatches batches,
       ConfiguredModel model,
+      ConfiguredCodecs codecs,
       StepBudget budget,
       WorkerDevices devices,
+      ConfiguredThreads threads,
       @Nullable Processes processes,
       ProcessUsage usage) {
     this.config = config;
     this.dataset = dataset;
     this.batches = batches;
     this.model = model;
+    this.codecs = codecs;
     this.budget = budget;
     this.devices = devices;
+    this.threads = threads;
     this.processes = processes;
     this.usage = usage;
   }
@@ -63,57 +64,74 @@ public final class ConfiguredTrainers {
     return batches.shards();
   }
 
-  /** A new trainer for evaluation or sampling. */
+  /** A new trainer that belongs to no worker. */
   public DeviceTrainer newTrainer() {
     return newTrainer(0, null, false);
   }
 
-  /** A new trainer that only validates and samples, and holds no memory for an optimizer. */
-  public DeviceTrainer newValidator() {
+  /** A new model for validation and samples, which holds no memory for training. */
+  public DeviceValidator newValidator() {
     Device device = devices.of(0);
-    return new DeviceTrainer(
-        device,
-        model.createValidated(device),
-        dataset,
-        config.model().stepBatch(),
-        TrainerOptions.of(new Sgd(0), LearningRate.constant(1)));
+    return new DeviceValidator(
+        device, model.createValidated(device), dataset, config.model().stepBatch());
+  }
+
+  /** The threads of one worker, which are also those of a validation while workers train. */
+  public int threadsOfEach() {
+    return threads.each();
+  }
+
+  /** Like {@link #workerFootprint(boolean)}, on the machine of the server. */
+  public Footprint workerFootprint() {
+    return workerFootprint(false);
   }
 
   /**
-   * How many of these may work at once when no worker trains, the one that exists included: one for
-   * each core, as far as they fit into half of the free memory.
+   * What one worker holds at its peak, activations included; computed without allocating. The
+   * server's answer, from which its round starts, is counted with the node's port.
+   *
+   * @param slowLink whether to count what {@code auto} takes up on a slow link, for compression and
+   *     overlap
    */
-  public int validatorsAtOnce() {
-    if (!devices.of(0).name().equals("cpu")) {
-      return 1;
-    }
-    long bytes =
-        (VALIDATOR_VECTORS * model.layout().length() + model.validatedActivations()) * Float.BYTES;
-    return Math.clamp(
-        1 + HostMemory.available() / 2 / bytes, 1, Runtime.getRuntime().availableProcessors());
-  }
-
-  /** What one worker holds at its peak, activations included; computed without allocating. */
-  public Footprint workerFootprint() {
-    long vector = model.layout().length() * Float.BYTES;
-    Footprint exchanged = Footprint.of("worker", "start and push", Place.HOST, 2 * vector);
-    if (processes != null) {
-      return exchanged;
+  public Footprint workerFootprint(boolean slowLink) {
+    Device device = devices.of(0);
+    boolean external = config.model().external();
+    WorkerFootprint worker =
+        new WorkerFootprint(config, model.layout(), codecs, !external && isCpu(device), slowLink);
+    if (external) {
+      return worker.ofProcess().plus(worker.ofExchange());
     }
     TrainerOptions options = ConfiguredMethods.trainer(config, 1, null);
-    int vectors = 3 + options.optimizer().moments() + (options.steps() > 0 ? 1 : 0);
-    return exchanged.plus(footprint("worker", vectors, model.activations()));
+    try (Model probe = model.inspect()) {
+      return DeviceTrainer.footprint(
+              WorkerFootprint.HOLDER, device, probe, options, copiesDuringSteps(device))
+          .plus(worker.ofExchange());
+    }
   }
 
   /** What the validator holds at its peak, without the parameters that it is given. */
   public Footprint validatorFootprint() {
-    return footprint("validation", 3, model.validatedActivations());
+    if (config.model().external()) {
+      return Footprint.NONE; // A worker's process validates.
+    }
+    Device device = devices.of(0);
+    try (Model probe = model.inspectValidated()) {
+      return DeviceValidator.footprint("validation", device, probe);
+    }
   }
 
-  private Footprint footprint(String holder, int vectors, long activations) {
-    long vector = model.layout().length() * Float.BYTES;
-    return Footprint.of(holder, "parameters, gradient and moments", Place.DEVICE, vectors * vector)
-        .plus(Footprint.of(holder, "activations", Place.DEVICE, activations * Float.BYTES));
+  /** What a node's workers and validator hold together, such as the reference model of DPO. */
+  public Footprint sharedFootprint() {
+    return model.loss().footprint();
+  }
+
+  private static boolean isCpu(Device device) {
+    return device.name().equals("cpu");
+  }
+
+  /** Copies on the CPU take place between two steps, and need no buffer. */
+  private boolean copiesDuringSteps(Device device) {
+    return config.exchange().overlap() != ExchangeSection.Overlap.OFF && !isCpu(device);
   }
 
   /** Measures gradients at these parameters, on that many batches of validation data. */
@@ -163,12 +181,7 @@ public final class ConfiguredTrainers {
    * @param encoder of the worker; null if its pushes are not encoded
    */
   public DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
-    ExchangeSection.Overlap overlap = config.exchange().overlap();
-    // Copies on the CPU take place between two steps, and need no buffer.
-    boolean asyncCopies =
-        overlap == ExchangeSection.Overlap.ON
-            || overlap == ExchangeSection.Overlap.AUTO && !devices.of(index).name().equals("cpu");
-    DeviceTrainer trainer = newTrainer(index, encoder, asyncCopies);
+    DeviceTrainer trainer = newTrainer(index, encoder, copiesDuringSteps(devices.of(index)));
     batches.feed(trainer);
     return trainer;
   }

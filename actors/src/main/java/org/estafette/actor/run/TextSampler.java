@@ -3,12 +3,15 @@ package org.estafette.actor.run;
 import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.TokenStream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.device.DeviceVector;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +24,15 @@ public final class TextSampler {
 
   private TextSampler() {}
 
-  /** Writes with the trainer's current parameters; null if its model writes no text. */
-  public static @Nullable Generator generator(DeviceTrainer trainer) {
-    return switch (trainer.model()) {
-      case LanguageModel model -> new Generator(model, trainer.parameters());
-      case LoraModel adapted -> adapted.generator(trainer.parameters());
+  /** Writes with the loaded parameters; null if the model writes no text. */
+  public static @Nullable Generator generator(DeviceValidator validator) {
+    return generator(validator.model(), validator.parameters());
+  }
+
+  private static @Nullable Generator generator(Model model, DeviceVector parameters) {
+    return switch (model) {
+      case LanguageModel language -> new Generator(language, parameters);
+      case LoraModel adapted -> adapted.generator(parameters);
       default -> null;
     };
   }
@@ -39,7 +46,19 @@ public final class TextSampler {
    */
   public static @Nullable String write(
       DeviceTrainer trainer, Tokenizer tokenizer, int tokens, long seed) {
-    Generator generator = tokens == 0 ? null : generator(trainer);
+    return tokens == 0
+        ? null
+        : write(generator(trainer.model(), trainer.parameters()), tokenizer, tokens, seed);
+  }
+
+  /** The same with the parameters that a validator has loaded. */
+  public static @Nullable String write(
+      DeviceValidator validator, Tokenizer tokenizer, int tokens, long seed) {
+    return tokens == 0 ? null : write(generator(validator), tokenizer, tokens, seed);
+  }
+
+  private static @Nullable String write(
+      @Nullable Generator generator, Tokenizer tokenizer, int tokens, long seed) {
     if (generator == null) {
       return null;
     }

@@ -15,7 +15,6 @@ import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.Processors;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
-import org.estafette.algorithm.codec.PersistentMemory;
 import org.estafette.algorithm.data.Batching;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.DatasetProvider;
@@ -63,9 +62,10 @@ public final class TrainingParts implements AutoCloseable {
     this.privacy = new PrivacyBudget(config, budget::steps);
     this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
     this.trainers =
-        new ConfiguredTrainers(config, dataset, batches, model, budget, devices, processes, usage);
+        new ConfiguredTrainers(
+            config, dataset, batches, model, codecs, budget, devices, threads, processes, usage);
     // Wrong codec options and personal tensors are reported before anything is started.
-    codecs.pushes(PersistentMemory.NONE);
+    codecs.pushMemory(false);
     ConfiguredPrivacy.personal(config, model.layout());
   }
 

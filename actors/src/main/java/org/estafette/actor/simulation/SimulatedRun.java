@@ -85,9 +85,6 @@ public final class SimulatedRun implements AutoCloseable {
   /** Slots of the regions' servers, which come before the workers'. */
   private final int servers;
 
-  /** Stands in for the trainer of a region's server, whose workers do the training. */
-  private @Nullable DeviceTrainer unused;
-
   private long graph;
   private long nextValidation;
 
@@ -221,12 +218,9 @@ public final class SimulatedRun implements AutoCloseable {
           worker.trainer(),
           worker.stepTime());
     }
-    if (unused == null) {
-      unused = parts.trainers().newValidator();
-    }
     return new SimulatedWorkerParts<>(
         regions.region(RUN, slot, Double.POSITIVE_INFINITY, encoder(slot)),
-        unused,
+        new NoTrainer(parts.model().layout().length()),
         StepTime.constant(1));
   }
 
@@ -511,9 +505,6 @@ public final class SimulatedRun implements AutoCloseable {
       if (trainer != null) {
         trainer.close();
       }
-    }
-    if (unused != null) {
-      unused.close();
     }
     validator.close();
   }

@@ -11,7 +11,7 @@ import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.Tokenizer;
-import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
 import org.jspecify.annotations.Nullable;
 
 /** The held-out example whose last answer the model writes at each sample. */
@@ -95,8 +95,8 @@ final class ChosenQuestion {
   }
 
   /** The likeliest answer, ending in "…" if it is cut off after {@code limit} tokens or fewer. */
-  @Nullable String answer(DeviceTrainer trainer, int limit) {
-    Generator generator = TextSampler.generator(trainer);
+  @Nullable String answer(DeviceValidator loaded, int limit) {
+    Generator generator = TextSampler.generator(loaded);
     if (generator == null) {
       return null;
     }

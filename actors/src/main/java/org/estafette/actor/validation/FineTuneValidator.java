@@ -16,8 +16,9 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,17 +123,16 @@ final class FineTuneValidator implements Validator {
       BatchScorer.Job sample =
           firstSample != null
               ? BatchScorer.Job.NONE
-              : trainer -> firstSample = sample(trainer, config, plan);
+              : loaded -> firstSample = sample(loaded, config, plan);
       untrained =
-          time.validation(
-              false, () -> scorer.extend(untrained, parameters, plan.curve(), false, sample));
+          time.validation(false, () -> scorer.extend(untrained, parameters, plan.curve(), sample));
       samples.restartShare(); // The plan has paid for the first sample.
       save();
     }
     Score score = BatchScore.mean(untrained, plan.curve());
     early.accept(validation(score, firstSample, result(null, plan.curve(), false)));
     if (parameters != null) {
-      untrained = time.validation(false, () -> extend(untrained, parameters, plan.whole(), false));
+      untrained = time.validation(false, () -> extend(untrained, parameters, plan.whole()));
       save();
     }
     return validation(score, firstSample, result(null, plan.whole(), false));
@@ -144,14 +144,14 @@ final class FineTuneValidator implements Validator {
     ValidationPlan plan = plan(config);
     int count = last ? plan.whole() : plan.curve();
     BatchScorer.Job job =
-        sample ? trainer -> latestSample = sample(trainer, config, plan) : BatchScorer.Job.NONE;
+        sample ? loaded -> latestSample = sample(loaded, config, plan) : BatchScorer.Job.NONE;
     List<BatchScore> scores =
         time.validation(
             last,
             () -> {
-              List<BatchScore> own = scorer.extend(List.of(), now.parameters(), count, last, job);
-              keepIfBest(now, own, plan.curve(), last);
-              completeUntrained(count, last);
+              List<BatchScore> own = scorer.extend(List.of(), now.parameters(), count, job);
+              keepIfBest(now, own, plan.curve());
+              completeUntrained(count);
               return own;
             });
     save();
@@ -161,20 +161,24 @@ final class FineTuneValidator implements Validator {
         result(scores, count, last));
   }
 
-  private @Nullable String sample(DeviceTrainer trainer, RunConfig config, ValidationPlan plan) {
-    return samples.write(trainer, config.evaluation().sample(), plan.sampleTokens());
+  private @Nullable String sample(DeviceValidator loaded, RunConfig config, ValidationPlan plan) {
+    return samples.write(loaded, config.evaluation().sample(), plan.sampleTokens());
   }
 
-  private List<BatchScore> extend(
-      List<BatchScore> known, FlatVector parameters, int count, boolean idle) {
-    return scorer.extend(known, parameters, count, idle, BatchScorer.Job.NONE);
+  /** The same as the scorer's, for parameters that were read for this and are freed afterwards. */
+  private List<BatchScore> extend(List<BatchScore> known, FlatVector read, int count) {
+    try {
+      return scorer.extend(known, read, count, BatchScorer.Job.NONE);
+    } finally {
+      Pages.release(read);
+    }
   }
 
   /** Catches up if the run has become longer, or its keys have changed. */
-  private void completeUntrained(int count, boolean idle) {
+  private void completeUntrained(int count) {
     if (untrained.size() < count) {
       try {
-        untrained = extend(untrained, model.initialParameters(), count, idle);
+        untrained = extend(untrained, model.initialParameters(), count);
       } catch (UncheckedIOException e) {
         // A resumed run needs the model that it began with for nothing else.
         LOG.debug("the untrained model cannot be read", e);
@@ -191,9 +195,9 @@ final class FineTuneValidator implements Validator {
     }
   }
 
-  private void keepIfBest(ModelAt now, List<BatchScore> scores, int curve, boolean idle) {
+  private void keepIfBest(ModelAt now, List<BatchScore> scores, int curve) {
     try {
-      if (Double.isFinite(loss(scores, scores.size())) && beatsBest(scores, curve, idle)) {
+      if (Double.isFinite(loss(scores, scores.size())) && beatsBest(scores, curve)) {
         best = BestModel.write(checkpoints, now, scores);
       }
     } catch (IOException | UncheckedIOException e) {
@@ -205,7 +209,7 @@ final class FineTuneValidator implements Validator {
    * A model that loses on the curve's few batches may win on more. So if it has more, the best one
    * is measured on these too, unless its lead is too small to be worth another pass.
    */
-  private boolean beatsBest(List<BatchScore> scores, int curve, boolean idle) {
+  private boolean beatsBest(List<BatchScore> scores, int curve) {
     BestModel rival = best;
     if (rival == null) {
       return true;
@@ -216,7 +220,7 @@ final class FineTuneValidator implements Validator {
       return true;
     }
     if (common < scores.size()) {
-      rival = rival.with(extend(rival.scores(), rival.parameters(model), scores.size(), idle));
+      rival = rival.with(extend(rival.scores(), rival.parameters(model), scores.size()));
       best = rival;
     }
     return loss(scores, scores.size()) <= loss(rival.scores(), scores.size());

@@ -7,7 +7,7 @@ import org.estafette.actor.run.TextSampler;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.tokenizer.ChatTurns;
-import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +63,7 @@ final class SampleWriter {
    * @param answerTokens limit for an answer
    * @param textTokens length of a free text
    */
-  @Nullable String write(DeviceTrainer trainer, int answerTokens, int textTokens) {
+  @Nullable String write(DeviceValidator loaded, int answerTokens, int textTokens) {
     if (answerTokens == 0) {
       return null;
     }
@@ -71,8 +71,8 @@ final class SampleWriter {
     try {
       return time.sample(() ->
           question != null
-              ? question.answer(trainer, answerTokens)
-              : TextSampler.write(trainer, data.tokenizer(), textTokens, seed));
+              ? question.answer(loaded, answerTokens)
+              : TextSampler.write(loaded, data.tokenizer(), textTokens, seed));
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException e) {

@@ -3,7 +3,7 @@ package org.estafette.actor.validation;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.algorithm.model.Score;
-import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.DeviceValidator;
 
 /** Validates a model that is trained from scratch, exactly as {@code evaluation} configures it. */
 final class ScratchValidator implements Validator {
@@ -34,10 +34,10 @@ final class ScratchValidator implements Validator {
   }
 
   private Validation measure(ModelAt model, RunConfig config, boolean sample) {
-    DeviceTrainer trainer = scorer.load(model.parameters());
-    Score score = trainer.score(config.evaluation().batches());
+    DeviceValidator loaded = scorer.load(model.parameters());
+    Score score = loaded.score(config.evaluation().batches());
     int tokens = config.evaluation().sample();
-    String text = sample ? samples.write(trainer, tokens, tokens) : null;
+    String text = sample ? samples.write(loaded, tokens, tokens) : null;
     return new Validation(score, text, text == null ? null : samples.question(null), null);
   }
 

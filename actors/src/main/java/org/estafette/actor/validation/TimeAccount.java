@@ -3,12 +3,16 @@ package org.estafette.actor.validation;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.atomic.DoubleAdder;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.ValidationTime;
+import org.estafette.kernel.ComputeThreads;
 import org.jspecify.annotations.Nullable;
 
-/** Adds up the time that validations and samples take, and reports when they run. */
+/**
+ * Runs validations on their share of the threads, adds up their time, and reports when they run.
+ */
 final class TimeAccount {
   private final DoubleAdder all = new DoubleAdder();
   private final DoubleAdder samples = new DoubleAdder();
@@ -16,11 +20,14 @@ final class TimeAccount {
   private final DoubleAdder processors = new DoubleAdder();
 
   private final Consumer<String> activity;
+  private final IntSupplier threadsOfWorker;
 
   /**
    * @param activity receives a word for what begins, or "" at its end
+   * @param threadsOfWorker how many threads compute for one worker
    */
-  TimeAccount(Consumer<String> activity) {
+  TimeAccount(Consumer<String> activity, IntSupplier threadsOfWorker) {
+    this.threadsOfWorker = threadsOfWorker;
     this.activity = activity;
   }
 
@@ -32,19 +39,23 @@ final class TimeAccount {
     processors.add(before.processorSeconds());
   }
 
-  /** Counts a validation, including its sample. */
+  /**
+   * Counts a validation, including its sample. While workers train it computes like one more of
+   * them, and the last one has the threads of all.
+   */
   <T> T validation(boolean isLast, Supplier<T> work) {
     long began = System.nanoTime();
     double used = processorSeconds();
+    int threads = isLast ? ComputeThreads.limit() : threadsOfWorker.getAsInt();
     activity.accept(Metric.VALIDATING);
-    try {
+    try (var _ = ComputeThreads.use(threads)) {
       return work.get();
     } finally {
       activity.accept("");
       double seconds = (System.nanoTime() - began) / 1e9;
       all.add(seconds);
       last.add(isLast ? seconds : 0);
-      processors.add(processorSeconds() - used);
+      processors.add(threads * (processorSeconds() - used));
     }
   }
 
@@ -57,16 +68,6 @@ final class TimeAccount {
     } finally {
       activity.accept(Metric.VALIDATING);
       samples.add((System.nanoTime() - began) / 1e9);
-    }
-  }
-
-  /** Counts the processor time of a thread that helps with a validation. */
-  void onAnotherThread(Runnable work) {
-    double used = processorSeconds();
-    try {
-      work.run();
-    } finally {
-      processors.add(processorSeconds() - used);
     }
   }
 

@@ -29,9 +29,9 @@ public interface Validator extends AutoCloseable {
       @Nullable StateCheckpoints checkpoints,
       boolean timed,
       Consumer<String> activity) {
-    TimeAccount time = new TimeAccount(activity);
+    TimeAccount time = new TimeAccount(activity, trainers::threadsOfEach);
     HeldOutBatches batches = new HeldOutBatches(trainers.dataset(), config.model().stepBatch());
-    BatchScorer scorer = new BatchScorer(trainers, batches, time);
+    BatchScorer scorer = new BatchScorer(trainers, batches);
     boolean secret = checkpoints == null || checkpoints.ofPrivateRun();
     SampleWriter samples = new SampleWriter(config, trainers.dataset(), secret, time);
     return checkpoints == null || config.model().init().isEmpty()

@@ -69,6 +69,11 @@ final class LocalEffects implements Effects, AutoCloseable {
   }
 
   @Override
+  public void loadShared(Lease parameters) {
+    staged.loadShared(parameters);
+  }
+
+  @Override
   public void loadMoments(List<FlatVector> moments) {
     staged.loadMoments(moments);
   }

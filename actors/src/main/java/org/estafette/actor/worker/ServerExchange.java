@@ -26,6 +26,7 @@ import org.estafette.algorithm.codec.PushEncoder;
 import org.estafette.algorithm.server.LocalSgdWorker;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.channel.Endpoint;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /** The exchange of a worker with a server: drives a {@link ServerWorker}. */
@@ -236,6 +237,11 @@ final class ServerExchange implements WorkerExchange {
   private final class ToServer extends ForwardingEffects {
     ToServer(Effects local) {
       super(local);
+    }
+
+    @Override
+    public void loadShared(Lease parameters) {
+      local.loadShared(parameters);
     }
 
     @Override

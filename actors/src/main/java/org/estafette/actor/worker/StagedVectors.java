@@ -9,8 +9,8 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of the vectors that a participant has loaded for its next round, kept until the training
- * thread takes them.
+ * The vectors that a participant has loaded for its next round, kept until the training thread
+ * takes them.
  */
 final class StagedVectors implements AutoCloseable {
   private final Supplier<Lease> leases;
@@ -22,12 +22,14 @@ final class StagedVectors implements AutoCloseable {
   }
 
   void load(FlatVector vector) {
-    Lease lease = parameters;
-    if (lease == null) {
-      lease = leases.get();
-      parameters = lease;
-    }
-    lease.vector().copyFrom(vector);
+    dropParameters();
+    parameters = leases.get();
+    parameters.vector().copyFrom(vector);
+  }
+
+  void loadShared(Lease lease) {
+    dropParameters();
+    parameters = lease.retain();
   }
 
   void loadMoments(List<FlatVector> vectors) {
@@ -62,12 +64,16 @@ final class StagedVectors implements AutoCloseable {
     moments.clear();
   }
 
-  @Override
-  public void close() {
+  private void dropParameters() {
     if (parameters != null) {
       parameters.close();
       parameters = null;
     }
+  }
+
+  @Override
+  public void close() {
+    dropParameters();
     dropMoments();
   }
 }

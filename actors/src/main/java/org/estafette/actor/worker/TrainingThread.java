@@ -330,7 +330,7 @@ final class TrainingThread extends Thread {
       if (reportsOutOfData(t)) {
         return;
       }
-      t.load(task.start().vector());
+      t.loadShared(task.start());
       if (!task.moments().isEmpty()) {
         t.restore(
             new TrainerState(stepsTaken, task.moments().stream().map(Lease::vector).toList()));
@@ -368,14 +368,7 @@ final class TrainingThread extends Thread {
     if (over(task.registration())) {
       return; // The run or this registration is over.
     }
-    Lease delta = leases.get();
-    try {
-      t.pseudoGradient(delta.vector());
-    } catch (Throwable e) {
-      delta.close();
-      throw e;
-    }
-    tell.accept(done.message(delta, false));
+    tell.accept(done.message(t.finishRound(leases), false));
   }
 
   private TrainedRound takeSteps(LocalTrainer t, TrainOrder order, BooleanSupplier interrupted) {

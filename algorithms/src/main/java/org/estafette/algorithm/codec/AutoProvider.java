@@ -101,10 +101,15 @@ public final class AutoProvider implements CodecProvider {
       return 2 * bytes / bytesPerSecond <= SHARE_OF_ROUND * seconds;
     }
 
+    /** An accumulated error must still be sent, so there is no way back to float32. */
+    @Override
+    public boolean encodesNext() {
+      return feedback != null || !fitsLink(Float.BYTES * layout.length());
+    }
+
     @Override
     public long encode(Float32Vector push, long key, MemorySegment to) {
-      // An accumulated error must still be sent, so there is no way back to float32.
-      if (feedback == null && fitsLink(Float.BYTES * layout.length())) {
+      if (!encodesNext()) {
         return AS_IS;
       }
       int chosen = 0;

@@ -85,10 +85,14 @@ final class ErrorJournal {
     return PUSH + aligned(maxBytes) + aligned(length * Float.BYTES);
   }
 
+  /** The size of a journal for that many errors, and pushes of at most {@code maxBytes}. */
+  static long bytes(long length, long maxBytes) {
+    return IMAGES + 2 * image(length, maxBytes);
+  }
+
   /** Allocates the codec's zeroed error buffer. */
   Float32Vector errors() {
-    MemorySegment created =
-        journal == null ? memory.allocate(IMAGES + 2 * image(length, maxPushBytes)) : null;
+    MemorySegment created = journal == null ? memory.allocate(bytes(length, maxPushBytes)) : null;
     if (created == null) {
       return Float32Vector.allocate(length);
     }
@@ -127,7 +131,7 @@ final class ErrorJournal {
         || valid > 2
         || maxBytes < 0
         || maxBytes > length * Float.BYTES
-        || old.byteSize() < IMAGES + 2 * image(length, maxBytes)) {
+        || old.byteSize() < bytes(length, maxBytes)) {
       return Optional.empty();
     }
     MemorySegment from = image(old, valid);

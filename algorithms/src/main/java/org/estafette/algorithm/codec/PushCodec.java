@@ -50,6 +50,14 @@ public interface PushCodec extends PushPreparation {
   default void link(double bytesPerSecond) {}
 
   /**
+   * False if the next push is known to be sent unencoded, so that {@link #encode} is not called and
+   * no memory is needed for its bytes. Until a codec is told of a link, this is for a fast one.
+   */
+  default boolean encodesNext() {
+    return true;
+  }
+
+  /**
    * Encodes a pseudo-gradient and replaces {@code push} by exactly what {@link
    * CodecProvider#decode} will return, since that is what the worker counts as sent.
    *

@@ -21,6 +21,7 @@ import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Layout;
 import org.estafette.memory.Lease;
+import org.estafette.memory.Pages;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +93,49 @@ public final class PushEncoder implements PushPreparation {
     return encoder;
   }
 
+  /**
+   * What a worker holds for its codec.
+   *
+   * @param state bytes that are kept between pushes, with the journal of the error
+   * @param push bytes for encoded pushes
+   * @param changesStart whether a round starts from a changed copy of the server's answer
+   * @param keepsAnswer whether an answer is kept until the next, which builds on it
+   */
+  public record Memory(long state, long push, boolean changesStart, boolean keepsAnswer) {
+    /** Without a codec. */
+    public static final Memory NONE = new Memory(0, 0, false, false);
+  }
+
+  /**
+   * What an encoder with persistent memory takes. It makes the codec, but no error feedback.
+   *
+   * @param slowLink whether a codec that adapts to the link is to count as compressing
+   * @throws IllegalArgumentException as {@link #of} does
+   */
+  public static Memory memory(
+      CodecProvider provider, CodecProvider.Request request, boolean slowLink) {
+    PushCodec codec = provider.create(request);
+    checkShrinks(provider, request, codec);
+    codec.round(1, 1);
+    boolean adapts = !codec.encodesNext();
+    if (codec.maxBytes() == 0 || adapts && !slowLink) {
+      return Memory.NONE;
+    }
+    long length = request.layout().length();
+    boolean feedback = request.feedback() || adapts;
+    long push =
+        feedback ? ErrorFeedback.maxBytes(codec, length, request.flushEvery()) : codec.maxBytes();
+    long own = codec.memory().values().stream().mapToLong(v -> Float.BYTES * v.length()).sum();
+    // A codec's own vector of the model's size may be the journal's error buffer.
+    boolean journal = feedback || own >= Float.BYTES * length;
+    return new Memory(
+        own + (journal ? ErrorJournal.bytes(length, push) : 0),
+        // A small buffer stays in its pool after a repeated push has made a second one necessary.
+        Pages.releases(push) ? push : 2 * push,
+        feedback || own > 0,
+        provider.createForAnswers(request).isPresent());
+  }
+
   /** Like {@link #of}, for the server's answers to one worker. */
   public static Optional<PushEncoder> ofAnswers(
       CodecProvider provider, CodecProvider.Request request) {
@@ -104,6 +148,14 @@ public final class PushEncoder implements PushPreparation {
       CodecProvider.Request request,
       PushCodec codec,
       ErrorJournal journal) {
+    checkShrinks(provider, request, codec);
+    return codec.maxBytes() == 0
+        ? Optional.empty()
+        : Optional.of(new PushEncoder(provider, codec, request, journal));
+  }
+
+  private static void checkShrinks(
+      CodecProvider provider, CodecProvider.Request request, PushCodec codec) {
     long plain = Float.BYTES * request.layout().length();
     if (codec.maxBytes() < 0 || codec.maxBytes() > plain) {
       throw new IllegalArgumentException(
@@ -116,9 +168,6 @@ public final class PushEncoder implements PushPreparation {
               request.layout(),
               plain));
     }
-    return codec.maxBytes() == 0
-        ? Optional.empty()
-        : Optional.of(new PushEncoder(provider, codec, request, journal));
   }
 
   /** Restores the previous incarnation's error buffer and unanswered push. */
@@ -213,6 +262,7 @@ public final class PushEncoder implements PushPreparation {
     journal.begin();
     EncodedVector.Payload payload =
         agreed
+                && codec.encodesNext()
                 && push.vector() instanceof Float32Vector vector
                 && vector.length() == layout.length()
             ? encode(vector, CounterRandom.key(key, slot, incarnation, sequence), 0)
@@ -315,6 +365,9 @@ public final class PushEncoder implements PushPreparation {
     codec.returned(why, vector);
     journal.returned(push);
     journal.end();
+    if (push.payload() != null) {
+      Pages.release(vector); // It was decoded for this.
+    }
     free(push);
   }
 

@@ -12,6 +12,8 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
+import org.estafette.memory.Footprint;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Direct preference optimization (Rafailov et al., 2023). With ℓ the sum of the log-probabilities
@@ -30,6 +32,11 @@ public final class Dpo extends LossModel {
   private final double beta;
   private final ReferenceModel reference;
   private final AnswerCursor answers;
+  private final boolean trained;
+
+  /** The reference's parameters if they are read in place; null if they are swapped in. */
+  private final @Nullable DeviceVector referenceInPlace;
+
   private final ModelWorkspace<Buffers> workspace;
 
   /** The reference model's ℓ of each answer of the batch: chosen, rejected, chosen, … */
@@ -41,7 +48,13 @@ public final class Dpo extends LossModel {
    */
   private record Buffers(DeviceVector sum, DeviceVector chosen, DeviceVector activations) {}
 
-  private Dpo(Model model, Device device, double beta, ReferenceModel reference, int context) {
+  private Dpo(
+      Model model,
+      Device device,
+      double beta,
+      ReferenceModel reference,
+      int context,
+      boolean trained) {
     super(model);
     if (!model.readsExamples() || !model.acceptsSmallerBatches()) {
       throw new IllegalArgumentException(
@@ -52,10 +65,13 @@ public final class Dpo extends LossModel {
     this.beta = beta;
     this.reference = reference;
     this.answers = new AnswerCursor(context);
+    this.trained = trained;
+    DeviceVector onHost = new DeviceVector(reference.parameters().address(), layout().length());
+    this.referenceInPlace = !trained && device.onHost(onHost) != null ? onHost : null;
     this.workspace =
         new ModelWorkspace<>(
             device,
-            "two gradients for DPO, and " + model.memory().purpose(),
+            (trained ? "two gradients for DPO, and " : "") + model.memory().purpose(),
             SliceAllocator.elements(this::slice),
             memory -> {
               Buffers buffers = slice(new SliceAllocator(memory));
@@ -69,7 +85,10 @@ public final class Dpo extends LossModel {
   private Buffers slice(SliceAllocator allocator) {
     long n = layout().length();
     DeviceVector activations = allocator.next(model().memory().elements());
-    return new Buffers(allocator.next(n), allocator.next(n), activations);
+    return new Buffers(
+        allocator.next(referenceInPlace == null ? n : 0),
+        allocator.next(trained ? n : 0),
+        activations);
   }
 
   @Override
@@ -139,7 +158,8 @@ public final class Dpo extends LossModel {
   /**
    * Fills {@link #references}. For answers that are new, the reference's parameters briefly take
    * the place of the trained ones: a model slices each vector that it is handed anew, which would
-   * allocate in every step.
+   * allocate in every step. Validation on the CPU must not write to its parameters, and may
+   * allocate.
    *
    * @return the number of pairs
    */
@@ -156,12 +176,13 @@ public final class Dpo extends LossModel {
         long key = answers.key();
         references[i] = reference.known(key);
         if (Double.isNaN(references[i])) {
-          if (!replaced) {
+          if (!replaced && referenceInPlace == null) {
             device.copy(parameters, aside);
             replaced = true;
             device.upload(reference.parameters(), parameters);
           }
-          references[i] = logProbability(answer, parameters);
+          references[i] =
+              logProbability(answer, referenceInPlace == null ? parameters : referenceInPlace);
           reference.remember(key, references[i]);
         }
       }
@@ -217,7 +238,25 @@ public final class Dpo extends LossModel {
       int context = ((Batch.Tokens) request.dataset().newBatch(1)).length();
       ReferenceModel reference =
           new ReferenceModel(request.initialParameters().get(), ReferenceModel.ANSWERS);
-      return (model, device) -> new Dpo(model, device, beta, reference, context);
+      return new Shared(beta, reference, context);
+    }
+  }
+
+  /** What the trainers and the validator of a node share. */
+  private record Shared(double beta, ReferenceModel reference, int context) implements Loss {
+    @Override
+    public Model applyTo(Model model, Device device) {
+      return new Dpo(model, device, beta, reference, context, true);
+    }
+
+    @Override
+    public Model applyForValidation(Model model, Device device) {
+      return new Dpo(model, device, beta, reference, context, false);
+    }
+
+    @Override
+    public Footprint footprint() {
+      return reference.footprint();
     }
   }
 }

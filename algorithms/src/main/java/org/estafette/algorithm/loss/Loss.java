@@ -2,6 +2,7 @@ package org.estafette.algorithm.loss;
 
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
+import org.estafette.memory.Footprint;
 
 /**
  * What training minimises. The trainers of a node share one, each from its own thread, so state
@@ -19,4 +20,17 @@ public interface Loss {
    * @throws IllegalArgumentException if the loss cannot work with this model
    */
   Model applyTo(Model model, Device device);
+
+  /**
+   * The same for a model that is only validated, and so needs no memory for gradients. On the CPU
+   * its {@code score} must not write to the parameters, which others read at the same time.
+   */
+  default Model applyForValidation(Model model, Device device) {
+    return applyTo(model, device);
+  }
+
+  /** What the loss itself holds, once on each node. */
+  default Footprint footprint() {
+    return Footprint.NONE;
+  }
 }

@@ -16,6 +16,11 @@ public abstract class ForwardingPeerMethod implements PeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return inner.vectors(neighbours);
+  }
+
+  @Override
   public void rewire(Neighbourhood around, long epoch) {
     inner.rewire(around, epoch);
   }

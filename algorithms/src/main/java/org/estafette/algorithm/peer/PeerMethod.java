@@ -165,6 +165,14 @@ public interface PeerMethod extends AutoCloseable {
     return Map.of();
   }
 
+  /**
+   * How many vectors of the model's length it allocates with that many neighbours, for the estimate
+   * of memory. By default those of its {@link #state}.
+   */
+  default int vectors(int neighbours) {
+    return state().size();
+  }
+
   /** Releases the leases it holds. */
   @Override
   void close();

@@ -24,6 +24,14 @@ public interface PeerMethodProvider extends PeerProvider {
   }
 
   @Override
+  default int vectors(Request request, int neighbours) {
+    try (PeerMethod method = method(request, Layout.of("x", 1), Precision.FLOAT32)) {
+      // Moments are copied on their way to the trainer.
+      return method.vectors(neighbours) + method.moments().size();
+    }
+  }
+
+  @Override
   default Peer create(
       Request request, GraphView graphView, Layout layout, FlatVector first, boolean joins) {
     PeerMethod method = method(request, layout, first.precision());

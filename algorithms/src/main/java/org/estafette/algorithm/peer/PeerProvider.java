@@ -54,6 +54,14 @@ public interface PeerProvider extends MethodProvider {
     return Optional.empty();
   }
 
+  /**
+   * How many vectors a worker with that many neighbours holds beside its model, its trainer and the
+   * messages under way, for the estimate of memory.
+   */
+  default int vectors(Request request, int neighbours) {
+    return 0;
+  }
+
   /** The mailbox delivery that its workers need. */
   Delivery delivery(Request request);
 

@@ -18,6 +18,7 @@ import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.server.ForwardingWorker;
 import org.estafette.algorithm.server.ServerWorker;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,8 +98,16 @@ public final class MaskingWorker extends ForwardingWorker {
 
   /** Sends the public key before each pull, as a new server does not know it. */
   private final class Sending extends ForwardingEffects {
-    Sending(Effects to) {
-      super(to);
+    private final Effects driver;
+
+    Sending(Effects driver) {
+      super(driver);
+      this.driver = driver;
+    }
+
+    @Override
+    public void loadShared(Lease parameters) {
+      driver.loadShared(parameters);
     }
 
     @Override

@@ -45,7 +45,7 @@ public final class EncodingWorker extends ForwardingWorker {
 
   /** The parameters of the last answer received, from which the server may send differences. */
   private static final class LastAnswer {
-    private @Nullable Float32Vector parameters;
+    private @Nullable Lease parameters;
     private boolean kept;
     private long epoch;
     private long answer;
@@ -54,16 +54,22 @@ public final class EncodingWorker extends ForwardingWorker {
     void keep(boolean encoded) {
       kept = encoded;
       if (!encoded) {
+        drop();
+      }
+    }
+
+    void drop() {
+      if (parameters != null) {
+        parameters.close();
         parameters = null;
       }
     }
 
-    void set(FlatVector x, long sequence, long ofEpoch) {
+    /** Retains the lease: nobody changes an answer once it is complete. */
+    void set(Lease x, long sequence, long ofEpoch) {
       if (kept) {
-        if (parameters == null) {
-          parameters = Float32Vector.allocate(x.length());
-        }
-        parameters.copyFrom(x);
+        drop();
+        parameters = x.retain();
       }
       answer = sequence;
       epoch = ofEpoch;
@@ -75,7 +81,6 @@ public final class EncodingWorker extends ForwardingWorker {
       if (h.epoch() < epoch) {
         return "epoch=" + h.epoch() + " (expected >= " + epoch + ")";
       }
-      FlatVector x = model.parameters().vector();
       if (model.base() != 0) {
         if (model.base() != answer || parameters == null) {
           return String.format(
@@ -84,9 +89,9 @@ public final class EncodingWorker extends ForwardingWorker {
               model.base(),
               parameters == null ? "none" : answer + ", the last");
         }
-        x.axpy(1, parameters);
+        model.parameters().vector().axpy(1, parameters.vector());
       }
-      set(x, h.sequence(), h.epoch());
+      set(model.parameters(), h.sequence(), h.epoch());
       return null;
     }
   }
@@ -142,8 +147,20 @@ public final class EncodingWorker extends ForwardingWorker {
   }
 
   private final class EncodingEffects extends ForwardingEffects {
-    EncodingEffects(Effects to) {
-      super(to);
+    private final Effects driver;
+
+    EncodingEffects(Effects driver) {
+      super(driver);
+      this.driver = driver;
+    }
+
+    @Override
+    public void loadShared(Lease parameters) {
+      if (encoder.memory().isEmpty()) {
+        driver.loadShared(parameters);
+      } else {
+        load(parameters.vector());
+      }
     }
 
     /** Includes the codec's unsent error in the round's initial parameters. */
@@ -156,7 +173,7 @@ public final class EncodingWorker extends ForwardingWorker {
       Lease start = lease();
       start.vector().copyFrom(parameters);
       encoder.stepAhead(start.vector(), stepAhead);
-      super.load(start.vector());
+      driver.loadShared(start);
       start.close();
     }
 
@@ -251,7 +268,7 @@ public final class EncodingWorker extends ForwardingWorker {
           encoder.vector(push));
     }
     if (received != null && received.parameters != null) {
-      codec.put(RECEIVED + received.answer + "@" + received.epoch, received.parameters);
+      codec.put(RECEIVED + received.answer + "@" + received.epoch, received.parameters.vector());
     }
     return super.state().with(codec);
   }
@@ -266,8 +283,6 @@ public final class EncodingWorker extends ForwardingWorker {
         .forEach((name, saved) -> {
           String[] parts = name.split("[-@]");
           if (name.startsWith(UNANSWERED)) {
-            Float32Vector copy = Float32Vector.allocate(saved.length());
-            copy.copyFrom(saved);
             encoder
                 .unanswered()
                 .add(
@@ -276,11 +291,26 @@ public final class EncodingWorker extends ForwardingWorker {
                         Long.parseLong(parts[2]),
                         Long.parseLong(parts[1]),
                         null,
-                        copy));
+                        copyOf(saved)));
           } else if (name.startsWith(RECEIVED) && received != null) {
             received.keep(true);
-            received.set(saved, Long.parseLong(parts[1]), Long.parseLong(parts[2]));
+            received.set(
+                Lease.unpooled(copyOf(saved)), Long.parseLong(parts[1]), Long.parseLong(parts[2]));
           }
         });
+  }
+
+  private static Float32Vector copyOf(FlatVector saved) {
+    Float32Vector copy = Float32Vector.allocate(saved.length());
+    copy.copyFrom(saved);
+    return copy;
+  }
+
+  @Override
+  public void close() {
+    super.close();
+    if (received != null) {
+      received.drop();
+    }
   }
 }

@@ -179,7 +179,7 @@ public sealed class LocalSgdWorker implements ServerWorker permits AsyncWorker {
     answered = true;
     effects.cancelTimer(TIMEOUT);
     Assignment assignment = model.assignment();
-    effects.load(model.parameters().vector());
+    effects.loadShared(model.parameters());
     model.discard();
     current = assignment;
     // Without an assignment the worker keeps listening: it may get the steps of a lost worker.

@@ -5,6 +5,7 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.ForwardingEffects;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.estafette.memory.TensorSpec;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class PersonalWorker extends ForwardingWorker {
   private final List<TensorSpec> personal;
   private @Nullable FlatVector kept;
-  private @Nullable FlatVector mixed;
 
   /**
    * Wraps a worker.
@@ -53,31 +53,32 @@ public final class PersonalWorker extends ForwardingWorker {
   }
 
   private final class Loading extends ForwardingEffects {
-    Loading(Effects to) {
-      super(to);
+    private final Effects driver;
+
+    Loading(Effects driver) {
+      super(driver);
+      this.driver = driver;
     }
 
     @Override
     public void load(FlatVector parameters) {
-      super.load(withPersonal(parameters));
+      try (Lease combined = lease()) {
+        combined.vector().copyFrom(parameters);
+        copy(combined.vector(), kept(parameters), false);
+        driver.loadShared(combined);
+      }
     }
   }
 
-  private FlatVector withPersonal(FlatVector parameters) {
+  /** The personal tensors; at first those of the given parameters. */
+  private FlatVector kept(FlatVector parameters) {
     FlatVector local = kept;
-    FlatVector combined = mixed;
     if (local == null) {
       local = parameters.precision().zeros(personal.stream().mapToLong(TensorSpec::size).sum());
       copy(parameters, local, true);
       kept = local;
     }
-    if (combined == null) {
-      combined = parameters.precision().zeros(parameters.length());
-      mixed = combined;
-    }
-    combined.copyFrom(parameters);
-    copy(combined, local, false);
-    return combined;
+    return local;
   }
 
   /** Copies the personal tensors out of a model, or back into it. */

@@ -1,14 +1,15 @@
 package org.estafette.algorithm.train;
 
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.BatchSource;
-import org.estafette.algorithm.data.CountedValidation;
 import org.estafette.algorithm.data.Dataset;
 import org.estafette.algorithm.data.ExampleDataset;
 import org.estafette.algorithm.loss.LossModel;
@@ -20,14 +21,18 @@ import org.estafette.device.DeviceVector;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Trains a model on a device. The parameters, the round's initial parameters, the gradient and the
- * moments are one contiguous vector each; together with the model's activations they form one
- * arena, allocated before the first step. Steps allocate nothing, and the same orders give the same
- * bits.
+ * Trains a model on a device. The parameters, the gradient and the moments are one contiguous
+ * vector each; together with the model's activations they form one arena, allocated before the
+ * first step. Steps allocate nothing, and the same orders give the same bits.
+ *
+ * <p>A GPU keeps the round's initial parameters there, too. The CPU reads {@linkplain #loadShared
+ * shared} ones in place, and {@linkplain #finishRound frees a large gradient} before it writes Δ.
  *
  * <p>A step's loss is the mean over the {@linkplain Model#terms terms} of all its batches, however
  * they are divided among them. A step without any is skipped.
@@ -40,12 +45,10 @@ public final class DeviceTrainer implements LocalTrainer {
   private final Batch batch;
   private final TrainerMemory memory;
   private final DeviceVector parameters;
-  private final DeviceVector start;
   private final DeviceVector gradient;
   private final DeviceVector[] moments;
   private final DeviceLosses losses;
   private final InnerOptimizer.Step step;
-  private final Float32Vector exchange;
 
   /** Buffer for asynchronous copies: first Δ to the host, then x to the device. */
   private final @Nullable DeviceVector transfer;
@@ -64,7 +67,7 @@ public final class DeviceTrainer implements LocalTrainer {
   private final RoundTally tally = new RoundTally();
 
   /**
-   * Allocates all memory; the parameters are zero until {@link #load}.
+   * Allocates the arena; the parameters are zero until {@link #load}.
    *
    * @param model used by this trainer only, and closed with it, even if this throws
    * @param batchSize samples per step
@@ -76,7 +79,7 @@ public final class DeviceTrainer implements LocalTrainer {
   }
 
   /**
-   * Allocates all memory; the parameters are zero until {@link #load}.
+   * Allocates the arena; the parameters are zero until {@link #load}.
    *
    * @param model used by this trainer only, and closed with it, even if this throws
    * @param batchSize samples per step
@@ -99,27 +102,31 @@ public final class DeviceTrainer implements LocalTrainer {
     try {
       checkExamples(model, data);
       this.batch = data.newBatch(batchSize);
-      InnerOptimizer optimizer = options.optimizer();
-      long workspace = optimizer.workspace(model.layout());
       this.memory =
-          new TrainerMemory(
-              device, model, optimizer.moments(), workspace, asynchronous, options.steps() > 0);
+          new TrainerMemory(device, model, TrainerVectors.of(device, model, options, asynchronous));
     } catch (RuntimeException | Error e) {
       model.close();
       throw e;
     }
     this.parameters = memory.parameters;
-    this.start = memory.start;
     this.gradient = memory.gradient;
     this.moments = memory.moments;
     this.transfer = memory.transfer;
-    this.exchange = memory.exchange;
     this.losses =
         new DeviceLosses(device, model, data, batch, parameters, gradient, options.clipNorm());
     this.step =
         options
             .optimizer()
             .on(device, model.layout(), parameters, gradient, moments, memory.work, losses);
+  }
+
+  /**
+   * What a trainer with these arguments allocates when it is made. On the CPU that lacks the
+   * round's start, which is either shared or copied on {@link #load}. Allocates nothing.
+   */
+  public static Footprint footprint(
+      String holder, Device device, Model model, TrainerOptions options, boolean asynchronous) {
+    return TrainerVectors.of(device, model, options, asynchronous).footprint(holder);
   }
 
   /**
@@ -173,13 +180,28 @@ public final class DeviceTrainer implements LocalTrainer {
   @Override
   public void load(FlatVector from) {
     checkLength("parameters", from);
-    if (from instanceof Float32Vector f) {
+    device.upload(inFloat32(from), parameters);
+    memory.copyStart(parameters);
+  }
+
+  @Override
+  public void loadShared(Lease from) {
+    if (memory.onHost() && from.vector() instanceof Float32Vector f) {
+      checkLength("parameters", f);
       device.upload(f, parameters);
+      memory.shareStart(from);
     } else {
-      exchange.copyFrom(from);
-      device.upload(exchange, parameters);
+      load(from.vector());
     }
-    device.copy(parameters, start);
+  }
+
+  /** The vector itself, or a copy that is valid until the next. */
+  private Float32Vector inFloat32(FlatVector vector) {
+    if (vector instanceof Float32Vector f) {
+      return f;
+    }
+    memory.exchange().copyFrom(vector);
+    return memory.exchange();
   }
 
   @Override
@@ -341,18 +363,7 @@ public final class DeviceTrainer implements LocalTrainer {
    * batches count, unless the data fills none.
    */
   public Score score(long batches) {
-    long full = data.validationBatches(batch.size());
-    return measure(fillsNoBatch() ? Long.MAX_VALUE : Math.min(batches, full)).score();
-  }
-
-  private boolean fillsNoBatch() {
-    return data instanceof CountedValidation c && c.validationSamples() < batch.size();
-  }
-
-  /** Measures one of the batches over which {@link #score} is the mean. */
-  public Measurement measureBatch(long index) {
-    ValidationPass pass = new ValidationPass(model, data, batch, parameters);
-    return fillsNoBatch() ? pass.measure(Long.MAX_VALUE) : pass.measureBatch(index);
+    return new ValidationPass(model, data, batch, parameters).score(batches);
   }
 
   /** As {@link #score}, but with enough batches it covers every token or row exactly once. */
@@ -363,14 +374,32 @@ public final class DeviceTrainer implements LocalTrainer {
   @Override
   public void pseudoGradient(FlatVector into) {
     checkLength("into", into);
-    // The gradient's memory is free between steps.
-    difference(gradient);
-    if (into instanceof Float32Vector f) {
-      device.download(gradient, f);
+    Float32Vector target = into instanceof Float32Vector f ? f : memory.exchange();
+    if (memory.onHost()) {
+      difference(TrainerMemory.inPlace(target));
+      Reference.reachabilityFence(target);
     } else {
-      device.download(gradient, exchange);
-      into.copyFrom(exchange);
+      // The gradient's memory is free between steps.
+      difference(gradient);
+      device.download(gradient, target);
     }
+    if (!(into instanceof Float32Vector)) {
+      into.copyFrom(target);
+    }
+  }
+
+  /**
+   * Δ takes the gradient's memory but not its vector: a push may still be under way, or wait to be
+   * sent again, when the next round writes gradients.
+   */
+  @Override
+  public Lease finishRound(Supplier<Lease> leases) {
+    if (!answered) {
+      memory.release(gradient);
+    }
+    Lease delta = LocalTrainer.super.finishRound(leases);
+    memory.dropSharedStart();
+    return delta;
   }
 
   @Override
@@ -387,7 +416,7 @@ public final class DeviceTrainer implements LocalTrainer {
   /** Writes Δ as it is to be sent. */
   private void difference(DeviceVector into) {
     if (!answered) {
-      device.subtract(into, start, parameters);
+      device.subtract(into, memory.start(), parameters);
     } else if (!into.equals(gradient)) {
       device.copy(gradient, into);
     }
@@ -398,7 +427,7 @@ public final class DeviceTrainer implements LocalTrainer {
 
   @Override
   public void startOverlap() {
-    device.copy(parameters, start);
+    memory.copyStart(parameters);
   }
 
   @Override
@@ -407,8 +436,7 @@ public final class DeviceTrainer implements LocalTrainer {
     if (x instanceof Float32Vector f) {
       return device.startUpload(f, newBase());
     }
-    exchange.copyFrom(x);
-    device.upload(exchange, newBase());
+    device.upload(inFloat32(x), newBase());
     return PendingCopy.DONE;
   }
 
@@ -419,9 +447,10 @@ public final class DeviceTrainer implements LocalTrainer {
 
   @Override
   public void endOverlap() {
-    device.subtract(start, newBase(), start);
-    device.axpy(1, start, parameters);
-    device.copy(newBase(), start);
+    DeviceVector shift = memory.ownStart();
+    device.subtract(shift, newBase(), memory.start());
+    device.axpy(1, shift, parameters);
+    memory.copyStart(newBase());
   }
 
   @Override
@@ -433,6 +462,18 @@ public final class DeviceTrainer implements LocalTrainer {
       copies.add(copy);
     }
     return TrainerState.of(optimizerStep, copies, step);
+  }
+
+  @Override
+  public TrainerState liveState() {
+    return memory.onHost()
+        ? TrainerState.of(
+            optimizerStep,
+            Arrays.stream(moments)
+                .<FlatVector>map(m -> Objects.requireNonNull(device.onHost(m)))
+                .toList(),
+            step)
+        : state();
   }
 
   @Override
@@ -450,8 +491,7 @@ public final class DeviceTrainer implements LocalTrainer {
       checkLength("moment", moment);
     }
     for (int i = 0; i < moments.length; i++) {
-      exchange.copyFrom(state.moments().get(i));
-      device.upload(exchange, moments[i]);
+      device.upload(inFloat32(state.moments().get(i)), moments[i]);
     }
     state.restoreNumbers(step);
     optimizerStep = state.optimizerStep();

@@ -41,6 +41,11 @@ public record EstimatedGradients(InnerOptimizer optimizer, PortableOptimizer sou
   }
 
   @Override
+  public int hostCopies() {
+    return optimizer.hostCopies() + source.hostCopies();
+  }
+
+  @Override
   public long workspace(Layout layout) {
     return optimizer.workspace(layout) + source.workspace(layout);
   }

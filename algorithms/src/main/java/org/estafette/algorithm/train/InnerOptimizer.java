@@ -46,6 +46,11 @@ public interface InnerOptimizer {
     return 0;
   }
 
+  /** Vectors that its steps keep in main memory if the device has memory of its own. */
+  default int hostCopies() {
+    return 0;
+  }
+
   /**
    * Prepares steps that need a workspace, or evaluate other parameters or batches. See {@link
    * PortableOptimizer}.

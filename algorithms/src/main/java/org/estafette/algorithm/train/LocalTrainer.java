@@ -1,9 +1,11 @@
 package org.estafette.algorithm.train;
 
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.estafette.algorithm.model.Score;
 import org.estafette.device.PendingCopy;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,14 @@ public interface LocalTrainer extends AutoCloseable {
 
   /** Starts a round from these parameters (copied). */
   void load(FlatVector parameters);
+
+  /**
+   * Like {@link #load}, for parameters that nobody changes while they are leased. The trainer may
+   * retain the lease until the round ends, in place of a copy; the caller closes its own reference.
+   */
+  default void loadShared(Lease parameters) {
+    load(parameters.vector());
+  }
 
   /**
    * Takes the local steps of a round. Only {@code interrupted}, which is polled between steps, can
@@ -44,6 +54,23 @@ public interface LocalTrainer extends AutoCloseable {
    * {@link PushPreparation} if there is one.
    */
   void pseudoGradient(FlatVector into);
+
+  /**
+   * Ends the round with its {@link #pseudoGradient}, and lets go of the memory that only a round
+   * needs. Another round must begin before Δ is asked for again.
+   *
+   * @param leases provides the vector for Δ, whose lease the caller owns
+   */
+  default Lease finishRound(Supplier<Lease> leases) {
+    Lease delta = leases.get();
+    try {
+      pseudoGradient(delta.vector());
+      return delta;
+    } catch (RuntimeException | Error e) {
+      delta.close();
+      throw e;
+    }
+  }
 
   /**
    * Like {@link #pseudoGradient}, but asynchronous if the device can copy during computation: read
@@ -85,6 +112,14 @@ public interface LocalTrainer extends AutoCloseable {
 
   /** State to save: the inner optimizer's moments and counters. */
   TrainerState state();
+
+  /**
+   * Like {@link #state}, but without copies where possible: the vectors are valid only until the
+   * trainer is used again or closed.
+   */
+  default TrainerState liveState() {
+    return state();
+  }
 
   /** Restores a saved state. */
   void restore(TrainerState state);

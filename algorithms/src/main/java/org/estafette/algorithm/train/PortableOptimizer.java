@@ -67,6 +67,11 @@ public interface PortableOptimizer extends InnerOptimizer {
   }
 
   @Override
+  default int hostCopies() {
+    return 2 + moments() + scratch();
+  }
+
+  @Override
   default Step on(
       Device device,
       Layout layout,
@@ -128,7 +133,7 @@ public interface PortableOptimizer extends InnerOptimizer {
       onDevice.add(gradient);
       onDevice.add(x);
       onDevice.addAll(List.of(moments));
-      for (int i = 0; i < onDevice.size() + optimizer.scratch(); i++) {
+      for (int i = 0; i < optimizer.hostCopies(); i++) {
         hostCopies.add(Float32Vector.allocate(layout.length()));
       }
       this.step =

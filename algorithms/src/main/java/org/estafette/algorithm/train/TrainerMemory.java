@@ -2,31 +2,26 @@ package org.estafette.algorithm.train;
 
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import org.estafette.algorithm.model.Model;
 import org.estafette.algorithm.model.ModelMemory;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Lease;
+import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A trainer's device memory: one arena with its vectors of n elements each, followed by the model's
- * activations.
+ * A trainer's memory: one arena with its vectors of n elements each, followed by the model's
+ * activations. What only some uses need is allocated when it is first asked for.
  */
 final class TrainerMemory implements AutoCloseable {
-  /** Elements per cache line; every vector starts at one. */
-  private static final int LINE = 16;
-
-  /**
-   * 256 bytes, the alignment of a device's own allocations; the activations start at such a
-   * boundary.
-   */
-  private static final int BOUNDARY = 64;
-
+  private final Device device;
+  private final TrainerVectors plan;
   private final DeviceArena arena;
   final DeviceVector parameters;
-  final DeviceVector start;
   final DeviceVector gradient;
   final DeviceVector[] moments;
   final @Nullable DeviceVector transfer;
@@ -35,62 +30,36 @@ final class TrainerMemory implements AutoCloseable {
   /** The optimizer's workspace. */
   final DeviceVector work;
 
-  /** n elements on the host. */
-  final Float32Vector exchange;
+  private long used;
+  private @Nullable DeviceArena startArena;
+  private @Nullable DeviceVector ownStart;
+  private @Nullable Lease sharedStart;
+  private @Nullable Float32Vector exchange;
 
   /**
    * Allocates, and gives the model its part.
    *
-   * @param moments vectors that the optimizer keeps
-   * @param workspace scratch elements for its steps
-   * @param asynchronous whether to add a buffer for copies during steps
-   * @param summing whether to add one for a sum of gradients
    * @throws org.estafette.device.DeviceMemoryException if the device has too little memory; nothing
    *     is allocated then
-   * @throws IllegalArgumentException if the model asks for a negative size
    */
-  TrainerMemory(
-      Device device,
-      Model model,
-      int moments,
-      long workspace,
-      boolean asynchronous,
-      boolean summing) {
-    long n = model.layout().length();
-    ModelMemory requested = model.memory();
-    long activations = requested.elements();
-    if (activations < 0) {
-      throw new IllegalArgumentException(
-          String.format(
-              Locale.ROOT,
-              "%s: memory of elements()=%d (expected >= 0)",
-              model.getClass().getName(),
-              activations));
-    }
-    int own = 3 + moments;
-    int count = own + (asynchronous ? 1 : 0) + (summing ? 1 : 0);
-    long stride = ceil(n, LINE);
-    long vectorsAndWork = Math.addExact(count * stride, workspace);
-    long activationsOffset = activations == 0 ? vectorsAndWork : ceil(vectorsAndWork, BOUNDARY);
+  TrainerMemory(Device device, Model model, TrainerVectors plan) {
+    this.device = device;
+    this.plan = plan;
     arena =
         device.allocate(
-            purpose(model, vectorsAndWork, requested),
-            Math.addExact(activationsOffset, activations));
+            purpose(model, plan.own()),
+            Math.addExact(plan.activationsOffset(), plan.activations()));
     try {
-      DeviceVector[] vectors = new DeviceVector[count];
-      for (int i = 0; i < count; i++) {
-        vectors[i] = arena.all().slice(i * stride, n);
-      }
-      parameters = vectors[0];
-      start = vectors[1];
-      gradient = vectors[2];
-      this.moments = Arrays.copyOfRange(vectors, 3, own);
-      transfer = asynchronous ? vectors[own] : null;
-      sum = summing ? vectors[count - 1] : null;
-      work = arena.all().slice(count * stride, workspace);
-      exchange = Float32Vector.allocate(n);
-      if (activations > 0) {
-        requested.workIn(arena.all().slice(activationsOffset, activations));
+      parameters = next();
+      ownStart = plan.onHost() ? null : next();
+      gradient = next();
+      moments = new DeviceVector[plan.moments()];
+      Arrays.setAll(moments, i -> next());
+      transfer = plan.transfer() ? next() : null;
+      sum = plan.sum() ? next() : null;
+      work = arena.all().slice(used, plan.workspace());
+      if (plan.activations() > 0) {
+        model.memory().workIn(arena.all().slice(plan.activationsOffset(), plan.activations()));
       }
     } catch (RuntimeException | Error e) {
       arena.close();
@@ -98,14 +67,17 @@ final class TrainerMemory implements AutoCloseable {
     }
   }
 
-  private static long ceil(long elements, int multiple) {
-    return (elements + multiple - 1) / multiple * multiple;
+  private DeviceVector next() {
+    DeviceVector vector = arena.all().slice(used, plan.length());
+    used += plan.stride();
+    return vector;
   }
 
   /**
    * Describes the parts for the out-of-memory message: the remedy depends on which one is large.
    */
-  private static String purpose(Model model, long vectors, ModelMemory requested) {
+  private static String purpose(Model model, long vectors) {
+    ModelMemory requested = model.memory();
     String own =
         String.format(
             Locale.ROOT,
@@ -122,8 +94,75 @@ final class TrainerMemory implements AutoCloseable {
             requested.elements());
   }
 
+  /** Whether the device can read and write vectors of the host in place. */
+  boolean onHost() {
+    return plan.onHost();
+  }
+
+  /** A vector of the host as such a device sees it. The caller keeps the vector reachable. */
+  static DeviceVector inPlace(Float32Vector vector) {
+    return new DeviceVector(vector.address(), vector.length());
+  }
+
+  /** The parameters from which the round started; only to be read. */
+  DeviceVector start() {
+    return sharedStart == null ? ownStart() : inPlace((Float32Vector) sharedStart.vector());
+  }
+
+  /** Makes a copy of these parameters the start. */
+  void copyStart(DeviceVector from) {
+    dropSharedStart();
+    device.copy(from, ownStart());
+  }
+
+  /** Makes a float32 vector of the host the start, and holds it until it is replaced or dropped. */
+  void shareStart(Lease from) {
+    Lease held = from.retain();
+    dropSharedStart();
+    sharedStart = held;
+    if (ownStart != null) {
+      release(ownStart);
+    }
+  }
+
+  /** The trainer's own vector for the start. */
+  DeviceVector ownStart() {
+    if (ownStart == null) {
+      startArena = device.allocate("the start of a round", plan.length());
+      ownStart = startArena.all();
+    }
+    return ownStart;
+  }
+
+  /** Lets go of a start that is read in place. */
+  void dropSharedStart() {
+    if (sharedStart != null) {
+      sharedStart.close();
+      sharedStart = null;
+    }
+  }
+
+  /** Frees a large vector in main memory until it is written again; its values are lost. */
+  void release(DeviceVector vector) {
+    if (plan.onHost()) {
+      Pages.release(Objects.requireNonNull(device.onHost(vector)));
+    }
+  }
+
+  /** n elements on the host, for vectors of another precision. */
+  Float32Vector exchange() {
+    if (exchange == null) {
+      exchange = Float32Vector.allocate(plan.length());
+    }
+    return exchange;
+  }
+
   @Override
   public void close() {
+    dropSharedStart();
+    if (startArena != null) {
+      startArena.close();
+    }
     arena.close();
   }
 }

@@ -79,8 +79,21 @@ final class ValidationPass {
     return result(samples * tokensPerSample() + (tail == null ? 0 : tail.tokens()) - padding);
   }
 
-  /** Measures one full batch. */
+  /** The mean over the first full batches, or over all data if it fills none. */
+  Score score(long limit) {
+    long full = data.validationBatches(batch.size());
+    return measure(fillsNoBatch() ? Long.MAX_VALUE : Math.min(limit, full)).score();
+  }
+
+  private boolean fillsNoBatch() {
+    return data instanceof CountedValidation c && c.validationSamples() < batch.size();
+  }
+
+  /** Measures one of the batches over which {@link #score} is the mean. */
   Measurement measureBatch(long index) {
+    if (fillsNoBatch()) {
+      return measure(Long.MAX_VALUE);
+    }
     data.fillValidation(batch, index);
     add(model.score(batch, parameters), batch);
     return result(tokens);

@@ -105,6 +105,32 @@ class DpoTest {
     return trainer;
   }
 
+  @Test
+  void shouldValidateWithoutVectorsAndWithoutWritingToTheParameters() {
+    Float32Vector shared = parameters(2);
+    List<Long> mismatches = new ArrayList<>();
+    Model watched =
+        new LossModel(gpt()) {
+          @Override
+          public double lossAndGradient(Batch batch, DeviceVector x, DeviceVector gradient) {
+            throw new AssertionError("a gradient in a validation");
+          }
+
+          @Override
+          public double loss(Batch batch, DeviceVector x) {
+            mismatches.add(shared.segment().mismatch(trained.segment()));
+            return model().loss(batch, x);
+          }
+        };
+    try (Model validated = dpo.applyForValidation(watched, DEVICE);
+        Model forTraining = dpo().applyTo(gpt(), DEVICE)) {
+      assertThat(validated.score(all(data), on(shared)))
+          .isEqualTo(forTraining.score(all(data), on(trained)));
+      assertThat(mismatches).containsOnly(-1L);
+      assertThat(validated.memory().elements() - watched.memory().elements()).isLessThan(64);
+    }
+  }
+
   private static double logProbability(Example answer, Float32Vector parameters) {
     Batch.Tokens alone = Batch.Tokens.of(1, answer.length());
     answer.copyTo(alone, 0);

@@ -40,6 +40,11 @@ abstract class AbstractPushSum implements PeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return 3;
+  }
+
+  @Override
   public void begin(FlatVector x) {
     own.copyFrom(x);
     weight = 1;

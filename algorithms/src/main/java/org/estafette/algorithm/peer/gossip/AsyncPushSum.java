@@ -61,6 +61,11 @@ public final class AsyncPushSum extends AbstractPushSum {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return super.vectors(neighbours) + 1 + 2 * neighbours;
+  }
+
+  @Override
   public void rewire(Neighbourhood to, long newEpoch) {
     settle();
     around = to;

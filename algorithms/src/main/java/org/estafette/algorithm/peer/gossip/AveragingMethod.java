@@ -20,6 +20,11 @@ abstract class AveragingMethod implements PeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return 2;
+  }
+
+  @Override
   public void rewire(Neighbourhood around, long epoch) {
     averaging.rewire(around);
   }

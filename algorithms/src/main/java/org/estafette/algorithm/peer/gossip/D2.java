@@ -42,6 +42,11 @@ public final class D2 extends AveragingMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return super.vectors(neighbours) + 1;
+  }
+
+  @Override
   public void rewire(Neighbourhood around, long newEpoch) {
     averaging.rewire(lazy ? NeighbourhoodWeights.lazy(around) : around);
     if (epoch != NONE && newEpoch > epoch) {

@@ -38,6 +38,11 @@ public final class DpSgd extends AveragingMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return super.vectors(neighbours) + (overlap ? 1 : 0);
+  }
+
+  @Override
   public boolean greets() {
     return overlap;
   }

@@ -40,6 +40,11 @@ public final class GradientTracking extends AveragingMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return super.vectors(neighbours) + 3;
+  }
+
+  @Override
   public void rewire(Neighbourhood around, long newEpoch) {
     averaging.rewire(around);
     if (epoch != NONE && newEpoch > epoch) {

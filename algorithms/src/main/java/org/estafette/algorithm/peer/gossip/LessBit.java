@@ -87,6 +87,11 @@ public final class LessBit implements PeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return 4 + neighbours;
+  }
+
+  @Override
   public void rewire(Neighbourhood to, long newEpoch) {
     if (epoch != NONE && newEpoch > epoch) {
       dual.fill(0);

@@ -70,6 +70,11 @@ public final class PowerGossip implements PeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return 1;
+  }
+
+  @Override
   public void rewire(Neighbourhood to, long newEpoch) {
     if (epoch != NONE && newEpoch > epoch) {
       edges.clear();

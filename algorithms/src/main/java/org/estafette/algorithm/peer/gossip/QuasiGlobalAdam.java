@@ -45,6 +45,11 @@ public final class QuasiGlobalAdam extends ForwardingPeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return super.vectors(neighbours) + 3;
+  }
+
+  @Override
   public List<FlatVector> moments() {
     return List.of(first, second);
   }

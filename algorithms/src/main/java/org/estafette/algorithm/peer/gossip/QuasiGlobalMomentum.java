@@ -53,6 +53,11 @@ public final class QuasiGlobalMomentum extends ForwardingPeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return super.vectors(neighbours) + 2;
+  }
+
+  @Override
   public List<FlatVector> moments() {
     return List.of(momentum);
   }

@@ -41,6 +41,11 @@ public final class RelayGrad implements PeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return 1 + RelaySums.vectors(neighbours);
+  }
+
+  @Override
   public void rewire(Neighbourhood around, long newEpoch) {
     if (newEpoch == epoch) {
       return;

@@ -72,6 +72,11 @@ public final class RelaySgd implements PeerMethod {
   }
 
   @Override
+  public int vectors(int neighbours) {
+    return (start == null ? 2 : 3) + trees.length * RelaySums.vectors(neighbours);
+  }
+
+  @Override
   public void rewire(Neighbourhood around, long newEpoch) {
     if (newEpoch == epoch) {
       return;

@@ -170,6 +170,11 @@ final class RelaySums implements AutoCloseable {
     into.weightedSum(xs, weights, operands);
   }
 
+  /** The vectors that it allocates for that many neighbours. */
+  static int vectors(int neighbours) {
+    return 1 + neighbours;
+  }
+
   private void begin(FlatVector own) {
     int degree = neighbours.size();
     if (prefixSum == null) {
