@@ -2,6 +2,7 @@ package org.estafette.algorithm.model;
 
 import java.util.Locale;
 import org.estafette.algorithm.data.Batch;
+import org.estafette.device.Cancellation;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.jspecify.annotations.Nullable;
@@ -209,6 +210,7 @@ public abstract class DecoderPasses {
     int all = rowsAfterAttention(layers - 1, shape);
     double loss = 0;
     for (int i = 0; i * chunkRows < all; i++) {
+      Cancellation.check();
       Chunk chunk = chunks[i];
       int rows = Math.min(chunkRows, all - i * chunkRows);
       output().forward(chunk.norm, logits, rows);

@@ -59,6 +59,7 @@ final class GptPasses extends DecoderPasses {
     embed(shape, cache == null ? 0 : cache.tokens());
     firstNorm(0, shape.rows());
     for (int l = 0; l <= last; l++) {
+      Cancellation.check();
       GptLayers.Block w = layers.blocks[l];
       GptActivations.Block x = a.blocks[l];
       int rows = rowsAfterAttention(l, shape);

@@ -60,6 +60,7 @@ final class LlamaPasses extends DecoderPasses {
     scale(first.in, shape.rows(), scales.embedding());
     DeviceVector normed = normed(first.in, first.rstd1, layers.blocks[0].norm1, shape.rows());
     for (int l = 0; l <= last; l++) {
+      Cancellation.check();
       LlamaActivations.Block x = a.blocks[l];
       int rows = rowsAfterAttention(l, shape);
       block(normed, l, shape, cache);
