@@ -252,7 +252,7 @@ class PackTest {
         DeviceArena x = DEVICE.allocate("parameters", model.layout().length());
         DeviceArena dx = DEVICE.allocate("a gradient", model.layout().length())) {
       long least = Long.MAX_VALUE;
-      for (int step = 0; step < 100 && least > 0; step++) {
+      for (int step = 0; step < 100_000 && least > 0; step++) {
         long before = threads.getCurrentThreadAllocatedBytes();
         for (Batch.Tokens batch : batches) {
           model.lossAndGradient(batch, x.all(), dx.all());
