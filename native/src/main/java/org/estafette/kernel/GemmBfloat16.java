@@ -74,6 +74,11 @@ public final class GemmBfloat16 implements TileGemm {
   }
 
   @Override
+  public boolean reads(WeightFormat format) {
+    return narrow && format == WeightFormat.BFLOAT16;
+  }
+
+  @Override
   public void convert(WeightFormat format, long from, long to, int n) {
     if (narrow) {
       WeightKernels.toBfloat16(format, from, to, n);

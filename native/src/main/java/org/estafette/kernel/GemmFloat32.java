@@ -23,6 +23,11 @@ record GemmFloat32(Gemm gemm) implements TileGemm {
   }
 
   @Override
+  public boolean reads(WeightFormat format) {
+    return format == WeightFormat.FLOAT32;
+  }
+
+  @Override
   public void convert(WeightFormat format, long from, long to, int n) {
     WeightKernels.widen(format, from, to, n);
   }

@@ -22,6 +22,9 @@ public interface TileGemm {
   /** The size of an operand's element. */
   int elementBytes();
 
+  /** Whether elements in that format are in the form of an operand already. */
+  boolean reads(WeightFormat format);
+
   /** Writes n elements in the form of an operand. */
   void convert(WeightFormat format, long from, long to, int n);
 

@@ -172,17 +172,19 @@ public final class TiledProduct {
       return;
     }
     int bytes = chosen.elementBytes();
-    boolean inPlace = !chosen.rounds() && b.isPlain();
-    int step = inPlace ? depth : even(depth, BLOCK_DEPTH_BYTES / bytes);
-    for (int l = 0; l < depth; l += step) {
-      int inner = Math.min(step, depth - l);
+    int blockDepth = even(depth, BLOCK_DEPTH_BYTES / bytes);
+    int inner;
+    for (int l = 0; l < depth; l += inner) {
       int row = transB ? j : firstInner + l;
       int column = transB ? firstInner + l : j;
+      int part = b.partOf(row);
+      boolean inPlace = b.isOperand(part, chosen) && (!transB || j + columns <= b.end(part));
+      inner = Math.min(depth - l, !inPlace ? blockDepth : transB ? depth : b.end(part) - row);
       long right;
       int ldb;
       if (inPlace) {
-        right = b.address(0, row, column);
-        ldb = (int) (b.stride(0) / bytes);
+        right = b.address(part, row, column);
+        ldb = (int) (b.stride(part) / bytes);
       } else {
         right = OF_THREAD.get().block.of((long) columns * inner * bytes);
         ldb = transB ? inner : columns;

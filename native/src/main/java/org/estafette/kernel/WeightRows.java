@@ -54,6 +54,11 @@ public final class WeightRows {
         && addresses[0] % Float.BYTES == 0;
   }
 
+  /** Whether the library can read a part where it is. */
+  boolean isOperand(int part, TileGemm gemm) {
+    return gemm.reads(formats[part]) && addresses[part] % gemm.elementBytes() == 0;
+  }
+
   int parts() {
     return formats.length;
   }

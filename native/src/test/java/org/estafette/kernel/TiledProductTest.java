@@ -104,7 +104,14 @@ class TiledProductTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"FLOAT32, 1", "FLOAT32, 70", "EMULATED, 70", "BFLOAT16, 2", "BFLOAT16, 70"})
+  @CsvSource({
+    "FLOAT32, 1",
+    "FLOAT32, 70",
+    "EMULATED, 70",
+    "BFLOAT16, 2",
+    "BFLOAT16, 70",
+    "BFLOAT16, 71"
+  })
   void stackedWeightsShouldMultiplyLikeTheirWidenedCopy(Mode mode, int m) throws Exception {
     TileGemm gemm = mode.open();
     int columns = 1440;
@@ -113,8 +120,8 @@ class TiledProductTest {
     WeightRows stack = new WeightRows(heights.length);
     for (WeightFormat format : WeightFormat.values()) {
       int size = heights[format.ordinal()] * columns;
-      // Files do not align their tensors.
-      long stored = arena.allocate(format.bytes(size) + 1).address() + 1;
+      // Files need not align their tensors.
+      long stored = arena.allocate(format.bytes(size) + 1).address() + m % 2;
       WeightKernels.store(format, address(numbers(size)), stored, size);
       stack.set(format.ordinal(), format, stored, heights[format.ordinal()], columns);
     }
