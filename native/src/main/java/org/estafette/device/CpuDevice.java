@@ -10,12 +10,15 @@ import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.Gemm;
 import org.estafette.kernel.ImageKernels;
+import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.ParallelCopy;
 import org.estafette.kernel.ParallelOuterKernels;
 import org.estafette.kernel.ParallelRowKernels;
 import org.estafette.kernel.RowKernels;
 import org.estafette.kernel.TileGemm;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.kernel.WeightKernels;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.StoredMatrix;
 
@@ -32,6 +35,9 @@ public final class CpuDevice implements Device {
 
   /** Preferred rows if the weights do not fit: more, so that they are loaded less often. */
   private static final int MANY_ROWS = 1024;
+
+  /** From this width on, products are efficient with half as many, which saves much memory. */
+  private static final int WIDE = 512;
 
   private static final OuterKernels FLAT = ParallelOuterKernels.INSTANCE;
   private static final MemorySegment ALL = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
@@ -75,6 +81,9 @@ public final class CpuDevice implements Device {
 
   @Override
   public int preferredRows(int width) {
+    if (width >= WIDE) {
+      return MANY_ROWS / 2;
+    }
     return 12L * width * width <= CACHED_WEIGHTS ? FEW_ROWS : MANY_ROWS;
   }
 
@@ -230,6 +239,34 @@ public final class CpuDevice implements Device {
   @Override
   public FrozenMatrix freeze(List<StoredMatrix> parts) {
     return layers.freeze(parts);
+  }
+
+  @Override
+  public long frozenBytes(StoredMatrix matrix) {
+    return 0;
+  }
+
+  @Override
+  public void toBfloat16(DeviceVector from, DeviceVector to, long count) {
+    KernelCall.overElements(count)
+        .split(need("from", from, count))
+        .with(need("to", to, Math.ceilDiv(count, 2)))
+        .run(
+            WeightFormat.FLOAT32,
+            (format, p) ->
+                WeightKernels.toBfloat16(
+                    format, p.address(), p.address() + 2 * p.from(), p.size()));
+  }
+
+  @Override
+  public void fromBfloat16(DeviceVector from, DeviceVector to, long count) {
+    KernelCall.overElements(count)
+        .with(need("from", from, Math.ceilDiv(count, 2)))
+        .split(need("to", to, count))
+        .run(
+            WeightFormat.BFLOAT16,
+            (format, p) ->
+                WeightKernels.widen(format, p.address() + 2 * p.from(), p.address(), p.size()));
   }
 
   @Override

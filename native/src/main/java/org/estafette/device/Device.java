@@ -218,6 +218,26 @@ public interface Device extends AutoCloseable {
     return WidenedMatrix.of(this, parts);
   }
 
+  /** The bytes that {@link #freeze} allocates for a matrix. */
+  default long frozenBytes(StoredMatrix matrix) {
+    return Float.BYTES * matrix.size();
+  }
+
+  /**
+   * Rounds {@code count} floats to bfloat16, to keep them in half the memory. The default
+   * implementation does so on the host, and allocates.
+   *
+   * @param to receives two of them in each element; only {@link #fromBfloat16} can read it
+   */
+  default void toBfloat16(DeviceVector from, DeviceVector to, long count) {
+    HostBfloat16.narrow(this, from, to, count);
+  }
+
+  /** Restores {@code count} floats from the result of {@link #toBfloat16}. */
+  default void fromBfloat16(DeviceVector from, DeviceVector to, long count) {
+    HostBfloat16.widen(this, from, to, count);
+  }
+
   /**
    * Copies a block of {@code rows} × {@code columns} elements between matrices with rows of
    * different lengths. Both vectors begin with the block's first element.

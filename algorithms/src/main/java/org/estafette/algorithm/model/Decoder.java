@@ -60,7 +60,7 @@ public abstract class Decoder implements LanguageModel {
     this.factory = factory;
     this.adaptation = adaptation;
     this.sequences = limits.together(device.preferredRows(config.width()));
-    this.fullShape = new PassShape(config, sequences, limits.length());
+    this.fullShape = PassShape.largest(config, sequences, limits);
     this.remainderShape = fullShape;
     this.workspace =
         new ModelWorkspace<>(

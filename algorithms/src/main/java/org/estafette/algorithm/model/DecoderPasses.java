@@ -49,6 +49,7 @@ public abstract class DecoderPasses {
   /** The number of selected rows; 0 if all are used. */
   private int selected;
 
+  private boolean training;
   private final int[] lastRow = new int[1];
 
   /** Rows whose logits are computed at once. */
@@ -108,6 +109,11 @@ public abstract class DecoderPasses {
 
   /** From {@link #branch} down to the lowest layer that is trained. */
   protected abstract void backward(PassShape shape);
+
+  /** Whether the current pass has a backward half. */
+  protected final boolean isTraining() {
+    return training;
+  }
 
   /** Whether a block goes on with the selected rows after its attention. */
   protected final boolean selects(int layer) {
@@ -206,6 +212,7 @@ public abstract class DecoderPasses {
   }
 
   private double pass(PassShape shape, float scale) {
+    training = scale != 0;
     forward(shape, null);
     int all = rowsAfterAttention(layers - 1, shape);
     double loss = 0;
@@ -214,14 +221,14 @@ public abstract class DecoderPasses {
       Chunk chunk = chunks[i];
       int rows = Math.min(chunkRows, all - i * chunkRows);
       output().forward(chunk.norm, logits, rows);
-      if (scale == 0) {
+      if (!training) {
         loss += device.crossEntropy(logits, chunk.targets, rows, vocabulary);
       } else {
         loss += device.crossEntropyBackward(logits, chunk.targets, rows, vocabulary, scale);
         output().backward(chunk.norm, logits, chunk.dNorm, rows);
       }
     }
-    if (scale != 0) {
+    if (training) {
       backward(shape);
     }
     return loss;
@@ -241,6 +248,7 @@ public abstract class DecoderPasses {
       lastRow[0] = count - 1;
       device.upload(lastRow, 0, 1, selection);
     }
+    training = false;
     forward(shape, cache);
     output().forward(norm, logits, 1);
     device.download(logits, into, vocabulary);

@@ -71,6 +71,11 @@ public final class DecoderWeights {
     return gradients;
   }
 
+  /** Whether frozen matrices have 8 bits or fewer, next to which bfloat16 is exact enough. */
+  public boolean isQuantized() {
+    return adaptation != null && adaptation.base().isQuantized();
+  }
+
   /** Whether the backward pass must reach the layers made so far, since one of them is trained. */
   public boolean trainsAny() {
     return gradients && trainsAny;
@@ -181,7 +186,9 @@ public final class DecoderWeights {
   private Supplier<FrozenMatrix> frozen(List<String> names) {
     Supplier<FrozenMatrix> matrix = base().matrix(names);
     // A device that is too small should say so before the first step.
-    uploads.add(matrix::get);
+    uploads.add(() -> {
+      var unused = matrix.get();
+    });
     return matrix;
   }
 

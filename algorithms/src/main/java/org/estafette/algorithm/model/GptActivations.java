@@ -42,7 +42,7 @@ final class GptActivations {
   record Normed(DeviceVector out, DeviceVector mean, DeviceVector rstd) {}
 
   /**
-   * @param shape of the largest pass
+   * @param largest the largest pass
    * @param norm R×C: for the output of the last norm
    * @param gradients whether there is a backward pass
    * @param recompute whether a block keeps only its input, and is computed again for the gradient
@@ -51,12 +51,13 @@ final class GptActivations {
       Device device,
       GptConfig config,
       GptLayers layers,
-      AttentionShape shape,
+      PassShape largest,
       DeviceVector norm,
       boolean gradients,
       boolean recompute,
       SliceAllocator allocator) {
-    int rows = shape.rows();
+    AttentionShape shape = largest.attention(0);
+    int rows = largest.rows();
     long width = (long) rows * config.width();
     long inner = (long) rows * config.inner();
     positions = allocator.next(rows);

@@ -30,14 +30,7 @@ final class GptPasses extends DecoderPasses {
     this.layers = new GptLayers(config, weights);
     this.a =
         new GptActivations(
-            device,
-            config,
-            layers,
-            largest.block(0),
-            norm,
-            weights.hasGradients(),
-            recompute,
-            allocator);
+            device, config, layers, largest, norm, weights.hasGradients(), recompute, allocator);
     this.positions = new int[largest.rows()];
     this.rowNumbers = allocator.next(largest.rows());
   }

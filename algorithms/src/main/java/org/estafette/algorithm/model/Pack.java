@@ -76,12 +76,9 @@ final class Pack {
       while (needed > start && batch.targets()[needed - 1] < 0) {
         needed--;
       }
-      if (needed - start > attention.room()) {
+      int tokens = end - start - (batch.targets()[end - 1] == Batch.Tokens.PADDING ? 1 : 0);
+      if (needed > start && !add(batch, start, needed, tokens > shortTexts ? shortTexts : 0)) {
         break;
-      }
-      if (needed > start) {
-        int tokens = end - start - (batch.targets()[end - 1] == Batch.Tokens.PADDING ? 1 : 0);
-        add(batch, start, needed, tokens > shortTexts ? shortTexts : 0);
       }
       start = end;
     }
@@ -107,8 +104,18 @@ final class Pack {
     return end;
   }
 
-  private void add(Batch.Tokens batch, int from, int to, int firstPosition) {
+  /** Adds an example, unless it does not fit. */
+  private boolean add(Batch.Tokens batch, int from, int to, int firstPosition) {
     int shared = shared(batch.inputs(), from, to, firstPosition);
+    int own = 0;
+    for (int i = from; i < to; i++) {
+      own += batch.targets()[i] >= 0 ? 1 : 0;
+    }
+    if (to - from > attention.room()
+        || to - from - shared > inputs.length - rows
+        || own > targets.length - counted) {
+      return false;
+    }
     attention.add(to - from, shared);
     for (int i = from + shared; i < to; i++, rows++) {
       inputs[rows] = batch.inputs()[i];
@@ -120,6 +127,7 @@ final class Pack {
         targets[counted++] = batch.targets()[i];
       }
     }
+    return true;
   }
 
   /** The number of an example's first tokens for which it uses the rows of the example before. */

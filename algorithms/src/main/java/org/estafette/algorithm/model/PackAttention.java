@@ -50,7 +50,7 @@ final class PackAttention {
       IntFunction<PassShape> shapes,
       boolean gradients,
       SliceAllocator allocator) {
-    int capacity = largest.rows();
+    int capacity = largest.attention(0).rows();
     this.device = device;
     this.ops = device.decoder();
     this.shapes = shapes;

@@ -241,6 +241,32 @@ class PackTest {
     }
   }
 
+  /** 118 tokens in under 60 rows, then an example whose targets alone do not fit beside theirs. */
+  private Batch.Tokens sharingMost() {
+    Batch.Tokens batch = padding(SIZE);
+    put(batch, put(batch, 0, 40, 35, 40), beginningAlike(30, 40), 1, 40);
+    put(batch, put(batch, LENGTH, beginningAlike(30, 41), 12, 41), beginningAlike(39, 39), 1, 39);
+    return batch;
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void aPackWithMoreTokensThanRowsShouldGiveTheLossAndGradientOfSeparateExamples(Model model) {
+    assertEqualsSeparateExamples(model, sharingMost());
+  }
+
+  @Test
+  void sharedRowsShouldLeaveRoomForFurtherExamples() {
+    try (LanguageModel model = gpt(new TextLimits(SIZE, 1, LENGTH, false));
+        DeviceArena x = DEVICE.allocate("parameters", model.layout().length())) {
+      List<Integer> computed = new ArrayList<>();
+      model.lossAndProducts(
+          sharingMost(), x.all(), (matrices, dOut, in, rows) -> computed.add(rows));
+      // Two passes of eight products; the first has the targets of three examples.
+      assertThat(computed).hasSize(16).startsWith(5 + 39 + 29);
+    }
+  }
+
   @Test
   void stepsShouldAllocateNothing() {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

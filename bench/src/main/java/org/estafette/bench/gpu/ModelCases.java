@@ -7,6 +7,7 @@ import org.estafette.algorithm.data.Batch;
 import org.estafette.algorithm.data.ImageForm;
 import org.estafette.algorithm.model.ConvNet;
 import org.estafette.algorithm.model.ConvNetConfig;
+import org.estafette.algorithm.model.DecoderConfig;
 import org.estafette.algorithm.model.Gpt;
 import org.estafette.algorithm.model.GptConfig;
 import org.estafette.algorithm.model.KeyValueCache;
@@ -29,6 +30,10 @@ import org.estafette.algorithm.model.llama.LongRope;
 import org.estafette.algorithm.model.llama.Rotary;
 import org.estafette.algorithm.model.llama.Rotation;
 import org.estafette.algorithm.model.llama.Yarn;
+import org.estafette.algorithm.model.lora.LoraConfig;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.algorithm.model.lora.LowRank;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
 import org.estafette.memory.Float32Vector;
@@ -82,6 +87,7 @@ final class ModelCases {
         new LlamaVariant(Norms.AFTER, false, true, Gate.SILU, true, 0.5, Scales.NONE),
         longRope,
         Rotation.NONE);
+    c.adapters();
     return c.cases;
   }
 
@@ -135,6 +141,36 @@ final class ModelCases {
       tokens.targets()[i] = numbers.next(config.vocabulary());
     }
     addDecoder(name, (d, b) -> new Llama(d, config, TextLimits.of(b, 41)), tokens);
+  }
+
+  /** Adapters for all matrices of the blocks and for the tied table, and one tensor in full. */
+  private void adapters() {
+    Attention attention = new Attention(2, 1, 32, true, false, true);
+    List<Integer> windows = List.of(5, LlamaConfig.ALL);
+    adapters(
+        new LlamaConfig(64, 64, 96, attention, windows, Rotary.standard(), 1e-5, false, true),
+        "model.layers.1.self_attn.k_proj.weight");
+    adapters(new GptConfig(13, 41, 2, 3, 12, true), "ln_f.weight");
+  }
+
+  private void adapters(DecoderConfig config, String inFull) {
+    Layout base = config.layout();
+    LoraConfig all = new LoraConfig(3, 6, List.of(LoraConfig.ALL));
+    List<LowRank> lowRank =
+        new ArrayList<>(new LoraLayout(all, base, config instanceof GptConfig).lowRank());
+    lowRank.removeIf(adapter -> adapter.matrix().equals(inFull));
+    lowRank.add(new LowRank(base.tensors().getFirst().name(), LowRank.Kind.EMBEDDING, 2, 1.5));
+    LoraLayout layout = new LoraLayout(base, lowRank, List.of(inFull));
+    int[] inputs = numbers.below(2 * 41, config.vocabulary());
+    addDecoder(
+        "adapters of " + config,
+        (d, b) -> {
+          LanguageModel model = config.create(d, TextLimits.of(b, 41));
+          Float32Vector weights = Float32Vector.allocate(base.length());
+          model.initialize(weights, 1);
+          return new LoraModel(d, model, layout, weights);
+        },
+        new Batch.Tokens(2, 41, inputs, numbers.below(2 * 41, config.vocabulary())));
   }
 
   /** Adds a case with the tokens as a text, and two with them as packed examples. */

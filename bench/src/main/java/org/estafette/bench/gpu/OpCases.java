@@ -86,6 +86,10 @@ final class OpCases {
             s.result(out);
             s.result(s.device.squaredNorm(x));
             s.result(s.device.dot(x, x));
+            DeviceVector pairs = s.empty(Math.ceilDiv(n, 2));
+            s.device.toBfloat16(x, pairs, n);
+            s.device.fromBfloat16(pairs, out, n);
+            s.result(out);
             s.device.fill(out, 2.5f);
             s.result(out);
           });

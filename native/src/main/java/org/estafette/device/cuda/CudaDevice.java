@@ -323,6 +323,30 @@ final class CudaDevice implements Device {
   }
 
   @Override
+  public long frozenBytes(StoredMatrix matrix) {
+    return matrix.bytes().byteSize();
+  }
+
+  @Override
+  public void toBfloat16(DeviceVector from, DeviceVector to, long count) {
+    long pairs = Math.ceilDiv(count, 2);
+    long p = gpu.floatInput("from", from, count);
+    long q = gpu.floatOutput("to", to, pairs);
+    boolean wide = GpuContext.wide(p, q << 1);
+    gpu.threadStream().with(q).and(p).and(count).and(wide).runOver("narrow", count, wide);
+    gpu.wroteFloat(to, pairs);
+  }
+
+  @Override
+  public void fromBfloat16(DeviceVector from, DeviceVector to, long count) {
+    long p = gpu.floatInput("from", from, Math.ceilDiv(count, 2));
+    long q = gpu.floatOutput("to", to, count);
+    boolean wide = GpuContext.wide(p << 1, q);
+    gpu.threadStream().with(q).and(p).and(count).and(wide).runOver("widen", count, wide);
+    gpu.wroteFloat(to, count);
+  }
+
+  @Override
   public void multiplyInFloat32(
       boolean transA,
       boolean transB,

@@ -50,7 +50,6 @@ final class LlamaActivations {
   /**
    * @param largest the largest pass
    * @param gradients whether there is a backward pass
-   * @param recompute whether a block keeps only its input, and is computed again for the gradient
    */
   LlamaActivations(
       Device device,
@@ -58,7 +57,7 @@ final class LlamaActivations {
       LlamaLayers layers,
       PassShape largest,
       boolean gradients,
-      boolean recompute,
+      Keeping keeping,
       SliceAllocator allocator) {
     this.config = config;
     this.allocator = allocator;
@@ -68,7 +67,9 @@ final class LlamaActivations {
     rowAngles = allocator.next(rows * angles.width);
     blocks = new Block[config.layers()];
     for (int l = 0; l < blocks.length; l++) {
-      blocks[l] = new Block(layers.blocks[l], recompute, device.attentionKept(largest.block(l)));
+      // The backward pass begins with the last block, whose activations are still there.
+      Keeping own = l == blocks.length - 1 && keeping != Keeping.ALL ? Keeping.NOTHING : keeping;
+      blocks[l] = new Block(layers.blocks[l], own, device.attentionKept(largest.attention(l)));
     }
     selected = allocator.next(rows * attention.width());
     residual = allocator.next(rows * config.width());
@@ -82,7 +83,7 @@ final class LlamaActivations {
     dHidden = allocator.shared("hidden", rows * config.inner());
     long most = 0;
     for (int l = 0; gradients && l < blocks.length; l++) {
-      most = Math.max(most, device.attentionScratch(largest.block(l)));
+      most = Math.max(most, device.attentionScratch(largest.attention(l)));
     }
     scratch = allocator.next(most);
   }
@@ -129,12 +130,21 @@ final class LlamaActivations {
     final PostNorm post1;
     final PostNorm post2;
 
-    private Block(LlamaLayers.Block layers, boolean recompute, long attentionKept) {
+    /** The results in bfloat16, each empty unless the block keeps its {@link Keeping#PRODUCTS}. */
+    final DeviceVector savedQkv;
+
+    final DeviceVector savedAttended;
+    final DeviceVector savedOut;
+    final DeviceVector savedGates;
+    final DeviceVector savedDown;
+
+    private Block(LlamaLayers.Block layers, Keeping keeping, long attentionKept) {
       LlamaConfig.Attention a = config.attention();
       long width = rows * config.width();
       long normed = a.normed() ? rows : 0;
       long after = config.variant().norms().after() ? rows : 0;
-      boolean own = layers.isReached && !recompute;
+      boolean own = layers.isReached && keeping == Keeping.ALL;
+      long narrow = layers.isReached && keeping == Keeping.PRODUCTS ? rows : 0;
       in = allocator.ownOrShared(layers.isReached, "in", width);
       rstd1 = allocator.ownOrShared(own, "rstd1", rows);
       qkv = allocator.ownOrShared(own, "qkv", rows * a.inputWidth());
@@ -142,7 +152,7 @@ final class LlamaActivations {
       keys = allocator.ownOrShared(own, "keys", normed * a.keyWidth());
       queryRstd = allocator.ownOrShared(own, "queryRstd", normed * a.heads());
       keyRstd = allocator.ownOrShared(own, "keyRstd", normed * a.keyHeads());
-      kept = allocator.ownOrShared(own, "kept", attentionKept);
+      kept = allocator.ownOrShared(own || narrow > 0, "kept", attentionKept);
       attended = allocator.ownOrShared(own, "attended", rows * a.width());
       middle = allocator.ownOrShared(own, "middle", width);
       rstd2 = allocator.ownOrShared(own, "rstd2", rows);
@@ -151,6 +161,15 @@ final class LlamaActivations {
           allocator.ownOrShared(own && layers.down.isTrained(), "hidden", rows * config.inner());
       post1 = postNorm(own, "post1", after);
       post2 = postNorm(own, "post2", after);
+      savedQkv = halves(narrow * a.inputWidth());
+      savedAttended = halves(narrow * a.width());
+      savedOut = halves(narrow * config.width());
+      savedGates = halves(2 * narrow * config.inner());
+      savedDown = halves(Math.min(narrow, after) * config.width());
+    }
+
+    private DeviceVector halves(long count) {
+      return allocator.next(Math.ceilDiv(count, 2));
     }
 
     private PostNorm postNorm(boolean own, String name, long count) {

@@ -17,11 +17,14 @@ import org.jspecify.annotations.Nullable;
 final class LlamaPasses extends DecoderPasses {
   private final DecoderOps ops;
   private final LlamaConfig config;
-  private final boolean recompute;
+  private final Keeping keeping;
   private final float epsilon;
   private final LlamaVariant.Scales scales;
   private final LlamaLayers layers;
   private final LlamaActivations a;
+
+  /** Whether blocks are being repeated for their gradient. */
+  private boolean repeating;
 
   LlamaPasses(
       Device device,
@@ -33,13 +36,14 @@ final class LlamaPasses extends DecoderPasses {
     super(device, config, weights, largest, allocator);
     this.ops = device.decoder();
     this.config = config;
-    this.recompute = recompute;
+    this.keeping =
+        recompute ? Keeping.NOTHING : weights.isQuantized() ? Keeping.PRODUCTS : Keeping.ALL;
     this.epsilon = (float) config.epsilon();
     this.scales = config.variant().scales();
     this.layers = new LlamaLayers(config, weights);
     this.a =
         new LlamaActivations(
-            device, config, layers, largest, weights.hasGradients(), recompute, allocator);
+            device, config, layers, largest, weights.hasGradients(), keeping, allocator);
   }
 
   @Override
@@ -55,6 +59,7 @@ final class LlamaPasses extends DecoderPasses {
   @Override
   protected void forward(PassShape shape, @Nullable KeyValueCache cache) {
     int last = config.layers() - 1;
+    repeating = false;
     LlamaActivations.Block first = a.blocks[0];
     layers.table.forward(inputs, first.in, shape.rows());
     scale(first.in, shape.rows(), scales.embedding());
@@ -108,25 +113,49 @@ final class LlamaPasses extends DecoderPasses {
   }
 
   private void networkBranch(LlamaLayers.Block w, LlamaActivations.Block x, int rows) {
-    branch(x.hidden, w.down, w.downBias, w.postNorm2, x.post2, rows);
+    branch(x.hidden, w.down, x.savedDown, w.downBias, w.postNorm2, x.post2, rows);
   }
 
   /** The end of a branch: its last matrix, and any norm and factor after that. */
   private void branch(
       DeviceVector in,
       Linear matrix,
+      DeviceVector saved,
       @Nullable Weight bias,
       @Nullable Weight gamma,
       LlamaActivations.PostNorm post,
       int rows) {
     int c = config.width();
     DeviceVector product = gamma == null ? branch : post.in();
-    matrix.forward(in, product, rows);
+    product(matrix, in, product, saved, rows, c);
     addBias(product, bias, rows, c);
     if (gamma != null) {
       ops.rmsNorm(branch, post.rstd(), product, gamma.values(), rows, c, epsilon);
     }
     scale(branch, rows, scales.branches());
+  }
+
+  private void product(
+      Linear matrix, DeviceVector in, DeviceVector out, DeviceVector saved, int rows, int width) {
+    if (!restore(saved, out, rows, width)) {
+      matrix.forward(in, out, rows);
+      save(out, saved, rows, width);
+    }
+  }
+
+  private void save(DeviceVector x, DeviceVector saved, int rows, int width) {
+    if (saved.length() > 0 && isTraining()) {
+      device.toBfloat16(x, saved, (long) rows * width);
+    }
+  }
+
+  /** Returns whether x has been restored, and need not be computed. */
+  private boolean restore(DeviceVector saved, DeviceVector x, int rows, int width) {
+    if (saved.length() > 0 && repeating) {
+      device.fromBfloat16(saved, x, (long) rows * width);
+      return true;
+    }
+    return false;
   }
 
   private void addBias(DeviceVector x, @Nullable Weight bias, int rows, int width) {
@@ -140,14 +169,15 @@ final class LlamaPasses extends DecoderPasses {
     LlamaLayers.Block w = layers.blocks[l];
     LlamaActivations.Block x = a.blocks[l];
     LlamaConfig.Attention attention = config.attention();
-    w.attention.forward(normed, x.qkv, shape.rows());
+    product(w.attention, normed, x.qkv, x.savedQkv, shape.rows(), attention.inputWidth());
     addBias(x.qkv, w.attentionBias, shape.rows(), attention.inputWidth());
     headNorms(w, x, shape.rows());
     rotate(x.qkv, l, shape, cache == null ? 0 : cache.tokens(), false);
-    if (cache == null) {
-      attention(x.attended, x.kept, x.qkv, shape, l);
-    } else {
+    if (cache != null) {
       cache.attend(l, x.attended, x.kept, x.qkv, shape.block(l));
+    } else if (!restore(x.savedAttended, x.attended, shape.rows(), attention.width())) {
+      attention(x.attended, x.kept, x.qkv, shape, l);
+      save(x.attended, x.savedAttended, shape.rows(), attention.width());
     }
 
     int r = rowsAfterAttention(l, shape);
@@ -155,8 +185,8 @@ final class LlamaPasses extends DecoderPasses {
     DeviceVector attended =
         selects(l) ? select(a.selected, x.attended, attention.width()) : x.attended;
     DeviceVector in = selects(l) ? select(a.residual, x.in, config.width()) : x.in;
-    branch(attended, w.out, w.outBias, w.postNorm1, x.post1, r);
-    w.gates.forward(join(x.middle, x.rstd2, in, w.norm2, r), x.gates, r);
+    branch(attended, w.out, x.savedOut, w.outBias, w.postNorm1, x.post1, r);
+    product(w.gates, join(x.middle, x.rstd2, in, w.norm2, r), x.gates, x.savedGates, r, 2 * inner);
     addBias(x.gates, w.gatesBias, r, 2 * inner);
     switch (config.variant().gate()) {
       case SILU -> ops.swiGlu(x.hidden, x.gates, r, inner);
@@ -233,13 +263,14 @@ final class LlamaPasses extends DecoderPasses {
   protected void backward(PassShape shape) {
     int last = config.layers() - 1;
     int r = rowsAfterAttention(last, shape);
+    repeating = true;
     scale(branch, r, scales.logits());
     normBackward(a.dResidual, branch, a.residual, a.normRstd, layers.norm, r, false);
     for (int l = last; l >= 0 && layers.blocks[l].isReached; l--) {
       Cancellation.check();
       LlamaLayers.Block w = layers.blocks[l];
       LlamaActivations.Block x = a.blocks[l];
-      if (recompute && l < last) {
+      if (keeping != Keeping.ALL && l < last) {
         block(normed(x.in, x.rstd1, w.norm1, shape.rows()), l, shape, null);
         if (w.postNorm2 != null) {
           networkBranch(w, x, shape.rows());

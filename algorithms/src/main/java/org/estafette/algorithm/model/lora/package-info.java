@@ -1,7 +1,7 @@
 /**
  * Low-rank adapters (LoRA): small matrices that are trained in place of a model's own.
  *
- * <p>Allowed here: any model with its layout. Not allowed: what kind of model it is, files.
+ * <p>Allowed here: any model with its layout. Not allowed: the architecture of a model, files.
  */
 @NullMarked
 package org.estafette.algorithm.model.lora;
