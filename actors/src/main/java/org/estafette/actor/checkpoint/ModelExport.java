@@ -1,5 +1,6 @@
 package org.estafette.actor.checkpoint;
 
+import org.estafette.format.safetensors.SafetensorsWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -15,14 +16,14 @@ import org.estafette.memory.Layout;
  * A model to export as a Hugging Face folder, without training state.
  *
  * @param layout its tensors
- * @param parameters their values
+ * @param parameters gives their values, one tensor at a time
  * @param names maps tensor names of the layout to those in the files
  * @param config contents of config.json
  * @param files further files by name, such as those of the tokenizer
  */
 public record ModelExport(
     Layout layout,
-    FlatVector parameters,
+    SafetensorsWriter.Values parameters,
     UnaryOperator<String> names,
     Map<String, Object> config,
     Map<String, byte[]> files) {
@@ -59,7 +60,7 @@ public record ModelExport(
       out.files(files);
       disk.forceFolder(temporary);
       disk.rename(temporary, target);
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       disk.deleteFolder(temporary);
       throw e;
     }

@@ -1,5 +1,6 @@
 package org.estafette.actor.checkpoint;
 
+import java.util.function.BiConsumer;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -37,9 +38,30 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
       UnaryOperator<String> names,
       FolderWriter out)
       throws IOException {
+    write(singleName, layout, (to, t) -> to.add(t, vector, names.apply(t.name()), dtype), names, out);
+  }
+
+  /** The same for tensors that are read one at a time. */
+  void write(
+      String singleName,
+      Layout layout,
+      SafetensorsWriter.Values values,
+      UnaryOperator<String> names,
+      FolderWriter out)
+      throws IOException {
+    write(singleName, layout, (to, t) -> to.add(t, values, names.apply(t.name()), dtype), names, out);
+  }
+
+  private void write(
+      String singleName,
+      Layout layout,
+      BiConsumer<SafetensorsWriter, TensorSpec> add,
+      UnaryOperator<String> names,
+      FolderWriter out)
+      throws IOException {
     List<List<TensorSpec>> parts = parts(layout);
     if (parts.size() == 1) {
-      out.tensors(singleName, file(parts.getFirst(), vector, names));
+      out.tensors(singleName, file(parts.getFirst(), add));
       return;
     }
     ObjectNode index = JsonNodeFactory.instance.objectNode();
@@ -49,17 +71,16 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
       String name =
           String.format(Locale.ROOT, "model-%05d-of-%05d.safetensors", i + 1, parts.size());
       parts.get(i).forEach(tensor -> weightMap.put(names.apply(tensor.name()), name));
-      out.tensors(name, file(parts.get(i), vector, names));
+      out.tensors(name, file(parts.get(i), add));
     }
     out.json(WeightFiles.INDEX, index);
   }
 
-  private SafetensorsWriter file(
-      List<TensorSpec> tensors, FlatVector vector, UnaryOperator<String> names) {
+  private static SafetensorsWriter file(List<TensorSpec> tensors, BiConsumer<SafetensorsWriter, TensorSpec> add) {
     // transformers requires this entry.
     SafetensorsWriter writer = new SafetensorsWriter().metadata("format", "pt");
     for (TensorSpec tensor : tensors) {
-      writer.add(tensor, vector, names.apply(tensor.name()), dtype);
+      add.accept(writer, tensor);
     }
     return writer;
   }

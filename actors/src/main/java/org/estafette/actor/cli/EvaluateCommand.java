@@ -1,5 +1,8 @@
 package org.estafette.actor.cli;
 
+import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.run.MappedModel;
+import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +65,8 @@ final class EvaluateCommand implements Callable<Integer> {
 
   @Mixin BaseOption base = new BaseOption();
 
+  @Mixin InferenceOptions inference = new InferenceOptions();
+
   @Option(
       names = "--data",
       paramLabel = "PATH",
@@ -96,8 +101,19 @@ final class EvaluateCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print JSON.")
   boolean json;
 
+  /** The settings of {@code --set}, without those that {@link #inference} stands for. */
+  private Map<String, String> given = Map.of();
+
   @Override
   public Integer call() throws Exception {
+    given = TrainingOptions.parse(set);
+    inference.takeFrom(given);
+    try (var _ = inference.begin()) {
+      return evaluate();
+    }
+  }
+
+  private int evaluate() throws Exception {
     TrainingOptions.atLeast(1, "--batches", limit(false));
     if (StoredModel.isExternal(path)) {
       return evaluateFolder();
@@ -123,18 +139,44 @@ final class EvaluateCommand implements Callable<Integer> {
       config = withChats(config);
     }
     try (TrainingParts parts = open(config, other)) {
+      Float32Vector average = StateCheckpoints.average(checkpoint, parts.model()).orElse(null);
+      if (config.model().lora().isEmpty()) {
+        ModelFolder folder = average == null && !gradients ? folder(parts, checkpoint) : null;
+        if (folder != null) {
+          measureMapped(parts, limit(other), folder, checkpoint.path());
+          return ExitStatus.OK.code();
+        }
+        refuseFormat();
+      }
       Float32Vector parameters = StateCheckpoints.parameters(checkpoint, parts.model());
-      measure(
-          parts.trainers(),
-          limit(other),
-          parameters,
-          StateCheckpoints.average(checkpoint, parts.model()).orElse(null),
-          checkpoint.path());
+      measure(parts, limit(other), parameters, average, checkpoint.path());
       if (gradients) {
         GradientAdvice.print(json ? System.err : System.out, config, gradients(parts, parameters));
       }
     }
     return ExitStatus.OK.code();
+  }
+
+  /** A checkpoint as a folder whose weights can be mapped; null if it is none. */
+  private static @Nullable ModelFolder folder(TrainingParts parts, StoredCheckpoint checkpoint)
+      throws IOException {
+    if (!parts.model().isMappable() || !ModelFolder.is(checkpoint.path())) {
+      return null;
+    }
+    ModelFolder folder = ModelFolder.open(checkpoint.path());
+    return parts.model().canMap(folder) ? folder : null;
+  }
+
+  private void refuseFormat() {
+    if (inference.given().isPresent()) {
+      throw new ConfigException(
+          "--base-format "
+              + inference.format
+              + " for "
+              + path
+              + ", which is measured in float32 (expected adapters, or a built-in language model"
+              + " with cross-entropy, and neither --gradients nor an average of parameters)");
+    }
   }
 
   private GradientReport gradients(TrainingParts parts, Float32Vector parameters) {
@@ -204,14 +246,20 @@ final class EvaluateCommand implements Callable<Integer> {
                 + " on preferences, whose loss compares a model with the one that its training"
                 + " began with (expected a run's folder or one of its checkpoints, or other data)");
       }
-      measure(parts.trainers(), limit(true), parts.model().initialParameters(), null, path);
+      boolean replaced = given.containsKey("model.init") || given.containsKey("model.adapter");
+      if (!replaced && parts.model().canMap(model.folder())) {
+        measureMapped(parts, limit(true), model.folder(), path);
+      } else {
+        refuseFormat();
+        measure(parts, limit(true), parts.model().initialParameters(), null, path);
+      }
     }
     return ExitStatus.OK.code();
   }
 
   /** With a context that holds the chats, unless the user has chosen one. */
   private RunConfig withChats(RunConfig config) throws IOException {
-    boolean contextGiven = ChatSettings.setsContext(TrainingOptions.parse(set));
+    boolean contextGiven = ChatSettings.setsContext(given);
     Map<String, String> more = ChatSettings.of(config, contextGiven, true);
     return more.isEmpty() ? config : ConfigReader.with(config, more);
   }
@@ -222,6 +270,9 @@ final class EvaluateCommand implements Callable<Integer> {
 
   private Map<String, String> settingsOfRun(RunConfig run) throws IOException {
     Map<String, String> defaults = new LinkedHashMap<>(base.settings(run));
+    if (run.model().lora().isPresent() && inference.format != null) {
+      defaults.put(ModelSection.BASE.name(), inference.format);
+    }
     String loss = run.loss().otherwise().name();
     if (data != null && (loss.equals(Dpo.NAME) || loss.equals(CrossEntropy.NAME))) {
       defaults.put("loss.kind", LossSection.AUTO); // The run's --loss was meant for its own data.
@@ -234,7 +285,7 @@ final class EvaluateCommand implements Callable<Integer> {
     // A model's loss should not depend on the processor that measures it.
     settings.put("compute.precision", "float32");
     settings.putAll(chats.settings());
-    settings.putAll(TrainingOptions.parse(set));
+    settings.putAll(given);
     if (data != null) {
       settings.put("data.path", TrainingOptions.absolute(data));
     }
@@ -247,16 +298,35 @@ final class EvaluateCommand implements Callable<Integer> {
         config, validationOnly, new ReadProgressPrinter(System.err, false), System.err::println);
   }
 
-  /**
-   * @param average the running mean of the parameters; null if there is none
-   */
+  private void measureMapped(TrainingParts parts, long limit, ModelFolder folder, Path of)
+      throws IOException {
+    try (MappedModel weights = inference.map(folder)) {
+      ConfiguredTrainers trainers = parts.trainers();
+      Supplier<DeviceValidator> validator = () -> trainers.newValidator(weights);
+      measure(validator, parts.dataset(), limit, weights.parameters(), null, of);
+    }
+  }
+
   private void measure(
-      ConfiguredTrainers trainers,
+      TrainingParts parts,
       long limit,
       Float32Vector parameters,
       @Nullable Float32Vector average,
       Path of) {
-    try (DeviceValidator validator = trainers.newValidator()) {
+    measure(parts.trainers()::newValidator, parts.dataset(), limit, parameters, average, of);
+  }
+
+  /**
+   * @param average the running mean of the parameters; null if there is none
+   */
+  private void measure(
+      Supplier<DeviceValidator> validators,
+      Dataset dataset,
+      long limit,
+      Float32Vector parameters,
+      @Nullable Float32Vector average,
+      Path of) {
+    try (DeviceValidator validator = validators.get()) {
       validator.load(parameters);
       Measurement measured = validator.measure(limit);
       double ofAverage = Double.NaN;
@@ -264,7 +334,6 @@ final class EvaluateCommand implements Callable<Integer> {
         validator.load(average);
         ofAverage = validator.measure(limit).score().loss();
       }
-      Dataset dataset = trainers.dataset();
       boolean text = dataset.newBatch(1) instanceof Batch.Tokens;
       EvaluationReport report =
           new EvaluationReport(

@@ -1,5 +1,10 @@
 package org.estafette.actor.cli;
 
+import org.estafette.actor.run.ConfiguredThreads;
+import org.estafette.kernel.ComputeThreads;
+import org.estafette.memory.TensorSpec;
+import org.estafette.memory.Float32Vector;
+import org.estafette.format.safetensors.SafetensorsWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,10 +68,12 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (target.toString().toLowerCase(Locale.ROOT).endsWith(".gguf")) {
-      writeGguf();
-    } else {
-      writeFolder();
+    try (var _ = ComputeThreads.use(ConfiguredThreads.cores())) {
+      if (target.toString().toLowerCase(Locale.ROOT).endsWith(".gguf")) {
+        writeGguf();
+      } else {
+        writeFolder();
+      }
     }
     return ExitStatus.OK.code();
   }
@@ -103,12 +110,23 @@ final class ExportCommand implements Callable<Integer> {
     }
     new ModelExport(
             form.layout(),
-            folder.parameters(),
+            tensorsOf(folder),
             Transformers.names(),
             config,
             GenerationConfig.complete(tokenizer, config))
         .write(target, written);
     System.out.println("  model     " + target + ", " + type);
+  }
+
+  /** Reads each tensor into the same memory, with its adapter merged into the original weights. */
+  private static SafetensorsWriter.Values tensorsOf(ModelFolder folder) {
+    long largest =
+        folder.form().layout().tensors().stream().mapToLong(TensorSpec::size).max().orElse(0);
+    Float32Vector buffer = Float32Vector.allocate(largest);
+    return tensor -> {
+      folder.readTensor(tensor, buffer);
+      return buffer.view(new TensorSpec(tensor.name(), tensor.shape(), 0));
+    };
   }
 
   private static String originalDtype(ModelFolder folder) {

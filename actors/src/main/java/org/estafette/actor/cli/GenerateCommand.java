@@ -1,5 +1,7 @@
 package org.estafette.actor.cli;
 
+import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.actor.run.MappedModel;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -57,6 +59,8 @@ final class GenerateCommand implements Callable<Integer> {
 
   @Mixin BaseOption base = new BaseOption();
 
+  @Mixin InferenceOptions inference = new InferenceOptions();
+
   @Option(
       names = "--prompt",
       paramLabel = "TEXT",
@@ -103,8 +107,20 @@ final class GenerateCommand implements Callable<Integer> {
       description = "auto, cpu or cuda:N. Default: ${DEFAULT-VALUE}.")
   String device = "auto";
 
+  @Option(
+      names = "--speed",
+      description = "Print the weights' format, and the tokens per second, on standard error.")
+  boolean speed;
+
   @Override
   public Integer call() throws Exception {
+    try (var _ = inference.begin()) {
+      generate();
+    }
+    return ExitStatus.OK.code();
+  }
+
+  private void generate() throws IOException {
     TrainingOptions.atLeast(0, "--tokens", tokens);
     TrainingOptions.atLeast(0, "--temperature", temperature);
     TrainingOptions.atLeast(0, "--top-k", topK);
@@ -120,30 +136,29 @@ final class GenerateCommand implements Callable<Integer> {
     String start = prompt.isEmpty() && bytes ? BYTE_PROMPT : prompt;
     int[] text = chat ? new int[0] : beginning(tokenizer, start);
     int length = chat ? CHAT_CONTEXT : text.length + tokens;
-    Float32Vector parameters = folder.parameters();
+    int seen = Math.clamp(length, 1, folder.form().positions());
     PrintStream out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
     try (Device opened = Devices.open(device);
-        LanguageModel model =
-            folder
-                .form()
-                .create(
-                    opened,
-                    TextLimits.ofOneText(Math.clamp(length, 1, folder.form().positions())));
-        DeviceArena arena = opened.allocate("parameters", parameters.length())) {
-      DeviceVector weights = arena.all().slice(0, parameters.length());
-      opened.upload(parameters, weights);
-      Generator generator = new Generator(model, weights);
+        MappedModel weights = inference.map(folder);
+        LoraModel model =
+            weights.create(opened, folder.form().create(opened, TextLimits.ofOneText(seen)));
+        DeviceArena arena = opened.allocate("adapters", model.layout().length())) {
+      DeviceVector adapters = arena.all().slice(0, model.layout().length());
+      opened.upload(weights.parameters(), adapters);
+      Generator generator = model.generator(adapters);
+      if (speed) {
+        System.err.println("  base      " + weights.describe());
+      }
       // A byte-level model continues past the end of a document.
       Set<Integer> stops = chat ? ChatTurns.stops(tokenizer) : bytes ? Set.of() : tokenizer.stops();
       if (conversation == null) {
         out.print(start);
-        complete(generator, tokenizer, text, stops, out);
+        complete(generator, seen, tokenizer, text, stops, out);
       } else {
-        talk(conversation, input -> complete(generator, tokenizer, input, stops, out), out);
+        talk(conversation, input -> complete(generator, seen, tokenizer, input, stops, out), out);
       }
     }
     out.flush();
-    return ExitStatus.OK.code();
   }
 
   private static int[] beginning(Tokenizer tokenizer, String start) {
@@ -167,19 +182,27 @@ final class GenerateCommand implements Callable<Integer> {
 
   /** Streams the continuation of a text, followed by a line break, and returns it. */
   private String complete(
-      Generator generator, Tokenizer tokenizer, int[] text, Set<Integer> stops, PrintStream out) {
+      Generator generator, int context, Tokenizer tokenizer, int[] text, Set<Integer> stops, PrintStream out) {
     // An answer is a text of its own: a leading space would end up in the next prompt.
     TokenStream stream = chat ? new TokenStream(tokenizer) : new TokenStream(tokenizer, text);
     StringBuilder generated = new StringBuilder();
+    int read = Math.min(text.length, context);
+    GenerationSpeed timed = new GenerationSpeed(read, System::nanoTime);
     generator.generate(
         text,
         tokens,
         new Sampling(temperature, topK, seed),
         stops,
-        token -> print(stream.next(token), generated, out));
+        token -> {
+          timed.onToken();
+          print(stream.next(token), generated, out);
+        });
     print(stream.end(), generated, out);
     out.println();
     out.flush();
+    if (speed) {
+      System.err.println("  speed     " + timed.describe());
+    }
     return generated.toString();
   }
 

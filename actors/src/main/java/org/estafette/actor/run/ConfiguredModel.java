@@ -1,5 +1,7 @@
 package org.estafette.actor.run;
 
+import org.estafette.format.model.ModelFolder;
+import org.estafette.algorithm.model.Decoder;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -86,8 +88,7 @@ public final class ConfiguredModel {
       this.layout = frozen == null ? probe.layout() : frozen.layout().adapters();
     }
     this.loss = new ConfiguredLoss(config, dataset, this::initialParameters, notices);
-    inspect(recompute)
-        .close(); // A loss that does not suit the model says so before the run starts.
+    inspect().close(); // A loss that does not suit the model says so before the run starts.
   }
 
   private ModelProvider.Request request(Device on, ModelProvider provider, TextLimits limits) {
@@ -134,6 +135,24 @@ public final class ConfiguredModel {
 
   ConfiguredLoss loss() {
     return loss;
+  }
+
+  /** Whether stored weights can stand in for the parameters when the loss is only measured. */
+  public boolean isMappable() {
+    try (Model probe = createBase(device, recompute)) {
+      // Another loss may need the parameters, as DPO does for its reference.
+      return probe instanceof Decoder && loss.describe().isEmpty();
+    }
+  }
+
+  /** Whether those of this folder can. */
+  public boolean canMap(ModelFolder folder) {
+    return isMappable() && baseLayout.equals(folder.form().layout());
+  }
+
+  /** As {@link #createValidated(Device)}, on weights that {@link #canMap} accepts. */
+  Model createValidated(Device on, MappedModel weights) {
+    return weights.create(on, (LanguageModel) createBase(on, limits(true).withoutGradients()));
   }
 
   /** A model only to look at, for which no base is converted: the format may still change. */

@@ -76,6 +76,13 @@ public final class ConfiguredTrainers {
         device, model.createValidated(device), dataset, config.model().stepBatch());
   }
 
+  /** The same on stored weights that {@link ConfiguredModel#canMap} accepts. */
+  public DeviceValidator newValidator(MappedModel weights) {
+    Device device = devices.of(0);
+    return new DeviceValidator(
+        device, model.createValidated(device, weights), dataset, config.model().stepBatch());
+  }
+
   /** The threads of one worker, which are also those of a validation while workers train. */
   public int threadsOfEach() {
     return threads.each();

@@ -55,10 +55,10 @@ final class SharedBase {
     return "frozen in " + files.describe(format);
   }
 
-  /** Converts the weights if need be, on all cores: no worker has begun. */
+  /** Converts the weights if need be, with the caller's compute threads. */
   synchronized StoredWeights open() {
     if (opened == null) {
-      try (var _ = ComputeThreads.use(Runtime.getRuntime().availableProcessors())) {
+      try {
         opened = files.open(format, notices);
       } catch (IOException e) {
         throw new UncheckedIOException(e);

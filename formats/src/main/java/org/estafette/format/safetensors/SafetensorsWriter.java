@@ -45,6 +45,13 @@ public final class SafetensorsWriter {
     void writeTo(Sink sink) throws IOException;
   }
 
+  /** Gives a tensor's values when it is their turn to be written. */
+  @FunctionalInterface
+  public interface Values {
+    /** The values, which are not used after the next call. */
+    Float32Vector of(TensorSpec tensor) throws IOException;
+  }
+
   private record Source(String name, Dtype dtype, List<Long> shape, long bytes, Data data) {}
 
   /** Adds an entry to {@code __metadata__}. */
@@ -97,6 +104,21 @@ public final class SafetensorsWriter {
         spec.shape().stream().map(Integer::longValue).toList(),
         spec.size() * dtype.bytes(),
         data);
+    return this;
+  }
+
+  /**
+   * Adds a tensor that is in memory only while it is written.
+   *
+   * @param dtype F32, F16 or BF16
+   */
+  public SafetensorsWriter add(TensorSpec spec, Values values, String name, Dtype dtype) {
+    Data data =
+        dtype == Dtype.F32
+            ? sink -> floats(values.of(spec), sink)
+            : sink -> halves(values.of(spec), dtype, sink);
+    List<Long> shape = spec.shape().stream().map(Integer::longValue).toList();
+    add(name, dtype, shape, spec.size() * dtype.bytes(), data);
     return this;
   }
 

@@ -1,0 +1,66 @@
+package org.estafette.actor.cli;
+
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ModelSection;
+import org.estafette.actor.run.ConfiguredThreads;
+import org.estafette.actor.run.MappedModel;
+import org.estafette.format.model.BaseFormat;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.kernel.ComputeThreads;
+import org.estafette.kernel.WeightFormat;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of the commands that use a model without training it. */
+final class InferenceOptions {
+  @Option(
+      names = "--base-format",
+      paramLabel = "F",
+      description =
+          "Format of the weights: bfloat16, q8_0, q4_0, or auto for that of their files. Default:"
+              + " what an adapter was trained on, or else auto.")
+  @Nullable String format;
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Threads that compute. Default: one for each core.")
+  @Nullable Integer threads;
+
+  /** Takes the keys that stand for these options out of the settings of {@code --set}. */
+  void takeFrom(Map<String, String> settings) {
+    String base = settings.remove(ModelSection.BASE.name());
+    String count = settings.get("compute.threads");
+    format = base == null ? format : base.replace("\"", "");
+    threads = count != null && count.matches("\\d{1,9}") ? Integer.valueOf(count) : threads;
+  }
+
+  /** Checks the options, and gives the calling thread its helpers. */
+  ComputeThreads.Scope begin() {
+    int count = threads == null ? ConfiguredThreads.cores() : threads;
+    TrainingOptions.atLeast(1, "--threads", count);
+    given();
+    return ComputeThreads.use(count);
+  }
+
+  /** The format that was asked for; empty for none, or that of the files. */
+  Optional<WeightFormat> given() {
+    Optional<WeightFormat> value = ModelSection.BASE.read(format == null ? "auto" : format);
+    if (value == null) {
+      throw new ConfigException(
+          "--base-format " + format + " (expected " + ModelSection.BASE.expected() + ")");
+    }
+    return value;
+  }
+
+  /** A folder's model in the format that was asked for, or else that its adapter was trained on. */
+  MappedModel map(ModelFolder folder) throws IOException {
+    return new MappedModel(
+        folder,
+        format == null ? BaseFormat.of(folder) : given(),
+        line -> System.err.println("  " + line));
+  }
+}

@@ -1,0 +1,66 @@
+package org.estafette.actor.run;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.estafette.algorithm.model.LanguageModel;
+import org.estafette.algorithm.model.lora.FrozenModels;
+import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.device.Device;
+import org.estafette.format.model.BaseWeights;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.model.StoredAdapter;
+import org.estafette.kernel.WeightFormat;
+import org.estafette.memory.Float32Vector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stored model to generate and evaluate with. Its weights stay in their files, and an adapter
+ * stays beside its base.
+ */
+public final class MappedModel implements AutoCloseable {
+  private final SharedBase weights;
+  private final @Nullable StoredAdapter adapter;
+
+  /**
+   * Maps the weights, and converts them if need be.
+   *
+   * @param format empty for that of the files
+   * @param notices receives lines for the user
+   */
+  public MappedModel(ModelFolder folder, Optional<WeightFormat> format, Consumer<String> notices)
+      throws IOException {
+    this.weights = new SharedBase(BaseWeights.unmerged(folder), format, notices);
+    this.adapter = folder.adapters();
+    weights.open();
+  }
+
+  /**
+   * A model that takes the {@link #parameters}, and is closed before this object.
+   *
+   * @param architecture that of the folder; closed with the result
+   */
+  public LoraModel create(Device device, LanguageModel architecture) {
+    return adapter == null
+        ? FrozenModels.plain(device, architecture, weights.on(device))
+        : FrozenModels.adapted(device, architecture, adapter.layout(), weights.on(device));
+  }
+
+  /** The adapter's tensors; none for a whole model. */
+  public Float32Vector parameters() throws IOException {
+    return adapter == null
+        ? Float32Vector.allocate(0)
+        : adapter.parameters(adapter.layout().adapters());
+  }
+
+  /** The format and size of the weights, for users. */
+  public String describe() {
+    return weights.describe();
+  }
+
+  /** Frees the copies on devices, which must still be open. */
+  @Override
+  public void close() {
+    weights.close();
+  }
+}
