@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.kernel.ComputeThreads;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.algorithm.model.Decoder;
 import java.nio.file.Path;
@@ -204,7 +205,10 @@ public final class ConfiguredModel {
    */
   public void openBase() {
     if (frozen != null) {
-      frozen.weights().open();
+      int threads = config.device().threadsOfAll(1, ConfiguredThreads.cores());
+      try (var _ = ComputeThreads.use(Math.max(threads, ComputeThreads.limit()))) {
+        frozen.weights().open();
+      }
     }
   }
 
