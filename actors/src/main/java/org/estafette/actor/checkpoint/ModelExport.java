@@ -1,6 +1,5 @@
 package org.estafette.actor.checkpoint;
 
-import org.estafette.format.safetensors.SafetensorsWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -8,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.estafette.format.safetensors.Dtype;
+import org.estafette.format.safetensors.SafetensorsWriter;
 import org.estafette.format.safetensors.WeightFiles;
-import org.estafette.memory.FlatVector;
 import org.estafette.memory.Layout;
 
 /**

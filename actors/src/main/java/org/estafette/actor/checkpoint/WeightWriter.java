@@ -1,12 +1,12 @@
 package org.estafette.actor.checkpoint;
 
-import java.util.function.BiConsumer;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.estafette.format.safetensors.Dtype;
 import org.estafette.format.safetensors.SafetensorsWriter;
@@ -38,7 +38,8 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
       UnaryOperator<String> names,
       FolderWriter out)
       throws IOException {
-    write(singleName, layout, (to, t) -> to.add(t, vector, names.apply(t.name()), dtype), names, out);
+    write(
+        singleName, layout, (to, t) -> to.add(t, vector, names.apply(t.name()), dtype), names, out);
   }
 
   /** The same for tensors that are read one at a time. */
@@ -49,7 +50,8 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
       UnaryOperator<String> names,
       FolderWriter out)
       throws IOException {
-    write(singleName, layout, (to, t) -> to.add(t, values, names.apply(t.name()), dtype), names, out);
+    write(
+        singleName, layout, (to, t) -> to.add(t, values, names.apply(t.name()), dtype), names, out);
   }
 
   private void write(
@@ -76,7 +78,8 @@ record WeightWriter(Dtype dtype, long maxFileBytes) {
     out.json(WeightFiles.INDEX, index);
   }
 
-  private static SafetensorsWriter file(List<TensorSpec> tensors, BiConsumer<SafetensorsWriter, TensorSpec> add) {
+  private static SafetensorsWriter file(
+      List<TensorSpec> tensors, BiConsumer<SafetensorsWriter, TensorSpec> add) {
     // transformers requires this entry.
     SafetensorsWriter writer = new SafetensorsWriter().metadata("format", "pt");
     for (TensorSpec tensor : tensors) {

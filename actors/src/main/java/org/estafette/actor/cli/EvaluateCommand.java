@@ -1,8 +1,5 @@
 package org.estafette.actor.cli;
 
-import org.estafette.actor.config.ModelSection;
-import org.estafette.actor.run.MappedModel;
-import java.util.function.Supplier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,14 +7,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.LossSection;
+import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.ChatSettings;
 import org.estafette.actor.run.ConfiguredLoss;
 import org.estafette.actor.run.ConfiguredTrainers;
+import org.estafette.actor.run.MappedModel;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.algorithm.data.Batch;

@@ -1,7 +1,5 @@
 package org.estafette.actor.cli;
 
-import org.estafette.algorithm.model.lora.LoraModel;
-import org.estafette.actor.run.MappedModel;
 import java.io.BufferedReader;
 import java.io.Console;
 import java.io.IOException;
@@ -12,10 +10,11 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.run.MappedModel;
 import org.estafette.algorithm.model.Generator;
-import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Sampling;
 import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.model.lora.LoraModel;
 import org.estafette.algorithm.tokenizer.ByteTokenizer;
 import org.estafette.algorithm.tokenizer.ChatTurns;
 import org.estafette.algorithm.tokenizer.DocumentMarks;
@@ -26,7 +25,6 @@ import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
 import org.estafette.device.Devices;
 import org.estafette.format.model.ModelFolder;
-import org.estafette.memory.Float32Vector;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -182,7 +180,12 @@ final class GenerateCommand implements Callable<Integer> {
 
   /** Streams the continuation of a text, followed by a line break, and returns it. */
   private String complete(
-      Generator generator, int context, Tokenizer tokenizer, int[] text, Set<Integer> stops, PrintStream out) {
+      Generator generator,
+      int context,
+      Tokenizer tokenizer,
+      int[] text,
+      Set<Integer> stops,
+      PrintStream out) {
     // An answer is a text of its own: a leading space would end up in the next prompt.
     TokenStream stream = chat ? new TokenStream(tokenizer) : new TokenStream(tokenizer, text);
     StringBuilder generated = new StringBuilder();

@@ -40,10 +40,6 @@ final class GenerationSpeed {
 
   private static String rate(String what, int tokens, long nanos) {
     return String.format(
-        Locale.ROOT,
-        "%s %,.1f tokens/s over %,d",
-        what,
-        tokens * 1e9 / Math.max(1, nanos),
-        tokens);
+        Locale.ROOT, "%s %,.1f tokens/s over %,d", what, tokens * 1e9 / Math.max(1, nanos), tokens);
   }
 }

@@ -1,8 +1,5 @@
 package org.estafette.actor.run;
 
-import org.estafette.kernel.ComputeThreads;
-import org.estafette.format.model.ModelFolder;
-import org.estafette.algorithm.model.Decoder;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
@@ -16,6 +13,7 @@ import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.ModelSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.data.Dataset;
+import org.estafette.algorithm.model.Decoder;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;
@@ -27,8 +25,10 @@ import org.estafette.algorithm.train.DeviceTrainer;
 import org.estafette.device.Device;
 import org.estafette.format.model.AdapterConfig;
 import org.estafette.format.model.GenerationConfig;
+import org.estafette.format.model.ModelFolder;
 import org.estafette.format.model.PretrainedProvider;
 import org.estafette.format.model.Transformers;
+import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
@@ -175,8 +175,7 @@ public final class ConfiguredModel {
       return createBase(on, limits);
     }
     FrozenBase base = weights.apply(frozen.weights(), on);
-    return FrozenModels.adapted(
-        on, (LanguageModel) createBase(on, limits), frozen.layout(), base);
+    return FrozenModels.adapted(on, (LanguageModel) createBase(on, limits), frozen.layout(), base);
   }
 
   /**

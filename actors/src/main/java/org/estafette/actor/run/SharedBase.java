@@ -8,7 +8,6 @@ import java.util.function.Consumer;
 import org.estafette.algorithm.model.FrozenBase;
 import org.estafette.device.Device;
 import org.estafette.format.model.BaseWeights;
-import org.estafette.kernel.ComputeThreads;
 import org.estafette.kernel.WeightFormat;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.StoredWeights;

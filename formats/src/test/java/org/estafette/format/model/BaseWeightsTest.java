@@ -204,7 +204,8 @@ final class BaseWeightsTest {
     assertThat(distance(below, open(Q4).widen())).isZero();
     assertThat(conversions()).isEqualTo(1);
     // Each of its weights is 6/2 · 2 · 0.25² larger.
-    assertThat(distance(merged.open(Q4, notices::add).widen(), below)).isCloseTo(0.375, within(0.18));
+    assertThat(distance(merged.open(Q4, notices::add).widen(), below))
+        .isCloseTo(0.375, within(0.18));
   }
 
   @Test
