@@ -19,6 +19,17 @@ public interface ChannelListener {
    */
   @Nullable Lease lease(FrameHeader header, long payloadBytes);
 
+  /**
+   * Whether a frame that got no lease only waits for its turn behind others. It is not refused
+   * then, however long that takes.
+   */
+  default boolean waitsForTurn(FrameHeader header) {
+    return false;
+  }
+
+  /** Called for each fragment, with the bytes of the payload that it brought. */
+  default void progressed(FrameHeader header, int bytes) {}
+
   /** Called for each fragment of a frame that began more than a second ago. */
   default void arriving(FrameHeader header) {}
 

@@ -191,7 +191,7 @@ final class FragmentWriter implements AutoCloseable {
     hooks.outgoing(buffer, at, length);
     frame.started = true;
     frame.ended = last;
-    frame.position += body;
+    frame.advance(body);
   }
 
   private void end(boolean written) {

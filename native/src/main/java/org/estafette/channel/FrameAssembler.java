@@ -250,6 +250,8 @@ final class FrameAssembler implements ControlledFragmentHandler {
       waiting = true;
       waitingSince = now;
       counters.leaseWaits.increment();
+    } else if (listener.waitsForTurn(identity)) {
+      waitingSince = now;
     } else if (now - waitingSince > config.leaseTimeout().toNanos()) {
       waiting = false;
       refuse(
@@ -316,8 +318,9 @@ final class FrameAssembler implements ControlledFragmentHandler {
       refuse(header, DropReason.MALFORMED, describe(buffer, at, length) + ", invalid ring pointer");
       return;
     }
-    if (payloadPart > 0 && payload != null) {
+    if (payloadPart > 0 && payload != null && header != null) {
       payload.copyFrom(position + metaPart - metaBytes, address, payloadPart, digest);
+      listener.progressed(header, payloadPart);
     }
     position = end;
     if (last) {

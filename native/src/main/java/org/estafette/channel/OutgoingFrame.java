@@ -50,6 +50,12 @@ final class OutgoingFrame {
     return meta.length + payloadBytes();
   }
 
+  /** Another fragment has been written, with that many bytes of the body. */
+  void advance(int bytes) {
+    position += bytes;
+    callback.progressed(bytes);
+  }
+
   /** Closes the lease and notifies the sender; has no effect a second time. */
   void finish(SendOutcome outcome, String detail) {
     if (finished) {

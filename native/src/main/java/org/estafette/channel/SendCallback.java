@@ -16,4 +16,7 @@ public interface SendCallback {
    * @param detail details for a log message; empty if it was sent
    */
   void done(SendOutcome outcome, String detail);
+
+  /** Called on the channel's thread for each fragment, with the bytes of the frame that it took. */
+  default void progressed(int bytes) {}
 }

@@ -185,6 +185,15 @@ public final class TensorChannel implements AutoCloseable {
     agent.streamsBlocked = full;
   }
 
+  /** Counts a frame that its sender has passed to a receiver in this JVM without the channel. */
+  public void countHandedOver(long bodyBytes) {
+    ChannelCounters counters = agent.counters;
+    counters.framesSent.increment();
+    counters.bytesSent.add(bodyBytes);
+    counters.framesReceived.increment();
+    counters.bytesReceived.add(bodyBytes);
+  }
+
   /** Statistics since the channel was opened. */
   public ChannelStats stats() {
     return agent.counters.snapshot();

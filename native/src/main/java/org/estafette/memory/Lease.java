@@ -18,6 +18,11 @@ public interface Lease extends AutoCloseable {
   /** Adds a holder; returns this. */
   Lease retain();
 
+  /** Whether the caller is known to be the only holder, so that it may change the vector. */
+  default boolean exclusive() {
+    return false;
+  }
+
   /** Releases one holder's reference. */
   @Override
   void close();

@@ -59,6 +59,18 @@ public final class VectorPool {
   }
 
   /**
+   * Takes over a vector and leases it, so that its memory is freed when the last holder closes.
+   *
+   * @param name the lease's name in error messages
+   */
+  public static Lease adopt(String name, FlatVector vector) {
+    VectorPool pool = bounded(name, vector.precision(), vector.length(), 1);
+    pool.free.add(vector);
+    pool.created = 1;
+    return pool.lease();
+  }
+
+  /**
    * Leases a vector, with one holder.
    *
    * @throws IllegalStateException if all vectors of a bounded pool are leased
@@ -217,6 +229,11 @@ public final class VectorPool {
           return this;
         }
       }
+    }
+
+    @Override
+    public boolean exclusive() {
+      return holders == 1;
     }
 
     @Override

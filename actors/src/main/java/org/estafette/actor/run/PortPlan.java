@@ -1,6 +1,8 @@
 package org.estafette.actor.run;
 
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.outer.StagedOuter;
+import org.estafette.memory.Precision;
 
 /**
  * How a node's port for tensors spends memory. The port and the estimate of memory both follow it.
@@ -11,7 +13,7 @@ import org.estafette.actor.config.RunConfig;
  */
 public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
   /** From this size on, a vector costs more than the time that a spare one would save. */
-  public static final long LARGE_BYTES = 32L << 20;
+  private static final long LARGE_BYTES = 32L << 20;
 
   /** Pushes that the server holds at once if they take turns, apart from those on slow links. */
   public static final int PUSHES_IN_TURN = 1;
@@ -20,6 +22,11 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
   public static final int ANSWERS_IN_TURN = 1;
 
   private static final int PER_NEIGHBOUR = 6;
+
+  /** Whether vectors of that size are worth waiting for. */
+  public static boolean large(long vectorBytes) {
+    return vectorBytes >= LARGE_BYTES;
+  }
 
   /** A port with that many receive buffers and no other limit. */
   public static PortPlan holding(int capacity) {
@@ -45,7 +52,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
     }
     // A user's server or mailbox may wait for several pushes, and their worker may change an
     // answer.
-    boolean frugal = vectorBytes >= LARGE_BYTES && !config.ownStrategy().named();
+    boolean frugal = large(vectorBytes) && !config.ownStrategy().named();
     // Faults act on frames, and a server that changes a push would change its repetition, too.
     boolean handsOver = frugal && !config.faults().enabled() && !changesPushes(config);
     // A synchronous round keeps all pushes until the last one has arrived, so any limit could block
@@ -63,6 +70,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
   private static boolean changesPushes(RunConfig config) {
     return config.staleness().compensation() != 0
         || config.privacy().masked()
-        || config.privacy().differentiallyPrivate();
+        || config.privacy().differentiallyPrivate()
+        || ConfiguredMethods.outer(config, 1, Precision.FLOAT32) instanceof StagedOuter;
   }
 }

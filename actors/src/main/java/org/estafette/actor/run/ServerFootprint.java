@@ -21,17 +21,16 @@ record ServerFootprint(
     PortPlan port = PortPlan.of(config, vector, local, workers());
     if (config.withoutServer()) {
       return vectors("run", "mean model, and the next one with its sum", 3)
-          .plus(vectors("run", "copies for validation and checkpoint", 2))
+          .plus(inBackground("run"))
           .plus(ofPeers(port));
     }
     int outer = ConfiguredMethods.outer(config, 1, Precision.FLOAT32).vectors().size();
-    boolean large = vector >= PortPlan.LARGE_BYTES;
     int sending = port.handsOver() && !codecs.alwaysEncodes() ? remote : workers();
     return vectors("server", "parameters", 1)
         .plus(vectors("server", "outer optimizer", outer + aggregates()))
         .plus(vectors("server", "pushes", pushes(port, sending)))
         .plus(vectors("server", "earlier versions in answers", versions(port, sending)))
-        .plus(vectors("server", "version being validated or saved", large ? 1 : 2))
+        .plus(inBackground("server"))
         .plus(vectors("checkpoint", "copy of the outer optimizer", outer))
         .plus(vectors("channel", "answers to the workers here", answersHere(port)))
         .plus(ofCodec())
@@ -44,6 +43,11 @@ record ServerFootprint(
     return config.withoutServer()
         ? ofPeers(port)
         : vectors("channel", "answers", answers()).plus(streams(1));
+  }
+
+  /** Validation and checkpoint take turns if the model is large. */
+  private Footprint inBackground(String holder) {
+    return vectors(holder, "version being validated or saved", PortPlan.large(vector) ? 1 : 2);
   }
 
   private int workers() {
@@ -86,7 +90,7 @@ record ServerFootprint(
 
   /** A worker keeps its answer for the round; a small one may have a repetition beside it. */
   private int answers() {
-    return local == 0 || vector >= PortPlan.LARGE_BYTES ? local : local + 1;
+    return local == 0 || PortPlan.large(vector) ? local : local + 1;
   }
 
   private Footprint ofCodec() {

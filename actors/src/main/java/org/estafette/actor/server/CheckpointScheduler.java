@@ -20,7 +20,6 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.SavedCounters;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.run.StateCheckpoints;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
@@ -34,7 +33,7 @@ final class CheckpointScheduler {
   private final ActorContext<ServerMessage> context;
   private final TimerScheduler<ServerMessage> timers;
   private final StateCheckpoints checkpoints;
-  private final TensorPort port;
+  private final ModelSource model;
   private final RunMonitor monitor;
   private final EventLog log;
   private final LiveConfig config;
@@ -42,6 +41,7 @@ final class CheckpointScheduler {
   private final List<CompletableFuture<Reply>> requests = new ArrayList<>();
   private final List<CompletableFuture<Reply>> beingWritten = new ArrayList<>();
   private boolean due;
+  private boolean overdue;
   private boolean inProgress;
   private long savedVersion;
   private @Nullable Path newest;
@@ -51,7 +51,7 @@ final class CheckpointScheduler {
       ActorContext<ServerMessage> context,
       TimerScheduler<ServerMessage> timers,
       StateCheckpoints checkpoints,
-      TensorPort port,
+      ModelSource model,
       RunMonitor monitor,
       EventLog log,
       LiveConfig config,
@@ -59,7 +59,7 @@ final class CheckpointScheduler {
     this.context = context;
     this.timers = timers;
     this.checkpoints = checkpoints;
-    this.port = port;
+    this.model = model;
     this.monitor = monitor;
     this.log = log;
     this.config = config;
@@ -74,6 +74,7 @@ final class CheckpointScheduler {
   }
 
   void intervalOver() {
+    overdue = due;
     due |= !inProgress && monitor.now().version() != savedVersion;
   }
 
@@ -87,27 +88,32 @@ final class CheckpointScheduler {
     return due && !inProgress;
   }
 
+  /** Whether somebody waits for the checkpoint, or it has been due for a whole interval. */
+  boolean urgent() {
+    return overdue || !requests.isEmpty();
+  }
+
   boolean inProgress() {
     return inProgress;
   }
 
-  /** Copies the state now, and writes the copy on another thread. */
+  /** Writes the state as it is now, on another thread. */
   void write(ServerState live) {
     due = false;
+    overdue = false;
     inProgress = true;
     CrashInjection.reached(CrashInjection.SAVING);
     beingWritten.addAll(requests);
     requests.clear();
-    SequencedMap<String, FlatVector> copies = new LinkedHashMap<>();
+    SequencedMap<String, FlatVector> held = new LinkedHashMap<>();
     List<Lease> leases = new ArrayList<>();
     live.vectors()
         .forEach((name, vector) -> {
-          Lease lease = port.lease();
-          lease.vector().copyFrom(vector);
+          Lease lease = model.hold(vector);
           leases.add(lease);
-          copies.put(name, lease.vector());
+          held.put(name, lease.vector());
         });
-    ServerState state = live.with(copies);
+    ServerState state = live.with(held);
     SavedCounters counters = monitor.counters();
     context.pipeToSelf(
         CompletableFuture.supplyAsync(

@@ -30,6 +30,7 @@ import org.estafette.algorithm.server.ServerState;
 import org.estafette.algorithm.server.WorkerRecord;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.VectorPool;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,15 +103,11 @@ final class MeanModel implements ModelSource {
     this.budget = setup.budget().steps();
     ServerState resume = setup.resume();
     if (resume != null) {
-      Lease parameters = setup.port().lease();
-      parameters
-          .vector()
-          .copyFrom(Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS)));
-      setMean(parameters);
+      FlatVector saved = Objects.requireNonNull(resume.vectors().get(ServerState.PARAMETERS));
+      setMean(VectorPool.adopt("resumed model", saved));
     } else if (!setup.model().seeded()) {
-      Lease parameters = setup.port().lease();
-      parameters.vector().copyFrom(setup.model().initialParameters());
-      setMean(parameters); // Workers cannot derive them from the seed.
+      // Workers cannot derive them from the seed.
+      setMean(VectorPool.adopt("initial model", setup.model().initialParameters()));
     }
   }
 
@@ -389,6 +386,12 @@ final class MeanModel implements ModelSource {
   public RunControl.Reply release(ServerMessage.ReleaseWorker request) {
     return new RunControl.Reply.Conflict(
         "this run has no server, and therefore no quarantine (expected strategy = async or sync)");
+  }
+
+  /** A mean never changes: the next one is another vector. */
+  @Override
+  public Lease hold(FlatVector vector) {
+    return Objects.requireNonNull(mean).retain();
   }
 
   @Override

@@ -32,6 +32,7 @@ final class ModelHandover {
   private final long run;
   private final long epoch;
   private final TensorPort port;
+  private final ModelSource model;
   private final Duration workerTimeout;
   private final Set<RegisteredWorker> unconfirmed = new HashSet<>();
   private long sequence;
@@ -42,15 +43,17 @@ final class ModelHandover {
       long run,
       long epoch,
       TensorPort port,
+      ModelSource model,
       Duration workerTimeout) {
     this.context = context;
     this.run = run;
     this.epoch = epoch;
     this.port = port;
+    this.model = model;
     this.workerTimeout = workerTimeout;
   }
 
-  /** Sends a copy of the model to each worker; an earlier transfer is no longer awaited. */
+  /** Sends the model to each worker; an earlier transfer is no longer awaited. */
   void send(ServerState state, Collection<RegisteredWorker> to, ModelPurpose purpose) {
     close();
     if (to.isEmpty()) {
@@ -60,15 +63,16 @@ final class ModelHandover {
     ActorRef<ServerMessage> self = context.getSelf();
     Duration limit = workerTimeout.multipliedBy(TIMEOUTS);
     timeout = context.scheduleOnce(limit, self, new ServerMessage.HandoverOverdue(id));
-    try (Lease copy = port.lease()) {
-      copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
+    try (Lease parameters =
+        model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)))) {
       Header header = new Header(run, PeerId.SERVER, 0, id, epoch, id, 0);
       for (RegisteredWorker worker : to) {
         unconfirmed.add(worker);
         port.send(
             worker.endpoint(),
             TensorPort.evaluatorOf(worker.id()),
-            new GlobalModel(header, copy.retain(), purpose.code(), new Outcome.Welcome(), null),
+            new GlobalModel(
+                header, parameters.retain(), purpose.code(), new Outcome.Welcome(), null),
             why -> self.tell(new ServerMessage.HandoverFailed(id, worker.id().slot(), why)));
       }
     }

@@ -4,6 +4,8 @@ import org.estafette.actor.control.RegisteredWorker;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.algorithm.server.ServerState;
+import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,12 @@ interface ModelSource extends AutoCloseable {
    * @param now whether to take the workers' current parameters if the run is paused mid-round
    */
   @Nullable ServerState current(boolean now);
+
+  /**
+   * A lease on the values that a vector of {@link #current} or {@link #last} has now, for reading
+   * on another thread. It is a copy only where that cannot be avoided.
+   */
+  Lease hold(FlatVector vector);
 
   /**
    * Brings {@link #last} up to date before the last workers go; false until that is done. They take

@@ -35,6 +35,7 @@ import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.ConfiguredServers;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.PausableClock;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.ProcessUsage;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.StepBudget;
@@ -66,7 +67,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * @param port for tensors
    * @param monitor tracks the run's progress
    * @param checkpoints of the run
-   * @param resume state to resume from; null for a new run
+   * @param resume state to resume from, whose vectors the actor takes over; null for a new run
    * @param live status of the run, for display
    * @param clock the run's clock
    * @param faults the fault injection of the run
@@ -187,7 +188,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     this.validations =
         new ValidationScheduler(
             context,
-            port,
+            model,
             monitor,
             setup.clock(),
             config,
@@ -204,8 +205,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
                 : workerEvaluator);
     this.checkpoints =
         new CheckpointScheduler(
-            context, timers, setup.checkpoints(), port, monitor, log, config, io);
-    ModelHandover handover = new ModelHandover(context, setup.run(), setup.epoch(), port, timeout);
+            context, timers, setup.checkpoints(), model, monitor, log, config, io);
+    ModelHandover handover =
+        new ModelHandover(context, setup.run(), setup.epoch(), port, model, timeout);
     this.scripts =
         new ScriptEndings(
             context, setup.config().workers(), handover, workers, model, validations, this::excuse);
@@ -329,6 +331,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private void validateAndSave() {
     boolean save = checkpoints.due() && model.atRest();
     boolean validate = validations.due();
+    if (PortPlan.large(setup.model().layout().length() * Float.BYTES)) {
+      // Each holds on to a version, so they begin together or take turns.
+      save &= !validations.inProgress() || checkpoints.urgent();
+      validate &= !checkpoints.inProgress() && (save || !checkpoints.due());
+    }
     ServerState state = save || validate ? model.current(save) : null;
     if (state != null && save) {
       checkpoints.write(state);

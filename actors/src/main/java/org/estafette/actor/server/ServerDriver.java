@@ -33,6 +33,7 @@ import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Lease;
+import org.estafette.memory.Pages;
 import org.jspecify.annotations.Nullable;
 
 /** The model of a run with a server: drives the {@link Server} participant that owns it. */
@@ -79,9 +80,20 @@ final class ServerDriver implements ModelSource {
       }
     }
     ResumeVerification.check(resume, setup.epoch(), setup.log(), server);
+    if (builtIn()) {
+      server.shareParameters();
+      if (resume != null) {
+        resume.vectors().values().forEach(Pages::release); // The server has copied them.
+      }
+    }
     this.mailbox =
         MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
             .find(Adapter.toClassic(context.getSelf()));
+  }
+
+  /** A user's server may keep any vector that it is given, and change it at any time. */
+  private boolean builtIn() {
+    return !setup.config().ownStrategy().named();
   }
 
   @Override
@@ -195,7 +207,12 @@ final class ServerDriver implements ModelSource {
       CrashInjection.reached(CrashInjection.RECEIVED);
     }
     setup.port().history().turn();
-    server.on(event, effects);
+    setup.port().serverBusy(true);
+    try {
+      server.on(event, effects);
+    } finally {
+      setup.port().serverBusy(false);
+    }
     if (mailbox != null) {
       mailbox.advancedTo(server.counter());
     }
@@ -267,6 +284,15 @@ final class ServerDriver implements ModelSource {
   @Override
   public ServerState current(boolean now) {
     return server.state();
+  }
+
+  @Override
+  public Lease hold(FlatVector vector) {
+    Lease lent = server.lend(vector);
+    if (lent != null) {
+      return lent;
+    }
+    return ended && builtIn() ? Lease.unpooled(vector) : setup.port().copyOf(vector);
   }
 
   @Override

@@ -9,7 +9,6 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.Validation;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
-import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.validation.Validator;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.Lease;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValidationScheduler implements AutoCloseable {
   private final ActorContext<ServerMessage> context;
-  private final TensorPort port;
+  private final ModelSource model;
   private final RunMonitor monitor;
   private final DoubleSupplier clock;
   private final LiveConfig config;
@@ -37,13 +36,13 @@ final class ValidationScheduler implements AutoCloseable {
 
   ValidationScheduler(
       ActorContext<ServerMessage> context,
-      TensorPort port,
+      ModelSource model,
       RunMonitor monitor,
       DoubleSupplier clock,
       LiveConfig config,
       ModelEvaluator evaluator) {
     this.context = context;
-    this.port = port;
+    this.model = model;
     this.monitor = monitor;
     this.clock = clock;
     this.config = config;
@@ -95,7 +94,7 @@ final class ValidationScheduler implements AutoCloseable {
   }
 
   /**
-   * Copies the parameters now, and validates the copy on another thread.
+   * Validates the parameters as they are now, on another thread.
    *
    * @param last whether they are the run's final ones
    */
@@ -105,10 +104,10 @@ final class ValidationScheduler implements AutoCloseable {
     if (last) {
       announce(true);
     }
-    Lease copy = port.lease();
-    copy.vector().copyFrom(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
+    Lease parameters =
+        model.hold(Objects.requireNonNull(state.vectors().get(ServerState.PARAMETERS)));
     context.pipeToSelf(
-        evaluator.validate(copy, state.version(), state.tokens(), config.now(), last),
+        evaluator.validate(parameters, state.version(), state.tokens(), config.now(), last),
         (result, e) ->
             new ServerMessage.Validated(
                 state.version(), result, e == null ? "" : e.toString(), true));

@@ -1,5 +1,7 @@
 package org.estafette.actor.transport;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -16,6 +18,8 @@ final class ServerLink {
   private final LongSupplier nanos;
   private volatile double bytesPerSecond = Double.POSITIVE_INFINITY;
   private volatile long lastFragment;
+  private final Queue<Long> queuedAt = new ArrayDeque<>();
+  private long lastQueued;
 
   ServerLink(LongSupplier nanos) {
     this.nanos = nanos;
@@ -32,6 +36,22 @@ final class ServerLink {
     if (bytes >= MIN_MEASURED_BYTES) {
       bytesPerSecond = bytes * 1e9 / tookNanos;
     }
+  }
+
+  /** A push is handed to the channel; {@link #pushLeft} must follow. */
+  synchronized void pushQueued() {
+    queuedAt.add(nanos.getAsLong());
+  }
+
+  /** The oldest push in the channel has left, or could not be sent. */
+  synchronized void pushLeft() {
+    lastQueued = nanos.getAsLong() - queuedAt.remove();
+  }
+
+  /** How long the last push took to leave, or the oldest one has been waiting if that is longer. */
+  synchronized double queuedSeconds() {
+    Long oldest = queuedAt.peek();
+    return Math.max(lastQueued, oldest == null ? 0 : nanos.getAsLong() - oldest) / 1e9;
   }
 
   /** The last measured throughput; infinite before the first measurement. */

@@ -21,6 +21,7 @@ import org.estafette.algorithm.NeighbourShare;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Update;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.channel.ChannelConfig;
 import org.estafette.channel.ChannelListener;
 import org.estafette.channel.ChannelStats;
@@ -28,8 +29,10 @@ import org.estafette.channel.DropReason;
 import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.FrameKey;
+import org.estafette.channel.SendCallback;
 import org.estafette.channel.SendOutcome;
 import org.estafette.channel.TensorChannel;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.memory.VectorPool;
@@ -51,6 +54,13 @@ public final class TensorPort implements AutoCloseable {
   private final Payloads payloads;
   private final VectorPool incoming;
   private final VectorPool outgoing;
+
+  /** For what is sent to the server, if that takes turns. */
+  private final VectorPool pushes;
+
+  private final @Nullable PushTurns turns;
+  private final boolean handsOver;
+  private final Listener listener;
   private final Map<Long, Consumer<Update>> sinks = new ConcurrentHashMap<>();
   private final AtomicLong unreadable = new AtomicLong();
   private final AtomicLong pushBytes = new AtomicLong();
@@ -93,7 +103,11 @@ public final class TensorPort implements AutoCloseable {
     this.incoming =
         VectorPool.bounded("incoming updates", Precision.FLOAT32, length, plan.capacity());
     this.outgoing = VectorPool.unbounded("outgoing updates", Precision.FLOAT32, length);
-    this.channel = TensorChannel.open(config, new Listener(lost));
+    this.pushes = VectorPool.bounded("incoming pushes", Precision.FLOAT32, length, plan.capacity());
+    this.turns = plan.takesTurns() ? new PushTurns(System::nanoTime, pushes::outstanding) : null;
+    this.handsOver = plan.handsOver();
+    this.listener = new Listener(lost);
+    this.channel = TensorChannel.open(config, listener);
     if (activeFaults != null) {
       channel.sharedMemoryFull(activeFaults::sharedMemoryFull);
     }
@@ -141,12 +155,26 @@ public final class TensorPort implements AutoCloseable {
     return outgoing.lease();
   }
 
+  /** A copy in a vector for an update to be sent. */
+  public Lease copyOf(FlatVector vector) {
+    Lease copy = lease();
+    copy.vector().copyFrom(vector);
+    return copy;
+  }
+
+  /** Says whether the server at this node is handling an event, which may end in answers. */
+  public void serverBusy(boolean busy) {
+    if (turns != null) {
+      turns.serverBusy(busy);
+    }
+  }
+
   /** The destination for models that a worker's process should evaluate. */
   public static PeerId evaluatorOf(PeerId worker) {
     return new PeerId(EVALUATOR_OFFSET + worker.slot());
   }
 
-  /** Delivers updates for {@code peer} to {@code sink}, on the channel's thread. */
+  /** Delivers updates for {@code peer} to {@code sink}, on the channel's or the sender's thread. */
   public void register(PeerId peer, Consumer<Update> sink) {
     sinks.put((long) peer.slot(), sink);
   }
@@ -156,7 +184,8 @@ public final class TensorPort implements AutoCloseable {
   }
 
   /**
-   * Sends an update; the channel takes over its lease.
+   * Sends an update, and takes over its lease. A receiver at this port may get that very vector, so
+   * neither side may change it while the other holds it.
    *
    * @param failed called with the reason if the update could not be sent
    */
@@ -167,26 +196,23 @@ public final class TensorPort implements AutoCloseable {
     byte[] head = UpdateCodec.write(update);
     history.sent(destination, update);
     long bytes = Payloads.packedBytes(update);
+    boolean plain = EncodedVector.payload(UpdateCodec.payload(update)) == null;
     Lease payload = Payloads.pack(update);
     if (h.sender().isServer()) {
       answerBytes.addAndGet(bytes);
     } else {
       lastSent = bytes;
     }
+    if (handsOver && plain && to.equals(endpoint())) {
+      channel.countHandedOver(head.length + bytes);
+      listener.received(frame, ByteBuffer.wrap(head), payload, bytes);
+      return;
+    }
+    Transfer transfer = new Transfer(destination, h, payload, failed);
     try {
-      sender.send(
-          to,
-          frame,
-          head,
-          payload,
-          bytes,
-          (outcome, detail) -> {
-            if (outcome != SendOutcome.SENT) {
-              history.notSent(destination, h, outcome.sentence());
-              failed.accept(outcome.sentence() + (detail.isEmpty() ? "" : ": " + detail));
-            }
-          });
+      sender.send(to, frame, head, payload, bytes, transfer);
     } catch (IllegalArgumentException e) {
+      transfer.end();
       payload.close();
       history.notSent(destination, h, String.valueOf(e.getMessage()));
       failed.accept(String.valueOf(e.getMessage()));
@@ -213,11 +239,12 @@ public final class TensorPort implements AutoCloseable {
 
   /**
    * Seconds that the link may need for one push and answer per worker at this port, assuming the
-   * size of the last push.
+   * size of the last push, and that a push may have to wait for its turn at the server.
    */
   public double exchangeSeconds() {
     long frames = 2L * sinks.size();
-    return link.secondsFor(frames * lastSent, frames * Float.BYTES * incoming.length());
+    return link.queuedSeconds()
+        + link.secondsFor(frames * lastSent, frames * Float.BYTES * incoming.length());
   }
 
   /** Bytes of the tensors that have reached the server at this port. */
@@ -232,7 +259,12 @@ public final class TensorPort implements AutoCloseable {
 
   /** Vectors in use, for received updates and for those to be sent. */
   public int leased() {
-    return incoming.outstanding() + outgoing.outstanding();
+    return incoming.outstanding() + pushes.outstanding() + outgoing.outstanding();
+  }
+
+  /** The sum of the most vectors that each of its pools has leased at once. */
+  public int mostLeased() {
+    return incoming.made() + pushes.made() + outgoing.made();
   }
 
   /** Why the channel failed; null while it works. */
@@ -252,6 +284,52 @@ public final class TensorPort implements AutoCloseable {
     history.close();
   }
 
+  /** Follows an update through the channel. */
+  private final class Transfer implements SendCallback {
+    private final PeerId destination;
+    private final Header header;
+    private final Consumer<String> failed;
+    private final PushTurns.@Nullable Answer answer;
+    private final boolean mayWaitForTurn;
+
+    Transfer(PeerId destination, Header header, Lease payload, Consumer<String> failed) {
+      this.destination = destination;
+      this.header = header;
+      this.failed = failed;
+      this.answer =
+          turns != null && header.sender().isServer() ? turns.sending(payload.vector()) : null;
+      this.mayWaitForTurn = destination.isServer() && PortPlan.large(payloads.plainBytes());
+      if (mayWaitForTurn) {
+        link.pushQueued();
+      }
+    }
+
+    @Override
+    public void progressed(int bytes) {
+      if (turns != null && answer != null) {
+        turns.progressed(answer, bytes);
+      }
+    }
+
+    @Override
+    public void done(SendOutcome outcome, String detail) {
+      end();
+      if (outcome != SendOutcome.SENT) {
+        history.notSent(destination, header, outcome.sentence());
+        failed.accept(outcome.sentence() + (detail.isEmpty() ? "" : ": " + detail));
+      }
+    }
+
+    void end() {
+      if (turns != null && answer != null) {
+        turns.sent(answer);
+      }
+      if (mayWaitForTurn) {
+        link.pushLeft();
+      }
+    }
+  }
+
   private final class Listener implements ChannelListener {
     private final Consumer<String> lost;
 
@@ -261,7 +339,30 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public @Nullable Lease lease(FrameHeader header, long payloadBytes) {
-      return incoming.tryLease();
+      if (turns == null || header.destination() != PeerId.SERVER.slot()) {
+        return incoming.tryLease();
+      }
+      return pushes.outstanding() < pushes.capacity() && turns.admit(header)
+          ? pushes.lease()
+          : null;
+    }
+
+    @Override
+    public boolean waitsForTurn(FrameHeader header) {
+      return turns != null && turns.waits(header);
+    }
+
+    @Override
+    public void progressed(FrameHeader header, int bytes) {
+      if (turns != null) {
+        turns.progressed(header, bytes);
+      }
+    }
+
+    private void ended(@Nullable FrameHeader header) {
+      if (turns != null && header != null) {
+        turns.ended(header);
+      }
     }
 
     @Override
@@ -281,6 +382,7 @@ public final class TensorPort implements AutoCloseable {
     @Override
     public void received(
         FrameHeader header, ByteBuffer meta, @Nullable Lease payload, long payloadBytes) {
+      ended(header);
       if (payload == null) {
         drop(header, "it has no tensor");
         return;
@@ -339,6 +441,7 @@ public final class TensorPort implements AutoCloseable {
 
     @Override
     public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {
+      ended(header);
       if (reason == DropReason.NOT_AUTHENTIC || reason == DropReason.REPLAYED) {
         return; // The channel logs these itself, rate-limited against floods.
       }

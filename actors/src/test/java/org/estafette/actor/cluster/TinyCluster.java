@@ -27,6 +27,9 @@ final class TinyCluster {
   /** What all its nodes have sent. */
   final long bytesSent;
 
+  /** See {@link org.estafette.actor.transport.TensorPort#mostLeased}. */
+  final int mostLeased;
+
   private final Path folder;
   private final int workers;
   private final boolean synchronous;
@@ -55,6 +58,7 @@ final class TinyCluster {
       assertThat(ended.finished()).isTrue();
       assertThat(CheckpointStore.verify(ended.checkpoint()).ok()).isTrue();
       bytesSent = coordinator.port().stats().bytesSent();
+      mostLeased = coordinator.port().mostLeased();
     }
     assertThat(coordinator.port().leased()).as("leased vectors").isZero();
   }

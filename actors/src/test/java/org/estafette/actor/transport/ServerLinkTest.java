@@ -12,6 +12,19 @@ class ServerLinkTest {
   private final ServerLink link = new ServerLink(now::get);
 
   @Test
+  void theTimeThatAPushWaitsForItsTurnShouldBeKnownDuringAndAfterIt() {
+    link.pushQueued();
+    now.addAndGet(70 * SECOND);
+    assertThat(link.queuedSeconds()).isEqualTo(70);
+    link.pushLeft();
+    now.addAndGet(10 * SECOND);
+    assertThat(link.queuedSeconds()).isEqualTo(70);
+    link.pushQueued();
+    link.pushLeft();
+    assertThat(link.queuedSeconds()).isZero();
+  }
+
+  @Test
   void theFirstAnswerShouldBeAwaitedForAsLongAsItMakesProgress() {
     assertThat(link.secondsFor(10, 1000)).isZero();
     link.arriving();

@@ -25,6 +25,7 @@ import org.estafette.algorithm.View;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ abstract class AbstractServer implements Server {
   private static final long ROUNDS_PER_SERVER = 1_000_000;
 
   final ServerPlan plan;
-  final FlatVector parameters;
+  final GlobalParameters parameters;
   final OuterOptimizer outer;
   final KnownWorkers knownWorkers = new KnownWorkers();
   final RoundScheduler scheduler;
@@ -59,14 +60,14 @@ abstract class AbstractServer implements Server {
   AbstractServer(
       ServerPlan plan, FlatVector parameters, OuterOptimizer outer, boolean compensates) {
     this.plan = plan;
-    this.parameters = parameters;
+    this.parameters = new GlobalParameters(parameters);
     this.outer = outer;
     this.scheduler = new RoundScheduler(plan, knownWorkers);
-    this.guard = new AdmissionGuard(plan, parameters, knownWorkers);
+    this.guard = new AdmissionGuard(plan, this.parameters, knownWorkers);
     this.staged = outer instanceof StagedOuter several ? several : null;
     this.snapshots =
         new ParameterSnapshots(
-            () -> staged == null ? parameters : staged.question(parameters), compensates);
+            this.parameters, x -> staged == null ? x : staged.question(x), compensates);
   }
 
   @Override
@@ -258,7 +259,18 @@ abstract class AbstractServer implements Server {
 
   @Override
   public final FlatVector parameters() {
-    return parameters;
+    return parameters.vector();
+  }
+
+  @Override
+  public final void shareParameters() {
+    parameters.share();
+  }
+
+  @Override
+  public final @Nullable Lease lend(FlatVector vector) {
+    Lease current = parameters.lend(vector);
+    return current != null ? current : snapshots.lend(vector);
   }
 
   @Override
@@ -289,12 +301,13 @@ abstract class AbstractServer implements Server {
   @Override
   public void close() {
     snapshots.clear();
+    parameters.close();
   }
 
   /** The parameters and the outer optimizer's vectors, not copied. */
   private SequencedMap<String, FlatVector> vectors() {
     SequencedMap<String, FlatVector> vectors = new LinkedHashMap<>();
-    vectors.put(ServerState.PARAMETERS, parameters);
+    vectors.put(ServerState.PARAMETERS, parameters.vector());
     vectors.putAll(outer.vectors());
     return vectors;
   }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AdmissionGuard {
   private final long run;
-  private final FlatVector parameters;
+  private final GlobalParameters parameters;
   private final KnownWorkers knownWorkers;
   private final GuardPlan plan;
   private final boolean sharesSteps;
@@ -32,14 +32,15 @@ final class AdmissionGuard {
   private final @Nullable Outliers outliers;
   private double norm = Double.NaN;
 
-  AdmissionGuard(ServerPlan server, FlatVector parameters, KnownWorkers knownWorkers) {
+  AdmissionGuard(ServerPlan server, GlobalParameters parameters, KnownWorkers knownWorkers) {
     this.knownWorkers = knownWorkers;
     this.run = server.run();
     this.parameters = parameters;
     this.plan = server.guard();
     this.sharesSteps = server.sharesSteps();
     this.history = new NormHistory(plan);
-    this.outliers = plan.outliers() ? new Outliers(parameters.length(), server.seed()) : null;
+    this.outliers =
+        plan.outliers() ? new Outliers(parameters.vector().length(), server.seed()) : null;
   }
 
   /** Refuses messages of another run or of an outdated incarnation. */
@@ -88,16 +89,17 @@ final class AdmissionGuard {
           "base version=" + h.version() + " (expected 0 … " + version + ")");
     }
     FlatVector delta = push.delta().vector();
-    if (delta.length() != parameters.length() || delta.precision() != parameters.precision()) {
+    if (delta.length() != parameters.vector().length()
+        || delta.precision() != parameters.vector().precision()) {
       return new Outcome.Refused(
           Refusal.WRONG_SHAPE,
           delta.precision()
               + "["
               + delta.length()
               + "] (expected "
-              + parameters.precision()
+              + parameters.vector().precision()
               + "["
-              + parameters.length()
+              + parameters.vector().length()
               + "])");
     }
     if (!(push.report().steps() >= 1) || !(push.report().seconds() >= 0)) {
@@ -152,7 +154,7 @@ final class AdmissionGuard {
           "the pseudo-gradient of round " + push.header().round() + " contains NaN or infinity");
     }
     norm = Math.sqrt(squared);
-    String tooLarge = history.tooLarge(norm, push.report().steps(), parameters);
+    String tooLarge = history.tooLarge(norm, push.report().steps(), parameters.vector());
     return tooLarge == null ? null : new Outcome.Refused(Refusal.NORM_TOO_LARGE, tooLarge);
   }
 

@@ -4,6 +4,8 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /** Forwards every call. For servers that wrap another one: override what should differ. */
 public class ForwardingServer implements Server {
@@ -22,6 +24,16 @@ public class ForwardingServer implements Server {
   @Override
   public FlatVector parameters() {
     return to.parameters();
+  }
+
+  @Override
+  public void shareParameters() {
+    to.shareParameters();
+  }
+
+  @Override
+  public @Nullable Lease lend(FlatVector vector) {
+    return to.lend(vector);
   }
 
   @Override

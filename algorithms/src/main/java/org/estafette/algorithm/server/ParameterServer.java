@@ -129,7 +129,7 @@ public final class ParameterServer extends AbstractServer {
       admitted.add(push);
       if (plan.compensation() != 0) {
         // Compensation depends on the parameters at the moment this push is applied.
-        snapshots.compensate(push, plan.compensation(), parameters);
+        snapshots.compensate(push, plan.compensation(), parameters.vector());
         apply(admitted, at, effects);
         admitted.clear();
       }
@@ -146,7 +146,7 @@ public final class ParameterServer extends AbstractServer {
     if (n == 0) {
       return;
     }
-    outer.apply(parameters, pushes, weights, n);
+    outer.apply(parameters.forWriting(effects), pushes, weights, n);
     for (int j = 0; j < n; j++) {
       PseudoGradient push = admitted.get(j);
       KnownWorkers.Member member = knownWorkers.find(push.header().sender());

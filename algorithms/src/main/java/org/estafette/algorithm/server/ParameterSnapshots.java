@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
@@ -13,15 +13,17 @@ import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies of the parameters on their way to workers. Workers that pull the same version share one
- * copy. With delay compensation, each worker's copy is kept until its push.
+ * The parameters on their way to workers: x itself if it is shared, otherwise one copy for all
+ * workers that pull the same version. With delay compensation, each worker's is kept until its
+ * push.
  */
 final class ParameterSnapshots {
   private static final String PREFIX = "pulled-";
 
   private record Kept(long version, Lease lease) {}
 
-  private final Supplier<FlatVector> source;
+  private final GlobalParameters parameters;
+  private final UnaryOperator<FlatVector> question;
   private final boolean keep;
   private final Map<PeerId, Kept> pulled = new HashMap<>();
   private @Nullable Kept newest;
@@ -29,16 +31,31 @@ final class ParameterSnapshots {
   /**
    * Creates an empty set of snapshots.
    *
-   * @param source what is copied
+   * @param question what the workers are sent for these parameters
    * @param keep whether each worker's copy is kept until its push
    */
-  ParameterSnapshots(Supplier<FlatVector> source, boolean keep) {
-    this.source = source;
+  ParameterSnapshots(
+      GlobalParameters parameters, UnaryOperator<FlatVector> question, boolean keep) {
+    this.parameters = parameters;
+    this.question = question;
     this.keep = keep;
   }
 
   /** A lease on the parameters of this version, for {@code worker}. */
   Lease at(long version, PeerId worker, Effects effects) {
+    FlatVector source = question.apply(parameters.vector());
+    Lease lease = parameters.lend(source);
+    if (lease == null) {
+      lease = copy(source, version, effects).retain();
+    }
+    if (keep) {
+      forget(worker);
+      pulled.put(worker, new Kept(version, lease.retain()));
+    }
+    return lease;
+  }
+
+  private Lease copy(FlatVector source, long version, Effects effects) {
     Kept current = newest;
     if (current == null || current.version() != version) {
       if (current != null) {
@@ -47,15 +64,22 @@ final class ParameterSnapshots {
         current.lease().close();
       }
       Lease lease = effects.lease();
-      lease.vector().copyFrom(source.get());
+      lease.vector().copyFrom(source);
       current = new Kept(version, lease);
       newest = current;
     }
-    if (keep) {
-      forget(worker);
-      pulled.put(worker, new Kept(version, current.lease().retain()));
+    return current.lease();
+  }
+
+  /** A lease on one of the vectors that are {@link #kept}; null for any other. */
+  @SuppressWarnings("ReferenceEquality")
+  @Nullable Lease lend(FlatVector vector) {
+    for (Kept kept : pulled.values()) {
+      if (kept.lease().vector() == vector) {
+        return kept.lease().retain();
+      }
     }
-    return current.lease().retain();
+    return null;
   }
 
   /** Adds λ·Δ⊙Δ⊙(x_now − x_pulled) to the push. */

@@ -349,7 +349,7 @@ public final class RoundCoordinator extends AbstractServer {
     weigh(weights);
     clip(deltas, weights, n);
     aggregation.aggregate(mean, deltas, weights, n);
-    outer.apply(parameters, new FlatVector[] {mean}, new double[] {1}, 1);
+    outer.apply(parameters.forWriting(effects), new FlatVector[] {mean}, new double[] {1}, 1);
     version++;
     j = 0;
     for (PseudoGradient push : arrived.values()) {

@@ -4,11 +4,28 @@ import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Participant;
 import org.estafette.algorithm.PeerId;
 import org.estafette.memory.FlatVector;
+import org.estafette.memory.Lease;
+import org.jspecify.annotations.Nullable;
 
 /** A participant that owns the global model, asynchronous or synchronous. */
 public interface Server extends Participant {
   /** The global parameters x; read between events only. */
   FlatVector parameters();
+
+  /**
+   * Lets answers and {@link #lend} pass on x itself instead of copies. Whoever receives them must
+   * only read them. From then on, {@link #parameters} may be another vector after each event, and
+   * is undefined after {@link #close}.
+   */
+  default void shareParameters() {}
+
+  /**
+   * A lease on a vector of {@link #state}, which does not change until the lease is closed; null if
+   * the caller must copy it.
+   */
+  default @Nullable Lease lend(FlatVector vector) {
+    return null;
+  }
 
   /** Number of versions published so far. */
   long version();
