@@ -447,7 +447,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- The JVM flags live in conf/jvm.options; -ea turns the bounds checks of tests back on. -->
-            <argLine>@${estafette.root}/conf/jvm.options -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=2 -ea -Xmx2g -XX:+UseSerialGC ${test.jit} ${test.argLine}</argLine>
+            <argLine>@${estafette.root}/conf/jvm.options -Djdk.incubator.vector.VECTOR_ACCESS_OOB_CHECK=2 -ea -Xmx2g -XX:+UseSerialGC -XX:ActiveProcessorCount=2 ${test.jit} ${test.argLine}</argLine>
             <excludedGroups>${test.groups.excluded}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
             <!-- The same on every file system. The slow packages (channel, cli, cluster) come first, so no JVM finishes late. -->

@@ -15,6 +15,7 @@ from machines import Network
 def short_lived_jvms(monkeypatch: pytest.MonkeyPatch) -> None:
     """Spares the optimising compiler all but the kernels, which halves the cost of a short run."""
     flags = "-XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile="
+    flags = "-XX:ActiveProcessorCount=2 " + flags  # The number of workers follows the cores.
     monkeypatch.setenv("ESTAFETTE_OPTS", flags + str(ROOT / "dev/test-jit.json"))
 
 

@@ -129,6 +129,7 @@ class Scenario:
         assert isinstance(self.coordinator, Machine)
         return machine.start(
             "node", "--join", f"{self.coordinator.address}:25520", "--key", machine.folder.name,
+            "--workers", 1,
             *self._files("--base"), *self._program(),
         )
 

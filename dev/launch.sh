@@ -101,11 +101,13 @@ class_archive() {
   ARCHIVE+=("-XX:SharedArchiveFile=$file" "-Xlog:cds*=off,aot*=off")
 }
 
-# Starts the command line from $APP.
+# Starts the command line from $APP. By default a JVM's heap starts at a 64th of the machine's memory, and
+# garbage fills it. Ours grows only with what it holds. ChildJvm gives the same flags to child processes.
 launch() {
   class_archive "$@"
   # shellcheck disable=SC2086 # options are words
-  exec "$JAVA" @"$APP/jvm.options" -XX:+UseSerialGC "${ARCHIVE[@]}" -Destafette.home="$here" \
+  exec "$JAVA" @"$APP/jvm.options" -XX:+UseSerialGC -Xmn24m -XX:InitialRAMPercentage=0 \
+    -XX:MetaspaceSize=256m "${ARCHIVE[@]}" -Destafette.home="$here" \
     -Destafette.options="$APP/jvm.options" -Destafette.command="$0" ${ESTAFETTE_OPTS:-} \
     -cp "$CLASS_PATH${ESTAFETTE_CLASSPATH:+:$ESTAFETTE_CLASSPATH}" org.estafette.actor.cli.Main "$@"
 }

@@ -44,6 +44,8 @@ spec:
             - --join
             - kubernetes:app=estafette,role=coordinator
             - --stay
+            - --workers
+            - "1"
             - --key
             - $(POD_NAME)
             - --host

@@ -12,12 +12,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.cluster.Coordinator;
+import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.Placement;
+import org.estafette.actor.run.Saving;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.WorkerChoice;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.JvmFlags;
 import org.estafette.actor.session.OpenedRun;
@@ -65,10 +69,9 @@ public final class Training implements AutoCloseable {
           "this JVM lacks some of the flags that make training fast; see docs/library.md");
     }
     OpenedRun run = config.open();
-    TrainingParts parts = run.openParts(ReadProgress.NONE, config::report);
+    TrainingParts parts =
+        run.openParts(ReadProgress.NONE, config::report).placed(placement(config, run.config()));
     try {
-      parts.threads().divide(run.config().workers().count());
-      parts.memory().check(run.config().workers().count(), true);
       parts.model().openBase();
       RunFolder folder = run.with(parts).begin();
       try {
@@ -88,6 +91,18 @@ public final class Training implements AutoCloseable {
       parts.close();
       throw e;
     }
+  }
+
+  /** A program gets the workers that it has configured, on any machine. */
+  private static Placement placement(TrainingConfig config, RunConfig run) {
+    boolean fresh = !config.resumes();
+    return new Placement(
+        new WorkerChoice(run.workers().count(), ""),
+        true,
+        false,
+        0,
+        Saving.allowed(run, false, fresh, config::sets),
+        Placement.possible(run, fresh));
   }
 
   private void begin() {

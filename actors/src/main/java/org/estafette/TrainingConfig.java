@@ -121,6 +121,12 @@ public final class TrainingConfig {
     return new TrainingConfig(file, resumed, folder, settings, progress, listener);
   }
 
+  /** Whether the program or its file gives this key a value. */
+  boolean sets(String key) {
+    return settings.keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
+        || (file != null && ConfigReader.sets(file, key));
+  }
+
   OpenedRun open() throws IOException {
     if (resumed == null) {
       Map<String, String> all = withBase(ConfigReader.read(file, settings), settings);

@@ -34,6 +34,11 @@ public interface Device extends AutoCloseable {
     return null;
   }
 
+  /** Free bytes of a memory of its own, such as a GPU's; {@link Long#MAX_VALUE} if unknown. */
+  default long freeBytes() {
+    return Long.MAX_VALUE;
+  }
+
   /**
    * Number of rows (tokens) that a model should pass through its layers at once: large enough for
    * efficient matrix products, small enough for the activations to stay in fast memory.

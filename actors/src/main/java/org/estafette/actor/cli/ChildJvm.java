@@ -12,6 +12,11 @@ public final class ChildJvm {
   /** Names the file of flags with which the launcher has started this JVM. */
   private static final String OPTIONS = "estafette.options";
 
+  /** As in the launcher. Programs that use conf/jvm.options keep their own collector and heap. */
+  private static final List<String> SMALL_HEAP =
+      List.of(
+          "-XX:+UseSerialGC", "-Xmn24m", "-XX:InitialRAMPercentage=0", "-XX:MetaspaceSize=256m");
+
   private ChildJvm() {}
 
   /**
@@ -28,7 +33,7 @@ public final class ChildJvm {
             .command()
             .orElse(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
     command.add("@" + options());
-    command.add("-XX:+UseSerialGC");
+    command.addAll(SMALL_HEAP);
     command.add("-Destafette.home=" + System.getProperty("estafette.home", "."));
     if (System.getProperty(OPTIONS) != null) {
       command.add("-D" + OPTIONS + "=" + options());

@@ -17,6 +17,15 @@ final class FolderChoice {
    * Opens the run that the options describe: a new one, or an existing one with {@code --resume}.
    */
   static OpenedRun open(TrainingOptions options) throws IOException {
+    return open(options, () -> {});
+  }
+
+  /**
+   * As {@link #open(TrainingOptions)}.
+   *
+   * @param complete may add to the options of a new run, once its model is known
+   */
+  static OpenedRun open(TrainingOptions options, Runnable complete) throws IOException {
     if (!options.resume) {
       if (options.out != null && !isNewOrEmpty(options.out)) {
         throw new ConfigException(
@@ -25,6 +34,7 @@ final class FolderChoice {
                 + " (expected a new or an empty folder; to continue the run in it, add --resume)");
       }
       options.openModel();
+      complete.run();
       return OpenedRun.fresh(options.readNew(), options.out, options::readWithData);
     }
     Path path = options.out != null ? options.out : newest(Path.of(options.read(null).runFolder()));

@@ -85,8 +85,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(
       names = "--workers",
       paramLabel = "N",
-      description = "Workers on this machine. Default: ${DEFAULT-VALUE}.")
-  int workers = 1;
+      description =
+          "Workers on this machine. Default: chosen from the model, cores, GPUs and memory.")
+  @Nullable Integer workers;
 
   @Option(
       names = "--threads",
@@ -163,7 +164,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (parent != null) {
       exitWithParent(parent);
     }
-    TrainingOptions.atLeast(1, "--workers", workers);
+    if (workers != null) {
+      TrainingOptions.atLeast(1, "--workers", workers);
+    }
     Map<String, String> overrides = new LinkedHashMap<>(TrainingOptions.parse(set));
     if (data != null) {
       overrides.put("data.path", TrainingOptions.absolute(data));
@@ -199,7 +202,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
             host,
             port,
             name,
-            workers,
+            workers(),
             index,
             overrides,
             System.out::println,
@@ -209,6 +212,11 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       System.out.println("  log       " + log);
     }
     return stay ? stay(plan) : joinOnce(plan);
+  }
+
+  /** 0 if the run is to decide, which knows nothing about the needs of a program. */
+  private int workers() {
+    return workers != null ? workers : program.given() ? 1 : 0;
   }
 
   /** The training processes, whose output goes next to this node's log. */
@@ -221,7 +229,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     String prefix =
         own != null && log == null ? name : "node-" + name + "-" + Long.toHexString(run);
     Processors machine = ConfigReader.read(null, overrides).device();
-    return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers, index));
+    return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers(), index));
   }
 
   private static int joinOnce(WorkerRole.Plan plan) throws Exception {

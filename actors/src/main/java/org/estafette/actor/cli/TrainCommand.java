@@ -26,7 +26,6 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
-import org.estafette.format.data.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -106,6 +105,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " to resume from the newest checkpoint if it dies; with 0 it is only restarted.")
   @Nullable Integer standby;
 
+  @Option(
+      names = "--dry-run",
+      description = "Print what the run would choose, and list the memory it needs; do not train.")
+  boolean dryRun;
+
   @Override
   public TrainingProgram program() {
     return program;
@@ -141,10 +145,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       options.defaults = TrainingProgram.settings();
     }
     PrintStream out = options.json ? System.err : System.out;
-    OpenedRun run = FolderChoice.open(options);
+    MachineSetup setup =
+        new MachineSetup(options, !nodesOnly, processes, standby == null ? 0 : standby + 1);
     if (!program.given()) {
-      run = TrainingProgram.withoutProgram(run, nodesOnly);
+      setup.use(TrainingProgram.withoutProgram(setup.run(), nodesOnly));
     }
+    OpenedRun run = setup.run();
     RunConfig config = run.config();
     if (program.given()) {
       EpochRules.checkProgram(config);
@@ -155,12 +161,15 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + config.workers().count()
               + "; expected 1 … 1024 for a cluster (simulate allows more)");
     }
+    if (dryRun) {
+      return explain(setup, out);
+    }
     if (program.given() && standby == null) {
       return trainInProcesses(run, out);
     }
     if (standby != null) {
       return LauncherProcess.start(
-          program.given() ? probeModel(run, out) : settled(run, out),
+          program.given() ? probeModel(run, out) : settled(setup, out),
           standby,
           processes,
           nodesOnly,
@@ -169,38 +178,55 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           options.json,
           out);
     }
-    try (TrainingParts parts = open(run, out)) {
-      parts.memory().check(nodesOnly ? 0 : config.workers().count(), true);
+    try (TrainingParts parts = open(setup, out)) {
       parts.model().openBase();
-      RunFolder folder = run.with(parts).begin();
+      RunFolder folder = setup.run().begin();
       try {
         return train(folder, parts.config(), parts, out);
       } catch (Exception e) {
-        run.rollBack(folder);
+        setup.run().rollBack(folder);
         throw e;
       }
     }
   }
 
-  private TrainingParts open(OpenedRun run, PrintStream out) throws UnreadableDataException {
-    return run.openParts(
+  private TrainingParts open(MachineSetup setup, PrintStream out) throws IOException {
+    return setup.openParts(
         new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
+  }
+
+  /** Prints the first lines of the run, and what its memory is for. */
+  private int explain(MachineSetup setup, PrintStream out) throws IOException {
+    if (program.given() || options.json) {
+      throw new ConfigException(
+          program.given()
+              ? "--dry-run with a program of your own (expected none: only it knows its model)"
+              : "--dry-run with --json (expected only one of them: there is no summary)");
+    }
+    try (TrainingParts parts = open(setup, out);
+        ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
+      ProgressPrinter.header(display, parts.overview());
+      parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
+    }
+    return ExitStatus.OK.code();
   }
 
   /**
    * For a server in another process, which gets the settings that follow from the data. It prints
-   * the notices itself, but cannot know what a resume has changed.
+   * the notices itself, but cannot know what a resume has changed, or how the run fits here.
    */
-  private OpenedRun settled(OpenedRun run, PrintStream out) throws UnreadableDataException {
+  private OpenedRun settled(MachineSetup setup, PrintStream out) throws IOException {
     Consumer<String> notices =
         line -> {
-          if (line.startsWith(EpochRules.RESUME_CAUTION)) {
+          if (line.startsWith(EpochRules.RESUME_CAUTION) || line.startsWith("memory ")) {
             out.println("  " + line);
           }
         };
     try (TrainingParts parts =
-        run.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
-      return run.with(parts);
+        setup.openParts(new ReadProgressPrinter(out, options.plain), notices)) {
+      out.println("  compute   " + parts.threads().describe());
+      out.println("  memory    " + parts.memory().orElseThrow().describe());
+      return setup.run();
     }
   }
 
@@ -223,6 +249,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               new ReadProgressPrinter(out, options.plain),
               line -> out.println("  " + line),
               here ? trainers : null)) {
+        parts.threads().divide(nodesOnly ? 0 : workers);
         return train(folder, config, parts, out);
       }
     } catch (Exception e) {
@@ -260,7 +287,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     long began = System.nanoTime();
     boolean elsewhere = processes || nodesOnly;
     int workers = config.workers().count();
-    parts.threads().divide(nodesOnly ? 0 : workers);
     try (ProgressDisplay display = ProgressDisplay.of(out, options.plain, config.tokens());
         RecordedRun run =
             RecordedRun.open(

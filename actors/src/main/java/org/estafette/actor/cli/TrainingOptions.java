@@ -83,7 +83,12 @@ final class TrainingOptions {
       description = "cross-entropy, dpo or a class. Default: dpo if the data is preferences.")
   @Nullable String loss;
 
-  @Option(names = "--workers", paramLabel = "N", description = "Number of workers.")
+  @Option(
+      names = "--workers",
+      paramLabel = "N",
+      description =
+          "Number of workers. Default: `train` chooses it from the model, cores, GPUs and memory;"
+              + " `simulate` has 2.")
   @Nullable Integer workers;
 
   @Option(
@@ -157,6 +162,7 @@ final class TrainingOptions {
 
   /** Reads what kind of model {@code --model} names. Must come before the configuration is read. */
   void openModel() throws IOException {
+    derived.clear();
     if (model != null) {
       pretrained = PretrainedSettings.of(model, base.folder);
       defaults = new LinkedHashMap<>(pretrained.defaults());
@@ -367,7 +373,8 @@ final class TrainingOptions {
     return settings.isEmpty() ? config : read(null);
   }
 
-  private boolean userSets(String key) {
+  /** Whether {@code --set} or the file gives this key a value. */
+  boolean userSets(String key) {
     return parse(set).keySet().stream().map(ConfigReader::currentName).anyMatch(key::equals)
         || (conf != null && ConfigReader.sets(conf, key));
   }

@@ -174,7 +174,7 @@ final class WorkerChildren implements AutoCloseable {
     command.addAll(ChildJvm.clusterOptions(config));
     int threads =
         config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.cores());
-    command.addAll(List.of("--threads", Integer.toString(threads)));
+    command.addAll(List.of("--workers", "1", "--threads", Integer.toString(threads)));
     if (!program.isEmpty()) {
       command.addAll(List.of("--device", config.device().names()));
       command.add("--");

@@ -256,8 +256,8 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (leaving) {
       return Behaviors.stopped();
     }
-    for (int i = 0; i < plan.workers(); i++) {
-      String key = plan.workers() == 1 ? plan.key() : plan.key() + "-" + i;
+    for (int i = 0; i < m.parts().workers(); i++) {
+      String key = m.parts().workers() == 1 ? plan.key() : plan.key() + "-" + i;
       WorkerSetup worker =
           new WorkerSetup(
               key,

@@ -8,7 +8,10 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.run.Placement;
+import org.estafette.actor.run.Saving;
 import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.run.WorkerChoice;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
@@ -56,14 +59,19 @@ record NodeResources(
     }
     TrainingParts parts;
     try {
-      parts = TrainingParts.open(config, ReadProgress.NONE, plan.notices(), processes);
+      parts =
+          TrainingParts.open(config, ReadProgress.NONE, plan.notices(), processes)
+              .placed(placement(config, plan));
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage() + "; on this node, give its location with --data PATH");
     }
     try {
-      parts.threads().divide(plan.workers());
-      parts.memory().check(plan.workers(), false);
+      int workers = parts.threads().workers();
+      if (processes == null) {
+        plan.notices().accept("  compute   " + parts.threads().describe());
+        plan.notices().accept("  memory    " + parts.memory().orElseThrow().describe());
+      }
       parts.model().openBase();
       String name = "node-" + plan.key();
       var channel =
@@ -76,7 +84,7 @@ record NodeResources(
               own.channel().advertise(),
               config.faults().enabled() ? new NodeFaults(name) : null,
               parts.codecs().payloads(),
-              parts.servers().port(plan.workers(), 0),
+              parts.servers().port(workers, 0),
               why -> lost.accept("the tensor channel ended: " + why));
       try {
         port.history().begin(config, run.run(), plan.key(), null);
@@ -84,11 +92,22 @@ record NodeResources(
         port.close();
         throw e;
       }
-      return new NodeResources(run.run(), parts, port, threads, plan.workers());
+      return new NodeResources(run.run(), parts, port, threads, workers);
     } catch (RuntimeException e) {
       parts.close();
       throw e;
     }
+  }
+
+  private static Placement placement(RunConfig config, WorkerRole.Plan plan) {
+    boolean open = plan.workers() == 0;
+    return new Placement(
+        open ? WorkerChoice.ofNode(config) : new WorkerChoice(plan.workers(), ""),
+        false,
+        false,
+        0,
+        Saving.allowed(config, open, false, config::typed),
+        Placement.possible(config, false));
   }
 
   /** Must come before the port is closed, whose vectors the threads use. */

@@ -48,7 +48,7 @@ public final class WorkerRole extends Role {
    * @param port its port, 0 for a free one
    * @param key identifies its workers across restarts: a replacement under the same key takes their
    *     slots
-   * @param workers number of workers
+   * @param workers number of workers; 0 to choose it when the run is known
    * @param firstIndex index of its first worker in the configuration
    * @param overrides node-local settings, for example {@code data.path}
    * @param notices receives messages for the user

@@ -237,6 +237,16 @@ public final class ConfigReader {
     return all.getValue(path).unwrapped().equals(defaults.getValue(path).unwrapped());
   }
 
+  /** Whether a key, or every key of a section, has its default or the value that tuning chose. */
+  public static boolean isUntouched(RunConfig config, String section) {
+    Config all = config.source();
+    Config defaults = Reference.defaults(all).withFallback(reference());
+    Set<String> chosen = chosenKeys(config);
+    return all.withOnlyPath(ROOT + "." + section).entrySet().stream()
+        .allMatch(
+            e -> isValue(defaults, e) || chosen.contains(e.getKey().substring(ROOT.length() + 1)));
+  }
+
   private static boolean isValue(Config in, Map.Entry<String, ConfigValue> e) {
     return in.hasPath(e.getKey()) && in.getValue(e.getKey()).equals(e.getValue());
   }

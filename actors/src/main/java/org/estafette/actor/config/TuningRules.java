@@ -170,6 +170,7 @@ final class TuningRules {
   private static final List<TuningRule> FINE_TUNING =
       List.of(
           choose(COUNT, 1, TuningRules::isFineTuning, ""),
+          choose("compute.precision", "auto", TuningRules::isFineTuning, ""),
           choose(
               "outer.weight",
               "by-steps",

@@ -8,7 +8,12 @@ import org.estafette.algorithm.method.Range;
 /** {@code estafette.workers}. */
 public record WorkersSection(int count, List<Double> speeds, double stepSeconds, Duration timeout) {
   static final Option<Integer> COUNT =
-      Option.integer("workers.count", 2, Range.within(1, 100_000), "Workers started by `train`.");
+      Option.integer(
+          "workers.count",
+          2,
+          Range.within(1, 100_000),
+          "Workers started by `train`. If it is not set, a tuned run chooses them"
+              + " (docs/memory.md).");
   private static final Option<List<Double>> SPEEDS =
       Option.numbers(
           "workers.speeds",

@@ -37,6 +37,10 @@ import org.jspecify.annotations.Nullable;
  * @param jdk the Java virtual machine
  * @param machine on which the run was executed
  * @param fineTune the losses before and after; null for a run from scratch
+ * @param estimatedMemoryBytes main memory that the run was expected to need on the coordinator's
+ *     machine; null if there was no estimate
+ * @param peakMemoryBytes the most that was resident in the coordinator's process, without processes
+ *     that it started; null if unknown
  */
 public record Summary(
     String strategy,
@@ -62,7 +66,9 @@ public record Summary(
     SortedMap<String, String> versions,
     String jdk,
     MachineInfo machine,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FineTuneResult fineTune) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FineTuneResult fineTune,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long estimatedMemoryBytes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long peakMemoryBytes) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -112,6 +118,8 @@ public record Summary(
         versions,
         jdk,
         machine,
+        null,
+        null,
         null);
   }
 

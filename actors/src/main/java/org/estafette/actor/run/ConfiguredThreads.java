@@ -6,7 +6,7 @@ import org.estafette.kernel.ComputeThreads;
 /** Divides a machine's cores among its workers. */
 public final class ConfiguredThreads {
   private final Processors config;
-  private volatile int workers;
+  private volatile WorkerChoice workers = new WorkerChoice(0, "");
   private volatile int each = 1;
 
   ConfiguredThreads(Processors config) {
@@ -25,9 +25,19 @@ public final class ConfiguredThreads {
    * @param workers that train at the same time on this machine, in whichever process
    */
   public void divide(int workers) {
-    this.workers = workers;
+    divide(new WorkerChoice(workers, ""));
+  }
+
+  void divide(WorkerChoice choice) {
+    int workers = choice.count();
+    this.workers = choice;
     this.each = config.threadsOfEach(workers, cores());
     ComputeThreads.setDefault(config.threadsOfAll(workers, cores()));
+  }
+
+  /** The workers on this machine. */
+  public int workers() {
+    return workers.count();
   }
 
   /** The threads of each worker. */
@@ -38,10 +48,12 @@ public final class ConfiguredThreads {
   /** The division, for users. */
   public String describe() {
     String threads = each + (each == 1 ? " thread" : " threads");
-    return switch (workers) {
-      case 0 -> threads;
-      case 1 -> "1 worker with " + threads;
-      default -> workers + " workers with " + threads + " each";
-    };
+    String division =
+        switch (workers()) {
+          case 0 -> threads;
+          case 1 -> "1 worker with " + threads;
+          default -> workers() + " workers with " + threads + " each";
+        };
+    return workers.reason().isEmpty() ? division : division + ": " + workers.reason();
   }
 }

@@ -1,49 +1,23 @@
 package org.estafette.actor.run;
 
 import java.util.Locale;
-import org.estafette.actor.config.ConfigException;
 
 /**
- * The off-heap memory that the workers and server of a machine will use. It is checked before they
- * start: the kernel would kill them one by one, without a message.
+ * An amount of memory that a run needs, or that a machine has for it.
  *
- * @param worker bytes of each worker
- * @param server bytes of the server with its validation
+ * @param host bytes of main memory
+ * @param gpu bytes on the GPU that holds most; 0 without a GPU
  */
-record MemoryNeed(long worker, long server) {
-  private double needed(int workers, boolean withServer) {
-    return (double) worker * workers + (withServer ? server : 0);
+record MemoryNeed(long host, long gpu) {
+  /** The need of settings that cannot be used. */
+  static final MemoryNeed ENDLESS = new MemoryNeed(Long.MAX_VALUE, Long.MAX_VALUE);
+
+  boolean fits(MemoryNeed room) {
+    return !equals(ENDLESS) && host <= room.host && gpu <= room.gpu;
   }
 
-  /** Whether it fits; see {@link #check}. */
-  boolean fits(int workers, boolean withServer, long available) {
-    return needed(workers, withServer) <= available;
-  }
-
-  /**
-   * Throws if there is not enough memory.
-   *
-   * @param workers number of workers on this machine
-   * @param withServer whether the server is there, too
-   * @param available bytes that are free
-   */
-  void check(int workers, boolean withServer, long available) {
-    double needed = needed(workers, withServer);
-    if (needed > available) {
-      throw new ConfigException(
-          String.format(
-              Locale.ROOT,
-              "%d workers%s need %s of memory, %s each (expected at most the %s available):"
-                  + " use fewer workers, a smaller model.batch or a smaller model",
-              workers,
-              withServer ? " and the server" : "",
-              gigabytes(needed),
-              gigabytes(worker),
-              gigabytes(available)));
-    }
-  }
-
-  private static String gigabytes(double bytes) {
-    return String.format(Locale.ROOT, "%,.1f GB", bytes / 1e9);
+  static String gigabytes(long bytes) {
+    return String.format(
+        Locale.ROOT, bytes < 10_000_000_000L ? "%.2f GB" : "%,.1f GB", bytes / 1e9);
   }
 }

@@ -22,6 +22,7 @@ public final class TrainingOverview {
   private final ConfiguredModel model;
   private final WorkerDevices devices;
   private final ConfiguredThreads threads;
+  private final @Nullable MemoryEstimate memory;
   private final @Nullable Processes processes;
 
   TrainingOverview(
@@ -31,6 +32,7 @@ public final class TrainingOverview {
       ConfiguredModel model,
       WorkerDevices devices,
       ConfiguredThreads threads,
+      @Nullable MemoryEstimate memory,
       @Nullable Processes processes) {
     this.config = config;
     this.dataset = dataset;
@@ -38,6 +40,7 @@ public final class TrainingOverview {
     this.model = model;
     this.devices = devices;
     this.threads = threads;
+    this.memory = memory;
     this.processes = processes;
   }
 
@@ -62,6 +65,9 @@ public final class TrainingOverview {
     if (processes == null) {
       facts.put("device", devices.describe());
       facts.put("compute", threads.describe());
+      if (memory != null) {
+        facts.put("memory", memory.describe());
+      }
     } else {
       facts.put("process", processes.toString());
     }

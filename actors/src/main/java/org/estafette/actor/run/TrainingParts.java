@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,6 +43,9 @@ public final class TrainingParts implements AutoCloseable {
   private final ConfiguredCodecs codecs;
   private final ConfiguredTrainers trainers;
   private final ConfiguredThreads threads;
+  private final ConfiguredBatches batches;
+  private final Consumer<String> notices;
+  private volatile @Nullable MemoryEstimate memory;
 
   private TrainingParts(
       RunConfig config,
@@ -53,11 +57,12 @@ public final class TrainingParts implements AutoCloseable {
     this.dataset = dataset;
     this.devices = devices;
     this.processes = processes;
+    this.notices = once(notices); // The model may be made twice.
     this.threads = new ConfiguredThreads(config.device());
     ProcessUsage usage = new ProcessUsage(processes != null, devices::uses);
-    this.model = new ConfiguredModel(config, dataset, devices.of(0), notices);
+    this.model = new ConfiguredModel(config, dataset, devices.of(0), this.notices);
     ConfiguredMethods.checkGradients(config, model::inspect);
-    ConfiguredBatches batches = new ConfiguredBatches(config, dataset);
+    this.batches = new ConfiguredBatches(config, dataset);
     this.budget = new StepBudget(config, dataset, batches);
     this.privacy = new PrivacyBudget(config, budget::steps);
     this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
@@ -67,6 +72,29 @@ public final class TrainingParts implements AutoCloseable {
     // Wrong codec options and personal tensors are reported before anything is started.
     codecs.pushMemory(false);
     ConfiguredPrivacy.personal(config, model.layout());
+  }
+
+  /**
+   * The same data and steps with another model.
+   *
+   * @param here what this machine computes with
+   */
+  private TrainingParts(
+      TrainingParts from, RunConfig config, RunConfig here, Consumer<String> notices) {
+    this.config = config;
+    this.dataset = from.dataset;
+    this.devices = from.devices;
+    this.processes = from.processes;
+    this.notices = notices;
+    this.threads = from.threads;
+    this.batches = from.batches;
+    this.budget = from.budget;
+    this.privacy = from.privacy;
+    this.model = new ConfiguredModel(here, dataset, devices.of(0), notices);
+    this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
+    this.trainers =
+        new ConfiguredTrainers(
+            here, dataset, batches, model, budget, devices, processes, from.trainers.usage());
   }
 
   /**
@@ -164,14 +192,18 @@ public final class TrainingParts implements AutoCloseable {
   }
 
   private static SettledData.Opener opener(ReadProgress progress, Consumer<String> notices) {
-    Set<String> said = ConcurrentHashMap.newKeySet(); // The data may be opened twice.
-    Consumer<String> once =
-        notice -> {
-          if (said.add(notice)) {
-            notices.accept(notice);
-          }
-        };
+    Consumer<String> once = once(notices); // The data may be opened twice.
     return (config, read) -> dataset(config, read, false, progress, once);
+  }
+
+  /** Passes on each notice only the first time. */
+  public static Consumer<String> once(Consumer<String> notices) {
+    Set<String> said = ConcurrentHashMap.newKeySet();
+    return notice -> {
+      if (said.add(notice)) {
+        notices.accept(notice);
+      }
+    };
   }
 
   private static TrainingParts open(
@@ -303,14 +335,68 @@ public final class TrainingParts implements AutoCloseable {
     return new ConfiguredWorkers(config, model.layout(), codecs);
   }
 
-  /** Checks that the run fits into this machine's memory. */
-  public MemoryCheck memory() {
-    return new MemoryCheck(config, model, devices.of(0));
+  /**
+   * Fits the run into this machine's memory, and divides its cores. Must come before any trainer is
+   * made. The result takes the place of these parts, which are closed if there is none; it may have
+   * {@linkplain ConfiguredThreads#workers fewer workers} than were asked for.
+   *
+   * @throws ConfigException if the run does not fit
+   */
+  public TrainingParts placed(Placement placement) {
+    return placed(placement, MemoryPlan.Machine.here(devices));
+  }
+
+  TrainingParts placed(Placement placement, MemoryPlan.Machine machine) {
+    try {
+      MemoryPlan plan = new MemoryPlan(config, placement, machine, this::holders);
+      RunSize size = plan.choose();
+      Map<String, String> settings = size.settingsSince(plan.wanted());
+      TrainingParts placed = this;
+      if (!settings.isEmpty()) {
+        RunConfig here = ConfigReader.with(config, settings);
+        // Batches and recomputation are each machine's own choice, which child processes inherit.
+        settings.keySet().removeIf(key -> !key.equals("model.base") && !placement.processes());
+        placed = new TrainingParts(this, ConfigReader.with(config, settings), here, notices);
+        model.close();
+        notices.accept("memory    is short, so " + MemoryFit.describe(plan.wanted(), size));
+      }
+      placed.memory = plan.estimate(size);
+      boolean fewer = size.workers() < placement.workers().count();
+      threads.divide(fewer ? WorkerChoice.byMemory(size.workers()) : placement.workers());
+      return placed;
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  private MemoryPlan.Holders holders(Map<String, String> settings) {
+    if (settings.isEmpty()) {
+      return new MemoryPlan.Holders(
+          model.baseFootprint(config.model().base(), devices.of(0)),
+          trainers.workerFootprint(),
+          trainers.validatorFootprint(),
+          servers(),
+          model.baseParameters());
+    }
+    RunConfig other = ConfigReader.with(config, settings);
+    TrainingParts probe = new TrainingParts(this, other, other, _ -> {});
+    try {
+      return probe.holders(Map.of());
+    } finally {
+      probe.model.close();
+    }
+  }
+
+  /** What the run needs on this machine; empty unless it was {@link #placed}. */
+  public Optional<MemoryEstimate> memory() {
+    return Optional.ofNullable(memory);
   }
 
   /** Describes the run to users. */
   public TrainingOverview overview() {
-    return new TrainingOverview(config, dataset, budget, model, devices, threads, processes);
+    return new TrainingOverview(
+        config, dataset, budget, model, devices, threads, memory, processes);
   }
 
   /**

@@ -72,6 +72,10 @@ final class WorkerDevices implements AutoCloseable {
     return device;
   }
 
+  int count() {
+    return names.size();
+  }
+
   /** The usage of each open device that reports it. */
   List<DeviceUse> uses() {
     List<DeviceUse> uses = new ArrayList<>();

@@ -2,6 +2,7 @@ package org.estafette.actor.session;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.PrivacySection;
@@ -18,8 +19,10 @@ import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.record.tensorboard.TensorBoard;
 import org.estafette.actor.run.ConfiguredServers;
+import org.estafette.actor.run.MemoryEstimate;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
+import org.estafette.device.HostMemory;
 import org.jspecify.annotations.Nullable;
 
 /** Records a run in its folder: metrics while it runs, summary and report at the end. */
@@ -166,6 +169,8 @@ public final class RecordedRun implements AutoCloseable {
     FineTuneResult fineTune = monitor.fineTune();
     // The final model may have been measured on more data than the curve shows.
     FineTuneResult whole = fineTune != null && fineTune.complete() ? fineTune : null;
+    Long estimate = parts.memory().map(MemoryEstimate::bytes).orElse(null);
+    OptionalLong peak = HostMemory.peak();
     Summary summary =
         new Summary(
             config.strategy(),
@@ -191,7 +196,9 @@ public final class RecordedRun implements AutoCloseable {
             Summary.versions(SoftwareVersions.all()),
             Summary.runningJdk(),
             MachineInfo.here(),
-            fineTune);
+            fineTune,
+            estimate,
+            estimate != null && peak.isPresent() ? (Long) peak.getAsLong() : null);
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

@@ -36,6 +36,7 @@ final class Programs implements AutoCloseable {
         List.of(
             "@" + Path.of(root, "conf", "jvm.options"),
             "-XX:+UseSerialGC",
+            "-XX:ActiveProcessorCount=2", // The number of workers follows the cores.
             "-Xmx512m",
             "-Destafette.home=" + root));
     // As the launcher does.

@@ -63,6 +63,11 @@ final class CudaDevice implements Device {
   }
 
   @Override
+  public long freeBytes() {
+    return gpu.freeBytes();
+  }
+
+  @Override
   public int preferredRows(int width) {
     long memory = gpu.runtime.driver().totalMemory(gpu.ordinal);
     return (int) Math.clamp(memory / 2 / (BYTES_PER_ROW * width), MIN_ROWS, MAX_ROWS);

@@ -78,6 +78,11 @@ final class GpuContext {
     runtime.pinned().open();
   }
 
+  long freeBytes() {
+    makeCurrent();
+    return runtime.driver().freeMemory();
+  }
+
   /** Null if the query fails. */
   @Nullable DeviceUse use() {
     CudaDriver driver = runtime.driver();

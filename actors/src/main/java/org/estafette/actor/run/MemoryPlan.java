@@ -1,0 +1,211 @@
+package org.estafette.actor.run;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.device.Device;
+import org.estafette.device.HostMemory;
+import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
+
+/**
+ * Adds up what the parts of a run hold, for each size that {@link MemoryFit} asks about. That is
+ * done before they start: the kernel would kill them one by one, without a message.
+ */
+final class MemoryPlan {
+  /** What a JVM adds once the data is read: classes, compiled code, stacks and Aeron's buffers. */
+  private static final long JVM_LATER = 150_000_000;
+
+  /** The pages of the JDK and of native libraries that a run touches. */
+  private static final long LIBRARIES = 75_000_000;
+
+  /** The packed tiles of a thread's matrix products. */
+  private static final long THREAD_SCRATCH = 8_000_000;
+
+  /**
+   * What a run's parts hold with one model.
+   *
+   * @param parameters of the model without adapters
+   */
+  record Holders(
+      Footprint base,
+      Footprint worker,
+      Footprint validator,
+      ConfiguredServers servers,
+      long parameters) {}
+
+  /**
+   * The state of a machine.
+   *
+   * @param held bytes that this process holds already, with the data and the tokenizer
+   * @param available bytes that it can still get
+   * @param gpus among which the workers are divided; 0 on the CPU
+   * @param gpuFree bytes that are free on one of them
+   */
+  record Machine(int cores, long held, long available, int gpus, long gpuFree) {
+    static Machine here(WorkerDevices devices) {
+      Device first = devices.of(0);
+      return new Machine(
+          ConfiguredThreads.cores(),
+          HostMemory.held(),
+          HostMemory.available(),
+          first.name().equals("cpu") ? 0 : devices.count(),
+          first.freeBytes());
+    }
+  }
+
+  private final RunConfig config;
+  private final Placement placement;
+  private final Machine machine;
+  private final Function<Map<String, String>, Holders> holders;
+  private final Map<Map<String, String>, Holders> known = new HashMap<>();
+  private final RunSize wanted;
+  private final MemoryNeed room;
+
+  /**
+   * @param holders of the run with these settings changed
+   */
+  MemoryPlan(
+      RunConfig config,
+      Placement placement,
+      Machine machine,
+      Function<Map<String, String>, Holders> holders) {
+    this.config = config;
+    this.placement = placement;
+    this.machine = machine;
+    this.holders = holders;
+    this.wanted = RunSize.of(config.model(), placement.workers().count());
+    long limit = config.device().memory();
+    long all =
+        machine.available() == Long.MAX_VALUE
+            ? Long.MAX_VALUE
+            : machine.available() + machine.held();
+    this.room = new MemoryNeed(limit > 0 ? limit : all, machine.gpuFree());
+  }
+
+  RunSize wanted() {
+    return wanted;
+  }
+
+  /**
+   * The size with which the run fits.
+   *
+   * @throws ConfigException if there is none; it says what would fit
+   */
+  RunSize choose() {
+    holders(wanted); // A fault of the run as it is must not pass for a lack of memory.
+    MemoryFit fit = new MemoryFit(this::need, room);
+    return fit.choose(wanted, placement.allowed()).orElseThrow(() -> refusal(fit));
+  }
+
+  private MemoryNeed need(RunSize size) {
+    try {
+      return estimate(size).need();
+    } catch (IllegalArgumentException | ConfigException e) {
+      return MemoryNeed.ENDLESS; // For example adapters for a model that cannot have any.
+    }
+  }
+
+  private Holders holders(RunSize size) {
+    return known.computeIfAbsent(size.settingsSince(wanted), holders);
+  }
+
+  MemoryEstimate estimate(RunSize size) {
+    Holders parts = holders(size);
+    int workers = size.workers();
+    int children = placement.processes() ? workers : 0;
+    Footprint validator = placement.server() ? parts.validator() : Footprint.NONE;
+    Footprint all =
+        inJvms(parts.base(), 1 + children)
+            .plus(parts.worker().times(workers))
+            .plus(validator)
+            .plus(exchange(parts.servers(), workers))
+            .plus(fixed(workers));
+    boolean limited = config.device().memory() > 0;
+    if (machine.gpus() == 0) {
+      return new MemoryEstimate(all, new MemoryNeed(all.bytes(), 0), room, limited);
+    }
+    // The first GPU has most workers, and the validator.
+    long gpu =
+        parts.base().bytes(Place.DEVICE) * (1 + Math.ceilDiv(children, machine.gpus()))
+            + parts.worker().bytes(Place.DEVICE) * Math.ceilDiv(workers, machine.gpus())
+            + validator.bytes(Place.DEVICE);
+    long host = all.bytes() - all.bytes(Place.DEVICE);
+    return new MemoryEstimate(all, new MemoryNeed(host, gpu), room, limited);
+  }
+
+  private Footprint exchange(ConfiguredServers servers, int workers) {
+    if (!placement.server()) {
+      return servers.nodeFootprint(workers);
+    }
+    if (workers == 0) {
+      return servers.footprint(0, config.workers().count());
+    }
+    return placement.processes()
+        ? servers.footprint(0, workers).plus(servers.nodeFootprint(1).times(workers))
+        : servers.footprint(workers, 0);
+  }
+
+  /** What does not grow with the model. */
+  private Footprint fixed(int workers) {
+    int children = placement.processes() ? workers : 0;
+    int threads =
+        config.device().threadsOfAll(workers, machine.cores())
+            + children * config.device().threadsOfEach(workers, machine.cores());
+    Footprint jvm =
+        Footprint.of("JVM", "data, tokenizer and all that is loaded", Place.HOST, machine.held())
+            .plus(Footprint.of("JVM", "code and buffers still to come", Place.HOST, JVM_LATER))
+            .plus(Footprint.of("JVM", "libraries", Place.FILE, LIBRARIES));
+    return inJvms(jvm, 1 + children + placement.moreJvms())
+        .plus(Footprint.of("threads", "scratch space", Place.HOST, threads * THREAD_SCRATCH));
+  }
+
+  /** Processes share the pages of a file, and nothing else. */
+  private static Footprint inJvms(Footprint one, int jvms) {
+    return new Footprint(
+        one.items().stream()
+            .map(i ->
+                i.place() == Place.FILE
+                    ? i
+                    : new Footprint.Item(i.holder(), i.purpose(), i.place(), i.bytes() * jvms))
+            .toList());
+  }
+
+  private ConfigException refusal(MemoryFit fit) {
+    RunSize least = fit.smallest(wanted, placement.allowed());
+    List<String> options = fit.alternatives(wanted, placement.allowed(), placement.possible());
+    long parameters =
+        fit.parametersThatFit(least, holders(least).parameters(), fixed(least.workers()).bytes());
+    StringBuilder text =
+        new StringBuilder(who(least.workers()) + " at least " + estimate(least).shortage());
+    if (!options.isEmpty()) {
+      text.append("; it would fit with ").append(String.join(", or with ", options));
+    }
+    if (placement.possible().contains(Saving.CONTEXT) && parameters >= 1_000_000) {
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "; as it is, a model of about %,d million parameters would fit",
+              parameters / 1_000_000));
+    } else if (options.isEmpty()) {
+      text.append("; the run needs a machine with more memory");
+    }
+    return new ConfigException(text.toString());
+  }
+
+  private String who(int workers) {
+    if (workers == 0) {
+      return "the server needs";
+    }
+    String count = workers == 1 ? "1 worker" : workers + " workers";
+    if (placement.server()) {
+      return count
+          + (config.withoutServer() ? " and the coordinator need" : " and the server need");
+    }
+    return count + (workers == 1 ? " needs" : " need");
+  }
+}

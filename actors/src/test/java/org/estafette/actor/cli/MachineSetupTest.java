@@ -1,0 +1,100 @@
+package org.estafette.actor.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.TinyRuns;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The dry runs have models of gigabytes, beside which the memory of the test's JVM is little. */
+final class MachineSetupTest {
+  private static final String DRY =
+      "train --dry-run --data @/tiny.txt --out @/run --device cpu --set model.gpt.layers=24"
+          + " --set model.gpt.width=1024 --set model.context=2048";
+
+  @TempDir Path dir;
+
+  @BeforeEach
+  void write() throws IOException {
+    TinyRuns.text(dir);
+  }
+
+  private InProcessCli.Result call(String command) {
+    return InProcessCli.call(
+        Arrays.stream(command.split(" "))
+            .map(word -> word.replace("@", dir.toString()))
+            .toArray(String[]::new));
+  }
+
+  private String run(String command) {
+    InProcessCli.Result result = call(command);
+    assertThat(result.status()).as("%s: %s", command, result.err()).isZero();
+    return result.out();
+  }
+
+  private long megabytes(String options) {
+    String out = run(DRY + " --set compute.memory=1000GB" + options);
+    Matcher line = Pattern.compile("  memory    about ([0-9.]+) GB").matcher(out);
+    assertThat(line.find()).as(out).isTrue();
+    return Math.round(1000 * Double.parseDouble(line.group(1)));
+  }
+
+  @Test
+  void aDryRunListsTheMemoryAndLeavesNoFolder() {
+    assertThat(run(DRY + " --threads 3 --set compute.memory=1000GB"))
+        .contains("  compute   1 worker with 3 threads: threads share a large model's work")
+        .containsPattern("MB  worker +activations")
+        .containsPattern("MB  server +parameters");
+    assertThat(dir.resolve("run")).doesNotExist();
+  }
+
+  @Test
+  void fewerWorkersGetTheirOwnShardsUnlessTheUserNamedThem() {
+    String untuned = " --set tuning=off --set model.batch=8 --set model.recompute=false";
+    long between = (megabytes(untuned) + megabytes(untuned + " --workers 1")) / 2;
+    String limited = DRY + untuned + " --set compute.memory=" + between + "MB";
+    assertThat(run(limited)).contains("in 1 shard", ": more do not fit into memory");
+    InProcessCli.Result refused = call(limited + " --workers 2");
+    assertThat(refused.status()).isEqualTo(ExitStatus.USAGE.code());
+    assertThat(refused.err()).contains("of compute.memory); it would fit with --workers 1");
+  }
+
+  @Test
+  void activationsAreRecomputedUnlessTheUserForbidsIt() {
+    String limited = DRY + " --set compute.memory=" + (megabytes("") - 1000) + "MB";
+    assertThat(run(limited)).contains("memory    is short, so activations are recomputed");
+    assertThat(call(limited + " --set model.recompute=false").err())
+        .contains("fit with --set model.recompute=true, or with --set model.context=");
+  }
+
+  @Test
+  void theChoiceIsTunedForAndRecordedAndAResumedRunKeepsIt() throws IOException {
+    String out =
+        run(
+            "train --plain --data @/tiny.txt --out @/run --device cpu --tokens 64 --threads 2"
+                + " --set model.gpt.layers=1 --set model.gpt.width=256 --set model.context=16"
+                + " --set model.batch=1 --set evaluation.batches=1 --set evaluation.sample=0"
+                + " --set channel.term=512KiB --set akka.loglevel=WARNING"
+                + " --set akka.cluster.singleton.hand-over-retry-interval=200ms");
+    assertThat(out).contains("muon at rate 0.01,");
+    RunConfig recorded = ConfigReader.recorded(dir.resolve("run/config.conf"), Map.of());
+    assertThat(recorded.workers().count()).isOne();
+    assertThat(recorded.exchange().codec().name()).isEqualTo("none");
+    assertThat(Summary.read(dir.resolve("run/summary.json")).estimatedMemoryBytes()).isPositive();
+    String before = Files.readString(dir.resolve("run/config.conf"));
+    assertThat(run("train --resume --dry-run --out @/run --threads 5"))
+        .contains("  compute   1 worker with 5 threads\n");
+    assertThat(dir.resolve("run/config.conf")).hasContent(before);
+  }
+}

@@ -1,0 +1,170 @@
+package org.estafette.actor.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.model.PretrainedModelsTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real parts, which allocate nothing until they train, on machines that are made up. */
+final class MemoryPlanTest {
+  private static final Path STORIES = PretrainedModelsTest.folder("stories260K");
+  private static final long HELD = 100_000_000;
+  private static final long PLENTY = Long.MAX_VALUE;
+
+  @TempDir Path dir;
+
+  private TrainingParts parts() throws IOException {
+    return TinyRuns.parts(
+        TinyRuns.text(dir),
+        "model.gpt.layers",
+        "8",
+        "model.gpt.width",
+        "64",
+        "model.context",
+        "32",
+        "model.batch",
+        "8");
+  }
+
+  private static Placement placement(int workers, boolean processes, Saving... allowed) {
+    return new Placement(
+        new WorkerChoice(workers, ""),
+        true,
+        processes,
+        0,
+        Set.of(allowed),
+        Set.of(Saving.values()));
+  }
+
+  private static MemoryPlan.Machine cpu(long bytes) {
+    return new MemoryPlan.Machine(4, HELD, bytes - HELD, 0, PLENTY);
+  }
+
+  private MemoryEstimate estimate(Placement placement, MemoryPlan.Machine machine)
+      throws IOException {
+    try (TrainingParts placed = parts().placed(placement, machine)) {
+      return placed.memory().orElseThrow();
+    }
+  }
+
+  @Test
+  void aRunWithOneByteTooFewTakesSmallerBatchesAndRecordsNoChange() throws IOException {
+    long full = estimate(placement(2, false), cpu(PLENTY)).bytes();
+    assertThat(estimate(placement(2, false), cpu(full)).bytes()).isEqualTo(full);
+    try (TrainingParts placed = parts().placed(placement(2, false, Saving.BATCH), cpu(full - 1))) {
+      assertThat(placed.memory().orElseThrow().bytes()).isLessThan(full);
+      assertThat(placed.config().model().batch()).isEqualTo(8);
+      try (TrainingParts unplaced = parts()) {
+        assertThat(placed.trainers().workerFootprint().bytes())
+            .isLessThan(unplaced.trainers().workerFootprint().bytes());
+      }
+    }
+  }
+
+  @Test
+  void childProcessesInheritTheSmallerBatches() throws IOException {
+    long full = estimate(placement(2, true), cpu(PLENTY)).bytes();
+    assertThat(full).isGreaterThan(estimate(placement(2, false), cpu(PLENTY)).bytes() + 2 * HELD);
+    try (TrainingParts placed = parts().placed(placement(2, true, Saving.BATCH), cpu(full - 1))) {
+      assertThat(placed.config().model().batch()).isEqualTo(4);
+      assertThat(placed.config().model().stepBatch()).isEqualTo(8);
+    }
+  }
+
+  @Test
+  void aSmallerBaseIsRecordedForNodesAndResumes() throws IOException {
+    RunConfig config =
+        ConfigReader.read(
+            null,
+            TinyRuns.settings(
+                TinyRuns.text(dir),
+                "model.kind",
+                "pretrained",
+                "model.pretrained.config",
+                ConfigUtil.quoteString(Files.readString(STORIES.resolve("config.json"))),
+                "model.init",
+                STORIES.toString(),
+                "data.tokenizer",
+                STORIES.toString(),
+                "data.cache",
+                dir.resolve("cache").toString(),
+                "model.lora.rank",
+                "2"));
+    long room = PLENTY;
+    for (String format : List.of("auto", "q8_0", "q4_0")) {
+      List<String> notices = new ArrayList<>();
+      try (TrainingParts placed =
+          TrainingParts.open(config, ReadProgress.NONE, notices::add)
+              .placed(placement(1, false, Saving.BASE), cpu(room))) {
+        RunConfig node =
+            ConfigReader.parse(ConfigReader.renderForNodes(placed.config()), Map.of(), _ -> {});
+        assertThat(node.source().getString("estafette.model.base")).isEqualTo(format);
+        assertThat(notices.stream().anyMatch(line -> line.contains("rounded to " + format)))
+            .isEqualTo(room != PLENTY);
+        room = placed.memory().orElseThrow().bytes() - 1;
+      }
+    }
+  }
+
+  @Test
+  void whatTheUserSetAndTheBaseOfARunThatHasBegunAreLeftAlone() {
+    RunConfig open = ConfigReader.read(null, Map.of());
+    assertThat(Saving.allowed(open, true, true, _ -> false))
+        .containsExactly(Saving.WORKERS, Saving.BATCH, Saving.RECOMPUTE, Saving.BASE);
+    assertThat(Saving.allowed(open, false, false, "model.batch"::equals))
+        .containsExactly(Saving.RECOMPUTE);
+    RunConfig set =
+        ConfigReader.read(
+            null,
+            Map.of("model.recompute", "false", "model.base", "bfloat16", "strategy", "gossip"));
+    assertThat(Saving.allowed(set, true, true, "model.accumulate"::equals)).isEmpty();
+  }
+
+  @Test
+  void aRefusalNamesTheNumberOfWorkersThatFits() throws IOException {
+    long two = estimate(placement(2, false), cpu(PLENTY)).bytes();
+    assertThatThrownBy(() -> estimate(placement(4, false), cpu(two)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageStartingWith("4 workers and the server need at least ")
+        .hasMessageContaining("available); it would fit with --workers 2");
+  }
+
+  @Test
+  void aGpuHoldsItsOwnWorkersOnlyAndIsCheckedByItself() throws IOException {
+    MemoryNeed one =
+        estimate(placement(1, false), new MemoryPlan.Machine(4, HELD, PLENTY, 1, PLENTY)).need();
+    MemoryPlan.Machine two = new MemoryPlan.Machine(4, HELD, PLENTY, 2, one.gpu());
+    assertThat(one.host() + one.gpu())
+        .isEqualTo(estimate(placement(1, false), cpu(PLENTY)).bytes());
+    assertThat(estimate(placement(2, false), two).need().gpu()).isEqualTo(one.gpu());
+    assertThatThrownBy(() -> estimate(placement(3, false), two))
+        .hasMessageContaining("on a GPU (expected at most")
+        .hasMessageContaining("--workers 2");
+  }
+
+  @Test
+  void anOversizedModelIsRefusedWithoutAllocatingIt() throws IOException {
+    TrainingParts huge =
+        TinyRuns.parts(TinyRuns.text(dir), "model.gpt.width", "32768", "model.gpt.layers", "400");
+    assertThatThrownBy(() -> huge.placed(placement(1, false, Saving.values()), cpu(8_000_000_000L)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageMatching(
+            "1 worker and the server need at least [0-9,.]+ GB of memory \\(expected at most the"
+                + " 8.00 GB available\\); as it is, a model of about \\d+ million parameters would"
+                + " fit");
+  }
+}
