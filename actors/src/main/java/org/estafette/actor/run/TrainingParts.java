@@ -94,7 +94,16 @@ public final class TrainingParts implements AutoCloseable {
     this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
     this.trainers =
         new ConfiguredTrainers(
-            here, dataset, batches, model, budget, devices, processes, from.trainers.usage());
+            here,
+            dataset,
+            batches,
+            model,
+            codecs,
+            budget,
+            devices,
+            threads,
+            processes,
+            from.trainers.usage());
   }
 
   /**
