@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.memory.Footprint.Place;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes the trainers of a node: on its devices, or in external processes. */
 public final class ConfiguredTrainers {
+  private static final String VALIDATION = "validation";
+
   private final RunConfig config;
   private final Dataset dataset;
   private final ConfiguredBatches batches;
@@ -123,7 +126,9 @@ public final class ConfiguredTrainers {
     }
     Device device = devices.of(0);
     try (Model probe = model.inspectValidated()) {
-      return DeviceValidator.footprint("validation", device, probe);
+      long cache = config.evaluation().sample() > 0 ? TextSampler.cacheElements(probe) : 0;
+      return DeviceValidator.footprint(VALIDATION, device, probe)
+          .plus(Footprint.of(VALIDATION, "keys and values of a sample", Place.DEVICE, Float.BYTES * cache));
     }
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.algorithm.loss.LossModel;
 import java.util.Set;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
@@ -27,6 +28,16 @@ public final class TextSampler {
   /** Writes with the loaded parameters; null if the model writes no text. */
   public static @Nullable Generator generator(DeviceValidator validator) {
     return generator(validator.model(), validator.parameters());
+  }
+
+  /** The elements of device memory that the model takes while it writes. */
+  static long cacheElements(Model model) {
+    return switch (model) {
+      case LossModel wrapped -> cacheElements(wrapped.model());
+      case LanguageModel language -> language.cacheElements();
+      case LoraModel adapted -> adapted.cacheElements();
+      default -> 0;
+    };
   }
 
   private static @Nullable Generator generator(Model model, DeviceVector parameters) {

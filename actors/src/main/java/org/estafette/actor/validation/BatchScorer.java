@@ -6,7 +6,6 @@ import java.util.concurrent.CancellationException;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.algorithm.train.DeviceValidator;
 import org.estafette.algorithm.train.Measurement;
-import org.estafette.device.Cancellation;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Float32Vector;
 import org.jspecify.annotations.Nullable;

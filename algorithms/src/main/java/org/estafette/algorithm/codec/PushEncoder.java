@@ -58,8 +58,11 @@ public final class PushEncoder implements PushPreparation {
     this.readsAnswers = provider.createForAnswers(request).isPresent();
     this.layout = request.layout();
     this.key = CounterRandom.key(KEY, request.seed());
-    long floats = (codec.maxBytes() + Float.BYTES - 1) / Float.BYTES;
-    this.buffers = VectorPool.unbounded("encoded pushes", Precision.FLOAT32, floats);
+    this.buffers = VectorPool.unbounded("encoded pushes", Precision.FLOAT32, floats(codec.maxBytes()));
+  }
+
+  private static long floats(long bytes) {
+    return Math.ceilDiv(bytes, Float.BYTES);
   }
 
   /**
@@ -123,8 +126,7 @@ public final class PushEncoder implements PushPreparation {
     }
     long length = request.layout().length();
     boolean feedback = request.feedback() || adapts;
-    long push =
-        feedback ? ErrorFeedback.maxBytes(codec, length, request.flushEvery()) : codec.maxBytes();
+    long push = Float.BYTES * floats(feedback ? ErrorFeedback.maxBytes(codec, length, request.flushEvery()) : codec.maxBytes());
     long own = codec.memory().values().stream().mapToLong(v -> Float.BYTES * v.length()).sum();
     // A codec's own vector of the model's size may be the journal's error buffer.
     boolean journal = feedback || own >= Float.BYTES * length;

@@ -191,6 +191,11 @@ public abstract class Decoder implements LanguageModel {
   }
 
   @Override
+  public final long cacheElements() {
+    return KeyValueCache.elements(config.attentionShape(0, 1, limits.length()), config.layers());
+  }
+
+  @Override
   public final KeyValueCache newCache() {
     return new KeyValueCache(
         device, config.attentionShape(0, 1, limits.length()), config.layers(), config.shortTexts());

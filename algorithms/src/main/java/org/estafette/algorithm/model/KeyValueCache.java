@@ -37,11 +37,10 @@ public final class KeyValueCache implements AutoCloseable {
     this.shortTexts = shortTexts;
     this.device = device;
     this.capacity = shape.tokens();
-    // Each piece begins at a cache line.
-    long each = ((long) capacity * shape.keyWidth() + 15) / 16 * 16;
+    long each = piece(shape);
     long attended = (long) shape.heads() * capacity;
     this.arena =
-        device.allocate("keys and values of " + capacity + " tokens", 2 * layers * each + attended);
+        device.allocate("keys and values of " + capacity + " tokens", elements(shape, layers));
     DeviceVector all = arena.all();
     this.keys = new DeviceVector[layers];
     this.values = new DeviceVector[layers];
@@ -50,6 +49,16 @@ public final class KeyValueCache implements AutoCloseable {
       values[l] = all.slice((2 * l + 1) * each, each);
     }
     this.scratch = all.slice(2 * layers * each, attended);
+  }
+
+  /** The elements of device memory that a cache takes. */
+  static long elements(AttentionShape shape, int layers) {
+    return 2 * layers * piece(shape) + (long) shape.heads() * shape.tokens();
+  }
+
+  /** The keys or the values of a layer. Each such piece begins at a cache line. */
+  private static long piece(AttentionShape shape) {
+    return ((long) shape.tokens() * shape.keyWidth() + 15) / 16 * 16;
   }
 
   /** The number of cached tokens. */

@@ -24,6 +24,11 @@ public interface LanguageModel extends Model {
   /** Allocates a cache for one text; the caller closes it. */
   KeyValueCache newCache();
 
+  /** The elements of device memory that a {@link #newCache} takes; 0 if that is unknown. */
+  default long cacheElements() {
+    return 0;
+  }
+
   /**
    * The logits that follow a text.
    *

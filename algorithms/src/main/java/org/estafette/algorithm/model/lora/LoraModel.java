@@ -61,6 +61,11 @@ public final class LoraModel implements Model {
     }
   }
 
+  /** See {@link LanguageModel#cacheElements}. */
+  public long cacheElements() {
+    return base.cacheElements();
+  }
+
   @Override
   public Layout layout() {
     return adapted.layout();

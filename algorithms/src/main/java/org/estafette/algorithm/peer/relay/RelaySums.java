@@ -172,7 +172,7 @@ final class RelaySums implements AutoCloseable {
 
   /** The vectors that it allocates for that many neighbours. */
   static int vectors(int neighbours) {
-    return 1 + neighbours;
+    return neighbours <= DIRECT ? 0 : 1 + neighbours;
   }
 
   private void begin(FlatVector own) {
