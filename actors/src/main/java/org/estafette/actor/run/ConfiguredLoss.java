@@ -28,7 +28,6 @@ import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
-import org.estafette.memory.Footprint;
 
 /** The loss of a run: chosen by the configuration or by the data, and checked against both. */
 public final class ConfiguredLoss {
@@ -136,11 +135,6 @@ public final class ConfiguredLoss {
   /** The same for a model that is only validated. */
   Model applyForValidation(Model model, Device device) {
     return checked(model, () -> loss.applyForValidation(model, device));
-  }
-
-  /** What the loss holds, once on each node. */
-  Footprint footprint() {
-    return loss.footprint();
   }
 
   private Model checked(Model model, Supplier<Model> wrapper) {

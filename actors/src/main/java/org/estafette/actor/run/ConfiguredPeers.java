@@ -82,11 +82,7 @@ public final class ConfiguredPeers {
 
   /** The vectors that the method holds at the worker with the most neighbours. */
   static int vectors(RunConfig config) {
-    int neighbours = maxNeighbours(config);
-    // A second tree has sums of its own: one for each neighbour, and one more.
-    return provider(config)
-        .vectors(
-            request(config, 0), config.peers().doubleTrees() ? 2 * neighbours + 1 : neighbours);
+    return provider(config).vectors(request(config, 0), maxNeighbours(config));
   }
 
   /** Chooses how many local steps each worker without a server takes. */

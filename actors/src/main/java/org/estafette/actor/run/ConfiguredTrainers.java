@@ -1,6 +1,5 @@
 package org.estafette.actor.run;
 
-import org.estafette.memory.Footprint.Place;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
@@ -17,6 +16,7 @@ import org.estafette.device.Device;
 import org.estafette.device.DeviceMemoryException;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
+import org.estafette.memory.Footprint.Place;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the trainers of a node: on its devices, or in external processes. */
@@ -128,13 +128,10 @@ public final class ConfiguredTrainers {
     try (Model probe = model.inspectValidated()) {
       long cache = config.evaluation().sample() > 0 ? TextSampler.cacheElements(probe) : 0;
       return DeviceValidator.footprint(VALIDATION, device, probe)
-          .plus(Footprint.of(VALIDATION, "keys and values of a sample", Place.DEVICE, Float.BYTES * cache));
+          .plus(
+              Footprint.of(
+                  VALIDATION, "keys and values of a sample", Place.DEVICE, Float.BYTES * cache));
     }
-  }
-
-  /** What a node's workers and validator hold together, such as the reference model of DPO. */
-  public Footprint sharedFootprint() {
-    return model.loss().footprint();
   }
 
   private static boolean isCpu(Device device) {

@@ -1,7 +1,7 @@
 package org.estafette.actor.run;
 
-import org.estafette.algorithm.loss.LossModel;
 import java.util.Set;
+import org.estafette.algorithm.loss.LossModel;
 import org.estafette.algorithm.model.Generator;
 import org.estafette.algorithm.model.LanguageModel;
 import org.estafette.algorithm.model.Model;

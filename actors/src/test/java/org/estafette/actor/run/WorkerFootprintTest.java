@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import org.estafette.memory.FlatVector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -115,18 +116,18 @@ class WorkerFootprintTest {
         "gossip gossip.method qg-adam",
         "gossip gossip.method sgp",
         "relay relay.form model",
-        "relay relay.form gradient",
+        "relay relay.form gradient topology.kind star workers.count 8 tokens 3072",
         "relay relay.trees double topology.kind binary-tree"
       })
   void shouldCoverAWorkerWithNeighbours(String settings) throws Exception {
     try (TrainingParts parts = parts("strategy " + settings)) {
       Footprint footprint = parts.trainers().workerFootprint();
       long expected = footprint.bytes() - bytes(footprint, "push");
-      // Moments are copied only for an instant, and no worker is in the middle of both trees.
-      long spare = settings.contains("qg") || settings.contains("double") ? 2 * vector(parts) : 0;
+      // Moments are copied only for an instant.
+      long spare = settings.contains("qg") ? 2 * vector(parts) : 0;
 
-      // The port counts the neighbours' messages.
-      assertThat(peak(parts, Lease.class::isInstance)).isBetween(expected - spare, expected);
+      // The port counts the neighbours' messages, which also stay in a method's array of operands.
+      assertThat(peak(parts, o -> o instanceof Lease || o instanceof FlatVector[])).isBetween(expected - spare, expected);
     }
   }
 

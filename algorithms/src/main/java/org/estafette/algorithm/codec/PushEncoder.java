@@ -58,7 +58,8 @@ public final class PushEncoder implements PushPreparation {
     this.readsAnswers = provider.createForAnswers(request).isPresent();
     this.layout = request.layout();
     this.key = CounterRandom.key(KEY, request.seed());
-    this.buffers = VectorPool.unbounded("encoded pushes", Precision.FLOAT32, floats(codec.maxBytes()));
+    this.buffers =
+        VectorPool.unbounded("encoded pushes", Precision.FLOAT32, floats(codec.maxBytes()));
   }
 
   private static long floats(long bytes) {
@@ -126,7 +127,12 @@ public final class PushEncoder implements PushPreparation {
     }
     long length = request.layout().length();
     boolean feedback = request.feedback() || adapts;
-    long push = Float.BYTES * floats(feedback ? ErrorFeedback.maxBytes(codec, length, request.flushEvery()) : codec.maxBytes());
+    long push =
+        Float.BYTES
+            * floats(
+                feedback
+                    ? ErrorFeedback.maxBytes(codec, length, request.flushEvery())
+                    : codec.maxBytes());
     long own = codec.memory().values().stream().mapToLong(v -> Float.BYTES * v.length()).sum();
     // A codec's own vector of the model's size may be the journal's error buffer.
     boolean journal = feedback || own >= Float.BYTES * length;

@@ -12,7 +12,6 @@ import org.estafette.algorithm.model.Score;
 import org.estafette.algorithm.model.SliceAllocator;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceVector;
-import org.estafette.memory.Footprint;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -252,11 +251,6 @@ public final class Dpo extends LossModel {
     @Override
     public Model applyForValidation(Model model, Device device) {
       return new Dpo(model, device, beta, reference, context, false);
-    }
-
-    @Override
-    public Footprint footprint() {
-      return reference.footprint();
     }
   }
 }

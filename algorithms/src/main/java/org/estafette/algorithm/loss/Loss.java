@@ -2,7 +2,6 @@ package org.estafette.algorithm.loss;
 
 import org.estafette.algorithm.model.Model;
 import org.estafette.device.Device;
-import org.estafette.memory.Footprint;
 
 /**
  * What training minimises. The trainers of a node share one, each from its own thread, so state
@@ -27,10 +26,5 @@ public interface Loss {
    */
   default Model applyForValidation(Model model, Device device) {
     return applyTo(model, device);
-  }
-
-  /** What the loss itself holds, once on each node. */
-  default Footprint footprint() {
-    return Footprint.NONE;
   }
 }

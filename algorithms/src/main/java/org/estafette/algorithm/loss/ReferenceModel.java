@@ -2,7 +2,6 @@ package org.estafette.algorithm.loss;
 
 import java.util.Arrays;
 import org.estafette.memory.Float32Vector;
-import org.estafette.memory.Footprint;
 
 /**
  * The parameters that a run began with, and the log-probabilities that they give to the answers
@@ -33,11 +32,6 @@ final class ReferenceModel {
     this.values = new double[2 * answers];
     this.free = answers;
     Arrays.fill(values, Double.NaN);
-  }
-
-  Footprint footprint() {
-    long bytes = parameters.segment().byteSize() + (long) keys.length * (Long.BYTES + Double.BYTES);
-    return Footprint.of("loss", "reference model", Footprint.Place.HOST, bytes);
   }
 
   /** Must not be changed. */
