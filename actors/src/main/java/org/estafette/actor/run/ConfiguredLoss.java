@@ -3,9 +3,11 @@ package org.estafette.actor.run;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -28,6 +30,7 @@ import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.HubModel;
 import org.estafette.format.model.ModelFolder;
 import org.estafette.memory.Float32Vector;
+import org.estafette.memory.Pages;
 
 /** The loss of a run: chosen by the configuration or by the data, and checked against both. */
 public final class ConfiguredLoss {
@@ -39,6 +42,9 @@ public final class ConfiguredLoss {
   private final LossProvider provider;
   private final OptionValues options;
   private final Loss loss;
+
+  /** The initial parameters that the loss has asked for. */
+  private final List<Float32Vector> references = new CopyOnWriteArrayList<>();
 
   /**
    * @param initial reads the parameters that the run began with
@@ -93,7 +99,9 @@ public final class ConfiguredLoss {
   private Float32Vector read(RunConfig config, Supplier<Float32Vector> initial) {
     try {
       checkAdapter(Path.of(config.model().adapter()), config.loss().adapterDigest());
-      return initial.get();
+      Float32Vector reference = initial.get();
+      references.add(reference);
+      return reference;
     } catch (IOException e) {
       throw withoutReference(e);
     } catch (UncheckedIOException e) {
@@ -155,6 +163,13 @@ public final class ConfiguredLoss {
       model.close();
       throw e;
     }
+  }
+
+  /**
+   * Frees the reference at once: fitting a run into memory makes one for each size that it tries.
+   */
+  void close() {
+    references.forEach(Pages::release);
   }
 
   /** The loss for the first lines of a run; empty for the usual one. */

@@ -216,8 +216,9 @@ public final class ConfiguredModel {
     return Optional.ofNullable(frozen).map(f -> f.weights().describe());
   }
 
-  /** Frees the frozen base. */
+  /** Frees the frozen base and the loss's reference. */
   void close() {
+    loss.close();
     if (frozen != null) {
       frozen.weights().close();
     }

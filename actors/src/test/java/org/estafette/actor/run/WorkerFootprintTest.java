@@ -1,6 +1,5 @@
 package org.estafette.actor.run;
 
-import org.estafette.memory.FlatVector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import java.util.function.Predicate;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.train.DeviceValidator;
+import org.estafette.memory.FlatVector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Lease;
 import org.estafette.memory.VectorPool;
@@ -127,7 +127,8 @@ class WorkerFootprintTest {
       long spare = settings.contains("qg") ? 2 * vector(parts) : 0;
 
       // The port counts the neighbours' messages, which also stay in a method's array of operands.
-      assertThat(peak(parts, o -> o instanceof Lease || o instanceof FlatVector[])).isBetween(expected - spare, expected);
+      assertThat(peak(parts, o -> o instanceof Lease || o instanceof FlatVector[]))
+          .isBetween(expected - spare, expected);
     }
   }
 
