@@ -61,7 +61,7 @@ record NodeResources(
     try {
       parts =
           TrainingParts.open(config, ReadProgress.NONE, plan.notices(), processes)
-              .placed(placement(config, plan));
+              .placed(placement(config, plan), !run.server().onThisMachine());
     } catch (UnreadableDataException e) {
       throw new ConfigException(
           e.getMessage() + "; on this node, give its location with --data PATH");

@@ -352,12 +352,27 @@ public final class TrainingParts implements AutoCloseable {
    * @throws ConfigException if the run does not fit
    */
   public TrainingParts placed(Placement placement) {
-    return placed(placement, MemoryPlan.Machine.here(devices));
+    return placed(placement, false);
+  }
+
+  /**
+   * The same for a node.
+   *
+   * @param remote whether the server is on another machine, so that the link may turn out to be
+   *     slow
+   */
+  public TrainingParts placed(Placement placement, boolean remote) {
+    return placed(placement, MemoryPlan.Machine.here(devices), remote);
   }
 
   TrainingParts placed(Placement placement, MemoryPlan.Machine machine) {
+    return placed(placement, machine, false);
+  }
+
+  private TrainingParts placed(Placement placement, MemoryPlan.Machine machine, boolean remote) {
     try {
-      MemoryPlan plan = new MemoryPlan(config, placement, machine, this::holders);
+      MemoryPlan plan =
+          new MemoryPlan(config, placement, machine, changed -> holders(changed, remote));
       RunSize size = plan.choose();
       Map<String, String> settings = size.settingsSince(plan.wanted());
       TrainingParts placed = this;
@@ -379,11 +394,11 @@ public final class TrainingParts implements AutoCloseable {
     }
   }
 
-  private MemoryPlan.Holders holders(Map<String, String> settings) {
+  private MemoryPlan.Holders holders(Map<String, String> settings, boolean remote) {
     if (settings.isEmpty()) {
       return new MemoryPlan.Holders(
           model.baseFootprint(config.model().base(), devices.of(0)),
-          trainers.workerFootprint(),
+          trainers.workerFootprint(remote),
           trainers.validatorFootprint(),
           servers(),
           model.baseParameters());
@@ -391,7 +406,7 @@ public final class TrainingParts implements AutoCloseable {
     RunConfig other = ConfigReader.with(config, settings);
     TrainingParts probe = new TrainingParts(this, other, other, _ -> {});
     try {
-      return probe.holders(Map.of());
+      return probe.holders(Map.of(), remote);
     } finally {
       probe.model.close();
     }
