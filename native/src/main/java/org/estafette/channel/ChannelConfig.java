@@ -159,9 +159,12 @@ public record ChannelConfig(
 
   /** Maximum bytes of /dev/shm that a stream uses, over shared memory or UDP. */
   public static long streamBytes(int termLength) {
-    long ipc =
-        3L * Math.min(termLength, MAX_IPC_TERM) + RingFile.bytes(ring(DEFAULT_RING, termLength));
-    return Math.max(3L * termLength, ipc);
+    return Math.max(3L * termLength, localStreamBytes(termLength));
+  }
+
+  /** Bytes of /dev/shm that a stream within a machine uses, for both of its ends. */
+  public static long localStreamBytes(int termLength) {
+    return 3L * Math.min(termLength, MAX_IPC_TERM) + RingFile.bytes(ring(DEFAULT_RING, termLength));
   }
 
   /** MTU in shared memory: Aeron's maximum message length is an eighth of a term. */

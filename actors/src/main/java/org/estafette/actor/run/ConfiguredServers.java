@@ -13,6 +13,7 @@ import org.estafette.algorithm.server.ParameterServer;
 import org.estafette.algorithm.server.RoundCoordinator;
 import org.estafette.algorithm.server.Server;
 import org.estafette.algorithm.server.ServerPlan;
+import org.estafette.channel.ChannelConfig;
 import org.estafette.memory.Float32Vector;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
@@ -65,13 +66,29 @@ public final class ConfiguredServers {
    * answers that its own workers start their rounds from.
    */
   public Footprint footprint(int localWorkers, int remoteWorkers) {
-    return new ServerFootprint(config, vectorBytes(), codecs, localWorkers, remoteWorkers)
-        .ofCoordinator();
+    return node(streamBytes(), localWorkers, remoteWorkers).ofCoordinator();
   }
 
   /** What the port of a node that only has workers holds at its peak, their answers included. */
   public Footprint nodeFootprint(int workers) {
-    return new ServerFootprint(config, vectorBytes(), codecs, workers, 0).ofNode();
+    return node(streamBytes(), workers, 0).ofNode();
+  }
+
+  /** The sum of both, if each worker has a process of its own on the coordinator's machine. */
+  public Footprint processesFootprint(int workers) {
+    long stream = ChannelConfig.localStreamBytes(config.channel().term());
+    long betweenWorkers = config.withoutServer() ? stream / 2 : 0;
+    return node(stream, 0, workers)
+        .ofCoordinator()
+        .plus(node(betweenWorkers, 1, 0).ofNode().times(workers));
+  }
+
+  private ServerFootprint node(long streamBytes, int local, int remote) {
+    return new ServerFootprint(config, vectorBytes(), codecs, streamBytes, local, remote);
+  }
+
+  private long streamBytes() {
+    return ChannelConfig.streamBytes(config.channel().term());
   }
 
   /**

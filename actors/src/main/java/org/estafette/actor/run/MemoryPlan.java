@@ -146,7 +146,7 @@ final class MemoryPlan {
       return servers.footprint(0, config.workers().count());
     }
     return placement.processes()
-        ? servers.footprint(0, workers).plus(servers.nodeFootprint(1).times(workers))
+        ? servers.processesFootprint(workers)
         : servers.footprint(workers, 0);
   }
 

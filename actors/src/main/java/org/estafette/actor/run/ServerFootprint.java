@@ -1,7 +1,6 @@
 package org.estafette.actor.run;
 
 import org.estafette.actor.config.RunConfig;
-import org.estafette.channel.ChannelConfig;
 import org.estafette.memory.Footprint;
 import org.estafette.memory.Footprint.Place;
 import org.estafette.memory.Precision;
@@ -11,11 +10,17 @@ import org.estafette.memory.Precision;
  *
  * @param vector bytes of the model
  * @param codecs of the run
+ * @param streamBytes what this node pays for one stream
  * @param local workers of the node
  * @param remote workers at other nodes that this one serves
  */
 record ServerFootprint(
-    RunConfig config, long vector, ConfiguredCodecs codecs, int local, int remote) {
+    RunConfig config,
+    long vector,
+    ConfiguredCodecs codecs,
+    long streamBytes,
+    int local,
+    int remote) {
   /** Of the node that hosts the run. */
   Footprint ofCoordinator() {
     PortPlan port = PortPlan.of(config, vector, local, workers());
@@ -34,6 +39,7 @@ record ServerFootprint(
         .plus(vectors("checkpoint", "copy of the outer optimizer", outer))
         .plus(vectors("channel", "answers to the workers here", answersHere(port)))
         .plus(ofCodec())
+        .plus(decoding(codecs.alwaysEncodes() ? codecs.pushMemory(false).push() : 0))
         .plus(streams(remote));
   }
 
@@ -42,7 +48,9 @@ record ServerFootprint(
     PortPlan port = PortPlan.of(config, vector, local, 0);
     return config.withoutServer()
         ? ofPeers(port)
-        : vectors("channel", "answers", answers()).plus(streams(1));
+        : vectors("channel", "answers", answers())
+            .plus(decoding(codecs.answerBytes()))
+            .plus(streams(1));
   }
 
   /** Validation and checkpoint take turns if the model is large. */
@@ -76,7 +84,7 @@ record ServerFootprint(
     if (config.synchronous()) {
       return 1; // All workers get the same one.
     }
-    int here = workers() - sending;
+    int here = port.handsOver() ? local : 0;
     // A push that is handed over needs no turn, and makes one more version old.
     int underWay = port.takesTurns() ? PortPlan.ANSWERS_IN_TURN + Math.min(1, here) : sending;
     // The server keeps the first answer until it knows whether the worker compresses.
@@ -101,6 +109,11 @@ record ServerFootprint(
             .plus(Footprint.of("codec", "encoded answers", Place.HOST, (workers() + 1) * encoded));
   }
 
+  /** Some codecs cannot decode in place. */
+  private static Footprint decoding(long bytes) {
+    return Footprint.of("codec", "tensor being decoded", Place.HOST, bytes);
+  }
+
   private Footprint ofPeers(PortPlan port) {
     long neighbours = PortPlan.neighbours(config);
     return vectors("channel", "neighbours' messages", port.capacity())
@@ -110,8 +123,7 @@ record ServerFootprint(
 
   /** One stream each way for every other node. */
   private Footprint streams(long nodes) {
-    long bytes = 2 * nodes * ChannelConfig.streamBytes(config.channel().term());
-    return Footprint.of("channel", "streams", Place.HOST, bytes);
+    return Footprint.of("channel", "streams", Place.HOST, 2 * nodes * streamBytes);
   }
 
   private Footprint vectors(String holder, String purpose, long count) {

@@ -14,6 +14,7 @@ import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
 import org.estafette.memory.Footprint;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,15 +65,24 @@ final class ServerMemoryTest {
     }
   }
 
+  @Test
+  @Tag("nightly")
+  void eightWorkersOfALargeModelShouldStayWithinFourVectors() throws Exception {
+    assertWithinFootprint(LARGE, 8, "strategy", "async");
+  }
+
   @ParameterizedTest
   @CsvSource({
-    LARGE + ", 8, strategy, async",
-    "16, 3, outer.rule, delayed-nesterov",
-    "16, 3, strategy, sync",
-    "16, 3, staleness.compensation, 0.1",
-    "16, 3, exchange.codec, 8-bit"
+    "outer.rule, delayed-nesterov",
+    "strategy, sync",
+    "staleness.compensation, 0.1",
+    "exchange.codec, 8-bit"
   })
-  void aCoordinatorShouldStayWithinItsFootprint(int width, int workers, String key, String value)
+  void aCoordinatorShouldStayWithinItsFootprint(String key, String value) throws Exception {
+    assertWithinFootprint(16, 3, key, value);
+  }
+
+  private void assertWithinFootprint(int width, int workers, String key, String value)
       throws Exception {
     try (TrainingParts parts = parts(width, workers, key, value);
         Coordinator coordinator =
@@ -88,7 +98,14 @@ final class ServerMemoryTest {
         Node _ =
             WorkerRole.start(
                 new WorkerRole.Plan(
-                    coordinator.address(), "127.0.0.1", 0, "n", workers, 0, Map.of(), n -> {}))) {
+                    coordinator.address(),
+                    "127.0.0.1",
+                    0,
+                    "n",
+                    workers,
+                    0,
+                    Map.of("akka.loglevel", "WARNING"),
+                    n -> {}))) {
       RunResult ended = coordinator.result().get(150, TimeUnit.SECONDS);
       assertThat(ended.finished()).isTrue();
       assertThat(CheckpointStore.verify(ended.checkpoint()).ok()).isTrue();
