@@ -37,9 +37,10 @@ public final class ComputeThreads {
   }
 
   /**
-   * Longer than the usual gap between two operations: waking a thread costs tens of microseconds.
+   * How long an idle helper stays awake. It is longer than the usual gap between two operations:
+   * waking a thread costs tens of microseconds.
    */
-  private static final long SPIN_NANOS = 200_000;
+  public static final long SPIN_NANOS = 200_000;
 
   /** After so many spins a waiting thread offers its core to others. */
   private static final int SPINS_PER_YIELD = 256;

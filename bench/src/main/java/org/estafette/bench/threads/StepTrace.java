@@ -1,0 +1,84 @@
+package org.estafette.bench.threads;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.estafette.kernel.ComputeThreads;
+
+/** The time of every piece of a step on one thread, and of the gaps between its shared work. */
+final class StepTrace {
+  /**
+   * One hand-over.
+   *
+   * @param gap nanoseconds since the end of the one before
+   * @param pieces nanoseconds of each piece
+   */
+  private record Shared(long gap, long[] pieces) {}
+
+  private final List<Shared> shared = new ArrayList<>();
+  private long last = System.nanoTime();
+  private long lastGap;
+
+  private StepTrace() {}
+
+  static StepTrace of(Runnable step) {
+    StepTrace trace = new StepTrace();
+    try (var _ = ComputeThreads.redirect(trace::time)) {
+      step.run();
+    }
+    trace.lastGap = System.nanoTime() - trace.last;
+    return trace;
+  }
+
+  private void time(ComputeThreads.Work work, long count, long grain) {
+    long gap = System.nanoTime() - last;
+    long[] pieces = new long[Math.toIntExact(Math.ceilDiv(count, grain))];
+    for (int i = 0; i < pieces.length; i++) {
+      long start = System.nanoTime();
+      work.run(i * grain, Math.min(count, (i + 1) * grain));
+      pieces[i] = System.nanoTime() - start;
+    }
+    shared.add(new Shared(gap, pieces));
+    last = System.nanoTime();
+  }
+
+  int handOvers() {
+    return shared.size();
+  }
+
+  /** The time outside of shared work. */
+  long serialNanos() {
+    return lastGap + shared.stream().mapToLong(Shared::gap).sum();
+  }
+
+  /** The time of all pieces. */
+  long sharedNanos() {
+    return shared.stream().flatMapToLong(s -> Arrays.stream(s.pieces())).sum();
+  }
+
+  /** What these cores would wait for the last piece of each operation, on average. */
+  long waitingNanos(int cores) {
+    return shared.stream().mapToLong(s -> span(s.pieces(), cores)).sum() - sharedNanos() / cores;
+  }
+
+  /** The time until all pieces are done, if each goes to the first core that is free. */
+  static long span(long[] pieces, int cores) {
+    PriorityQueue<Long> free = new PriorityQueue<>();
+    long end = 0;
+    for (long piece : pieces) {
+      long done = (free.size() < cores ? 0 : free.remove()) + piece;
+      free.add(done);
+      end = Math.max(end, done);
+    }
+    return end;
+  }
+
+  /** The time of all hand-overs, if each helper had to be asked in turn. */
+  long handOverNanos(int cores, HandOver cost) {
+    return shared.stream()
+        .mapToLong(s ->
+            cost.after(s.gap()) + (Math.min(cores, s.pieces().length) - 2L) * cost.spinningNanos())
+        .sum();
+  }
+}
