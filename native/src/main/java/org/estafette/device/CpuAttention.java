@@ -1,24 +1,26 @@
 package org.estafette.device;
 
+import org.estafette.kernel.AttentionKernels;
 import org.estafette.kernel.Gemm;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
 import org.estafette.kernel.Piece;
-import org.estafette.kernel.RowKernels;
 
 /**
  * Causal attention on the CPU. Queries are processed in blocks, each multiplied only with the keys
  * that it sees: up to its end, and with a window from where that begins. A block's probabilities
- * stay in the cache and are not kept. The gradient computes them again, which costs little more
- * than writing them to memory and reading them back.
+ * stay in the cache. Only those of short sequences are kept for the gradient: for others they would
+ * take memory in proportion to the square of the length, and the gradient computes them again.
  *
  * <p>A thread takes one key head of one sequence at a time, with all the query heads that share it.
  * If there are few of these, the blocks are dealt out to several parts. Each part then sums its own
  * gradient of keys and values, and these are added in order.
  */
 final class CpuAttention {
-  /** Queries per block. */
-  private static final int BLOCK = 32;
+  private static final int BLOCK = AttentionKernels.BLOCK;
+
+  /** The longest sequences whose probabilities are kept. */
+  private static final int KEPT_TOKENS = 128;
 
   /** Enough pieces for 16 cores. */
   private static final int WANTED_PIECES = 24;
@@ -32,11 +34,26 @@ final class CpuAttention {
       ThreadLocal.withInitial(() -> new PackedExamples(0));
 
   private final Gemm gemm;
-  private final RowKernels rows;
+  private final AttentionKernels kernels;
 
-  CpuAttention(Gemm gemm, RowKernels rows) {
+  CpuAttention(Gemm gemm, AttentionKernels kernels) {
     this.gemm = gemm;
-    this.rows = rows;
+    this.kernels = kernels;
+  }
+
+  /** Elements saved for the gradient. */
+  static long kept(AttentionShape s) {
+    return s.tokens() > KEPT_TOKENS ? 0 : (long) s.sequences() * s.heads() * keptOfHead(s);
+  }
+
+  private static long keptOfHead(AttentionShape s) {
+    return (long) Math.ceilDiv(s.tokens(), BLOCK) * BLOCK * s.tokens();
+  }
+
+  /** The address of a block's probabilities among those that are kept. */
+  private static long keptBlock(long kept, int sequence, int head, int from, AttentionShape s) {
+    return kept
+        + 4 * (((long) sequence * s.heads() + head) * keptOfHead(s) + (long) from * s.tokens());
   }
 
   /**
@@ -84,16 +101,22 @@ final class CpuAttention {
         .with(parts);
   }
 
-  void forward(long out, long qkv, PackedExamples all) {
-    over(all).with(out).with(qkv).run(this, CpuAttention::forward);
+  /**
+   * Computes the attention.
+   *
+   * @param kept the address for the probabilities, or 0 if they are not kept
+   */
+  void forward(long out, long kept, long qkv, PackedExamples all) {
+    over(all).with(out).with(kept).with(qkv).run(this, CpuAttention::forward);
   }
 
   private void forward(Piece p) {
     PackedExamples all = p.object(PackedExamples.class);
     int parts = p.integer();
     long out = p.address();
+    long kept = p.address();
     long qkv = p.address();
-    long scores = p.scratch((long) BLOCK * stride(all.longest()));
+    long scores = p.scratch((long) BLOCK * all.longest());
     int keyHeads = all.shape(0).keyHeads();
     for (int item = (int) p.from(); item < p.from() + p.size(); item++) {
       int keyHead = item % keyHeads;
@@ -107,7 +130,9 @@ final class CpuAttention {
       for (int from = lastBlock(s, unused) - part * BLOCK; from >= unused; from -= parts * BLOCK) {
         for (int h = keyHead * s.group(); h < (keyHead + 1) * s.group(); h++) {
           long head = 4L * h * s.headWidth();
-          block(out + 4 * row * s.width() + head, in + head, k, scores, from, s);
+          long block = kept == 0 ? scores : keptBlock(kept, sequence, h, from, s);
+          probabilities(block, in + head, k, from, s);
+          weighValues(out + 4 * row * s.width() + head, block, k + 4L * s.keyWidth(), from, s);
         }
       }
     }
@@ -123,57 +148,49 @@ final class CpuAttention {
     return s.isWindowed() ? Math.max(0, from - s.window() + 1) : 0;
   }
 
-  /** Keys in whole cache lines, so that the softmax needs no masked loads. */
-  private static int padded(int keys) {
-    return (keys + 15) & -16;
-  }
-
-  /** An odd number of cache lines from row to row, so that the rows use different cache sets. */
-  private static int stride(int keys) {
-    return padded(keys) | 16;
+  /** The query after the last of a block, and so the key after the last that it sees. */
+  private static int end(int from, AttentionShape s) {
+    return Math.min(from + BLOCK, s.tokens());
   }
 
   private static float scale(AttentionShape s) {
     return (float) (1 / Math.sqrt(s.headWidth()));
   }
 
-  /** The block of one head that begins with query {@code from}. Addresses are those of token 0. */
-  private void block(long out, long q, long k, long p, int from, AttentionShape s) {
-    int size = Math.min(BLOCK, s.tokens() - from);
-    int first = firstKey(from, s);
-    int keys = from + size - first;
-    int ld = s.inputWidth();
-    long v = k + 4L * s.keyWidth() + 4L * first * ld;
-    long to = out + 4L * from * s.width();
-    probabilities(p, q, k, from, s);
-    gemm.sgemm(
-        false, false, size, s.headWidth(), keys, 1f, p, stride(keys), v, ld, 0f, to, s.width());
-  }
-
+  /**
+   * The probabilities of the block that begins with query {@code from}. Here and below, addresses
+   * in the inputs, the results and their gradients are those of one head's token 0.
+   */
   private void probabilities(long p, long q, long k, int from, AttentionShape s) {
-    int size = Math.min(BLOCK, s.tokens() - from);
     int first = firstKey(from, s);
-    int keys = from + size - first;
+    int keys = end(from, s) - first;
+    int size = end(from, s) - from;
     int ld = s.inputWidth();
-    int stride = stride(keys);
     long queries = q + 4L * from * ld;
     long seen = k + 4L * first * ld;
-    gemm.sgemm(false, true, size, keys, s.headWidth(), 1f, queries, ld, seen, ld, 0f, p, stride);
-    if (!s.isWindowed()) {
-      rows.causalSoftmax(p, stride, size, padded(keys), from + 1, scale(s));
-      return;
-    }
-    for (int r = 0; r < size; r++) {
-      long row = p + 4L * r * stride;
-      int visible = Math.min(from + r + 1, s.window());
-      int hidden = from + r + 1 - first - visible;
-      FLAT.fill(row, hidden, 0);
-      rows.causalSoftmax(row + 4L * hidden, stride, 1, padded(keys) - hidden, visible, scale(s));
-    }
+    gemm.sgemm(false, true, keys, size, s.headWidth(), 1f, seen, ld, queries, ld, 0f, p, BLOCK);
+    kernels.softmax(p, keys, from - first, s.window(), scale(s));
   }
 
-  void backward(long dQkv, long dOut, long qkv, long scratch, PackedExamples all) {
-    over(all).with(dQkv).with(dOut).with(qkv).with(scratch).run(this, CpuAttention::backward);
+  private void weighValues(long out, long p, long v, int from, AttentionShape s) {
+    int first = firstKey(from, s);
+    int keys = end(from, s) - first;
+    int size = end(from, s) - from;
+    int ld = s.inputWidth();
+    long seen = v + 4L * first * ld;
+    long to = out + 4L * from * s.width();
+    gemm.sgemm(true, false, size, s.headWidth(), keys, 1f, p, BLOCK, seen, ld, 0f, to, s.width());
+  }
+
+  /** Gradient of {@link #forward}, which was given the same {@code kept}. */
+  void backward(long dQkv, long dOut, long kept, long qkv, long scratch, PackedExamples all) {
+    over(all)
+        .with(dQkv)
+        .with(dOut)
+        .with(kept)
+        .with(qkv)
+        .with(scratch)
+        .run(this, CpuAttention::backward);
     AttentionShape s = all.shape(0);
     int others = parts(all.count(), all.longest(), s) - 1;
     if (others > 0) {
@@ -184,7 +201,7 @@ final class CpuAttention {
           .split(scratch)
           .with(others)
           .with(4L * all.rows() * width)
-          .run(rows, CpuAttention::addParts);
+          .run(FLAT, CpuAttention::addParts);
     }
   }
 
@@ -193,9 +210,11 @@ final class CpuAttention {
     int parts = p.integer();
     long dQkv = p.address();
     long dOut = p.address();
+    long kept = p.address();
     long qkv = p.address();
     long scratch = p.address();
-    long scores = p.scratch(2L * BLOCK * stride(all.longest()));
+    long scores = p.scratch(2L * BLOCK * all.longest());
+    long dp = scores + 4L * BLOCK * all.longest();
     int keyHeads = all.shape(0).keyHeads();
     for (int item = (int) p.from(); item < p.from() + p.size(); item++) {
       int keyHead = item % keyHeads;
@@ -213,19 +232,33 @@ final class CpuAttention {
           part == 0 ? dIn + 4L * s.width() : scratch + 4 * ((part - 1L) * all.rows() + row) * ld;
       long dk = sums + keyColumn;
       int unused = all.unused(sequence);
-      zero(dk, ld, s.tokens(), s.headWidth());
-      zero(dk + 4L * s.keyWidth(), ld, s.tokens(), s.headWidth());
+      int last = lastBlock(s, unused) - part * BLOCK;
+      // The first block that is done overwrites the gradients of the keys that it sees.
+      zeroKeys(dk, ld, 0, last < unused ? 0 : firstKey(last, s), s);
+      zeroKeys(dk, ld, last < unused ? 0 : end(last, s), s.tokens(), s);
       if (part == 0) {
         zero(dIn + s.group() * keyColumn, ld, unused, s.group() * s.headWidth());
       }
-      for (int from = lastBlock(s, unused) - part * BLOCK; from >= unused; from -= parts * BLOCK) {
+      float beta = 0;
+      for (int from = last; from >= unused; from -= parts * BLOCK) {
         for (int h = keyHead * s.group(); h < (keyHead + 1) * s.group(); h++) {
           long head = 4L * h * s.headWidth();
           long d = dOut + 4 * row * s.width() + head;
-          blockBackward(dIn + head, dk, ld, d, in + head, k, scores, from, s);
+          long block = kept == 0 ? scores : keptBlock(kept, sequence, h, from, s);
+          if (kept == 0) {
+            probabilities(block, in + head, k, from, s);
+          }
+          blockBackward(dIn + head, dk, ld, beta, d, in + head, k, block, dp, from, s);
+          beta = 1;
         }
       }
     }
+  }
+
+  private static void zeroKeys(long dk, int ld, int from, int to, AttentionShape s) {
+    long first = dk + 4L * from * ld;
+    zero(first, ld, to - from, s.headWidth());
+    zero(first + 4L * s.keyWidth(), ld, to - from, s.headWidth());
   }
 
   private static void zero(long x, int ld, int rows, int columns) {
@@ -235,34 +268,43 @@ final class CpuAttention {
   }
 
   /**
-   * Gradient of {@link #block}: dq = …, dk += …, and likewise for the values that follow the keys.
+   * dq = …, dk = beta·dk + …, and likewise for the values, which follow the keys.
    *
    * @param dkLd elements from one row of dk to the next
+   * @param dp working space for the gradient of the probabilities p
    */
   private void blockBackward(
-      long dq, long dk, int dkLd, long dOut, long q, long k, long p, int from, AttentionShape s) {
-    int size = Math.min(BLOCK, s.tokens() - from);
+      long dq,
+      long dk,
+      int dkLd,
+      float beta,
+      long dOut,
+      long q,
+      long k,
+      long p,
+      long dp,
+      int from,
+      AttentionShape s) {
     int first = firstKey(from, s);
-    int keys = from + size - first;
+    int keys = end(from, s) - first;
+    int size = end(from, s) - from;
     int d = s.headWidth();
     int ld = s.inputWidth();
-    int stride = stride(keys);
-    long dp = p + 4L * BLOCK * stride;
+    int width = s.width();
     long queries = 4L * from * ld;
-    long dO = dOut + 4L * from * s.width();
+    long dO = dOut + 4L * from * width;
     long seen = k + 4L * first * ld;
     long dSeen = dk + 4L * first * dkLd;
     long values = 4L * s.keyWidth();
-    probabilities(p, q, k, from, s);
-    gemm.sgemm(true, false, keys, d, size, 1f, p, stride, dO, s.width(), 1f, dSeen + values, dkLd);
-    gemm.sgemm(false, true, size, keys, d, 1f, dO, s.width(), seen + values, ld, 0f, dp, stride);
-    // Where the window hides a key, its probability is 0, and so is the gradient.
-    rows.causalSoftmaxBackward(dp, p, stride, size, padded(keys), from + 1 - first, scale(s));
-    gemm.sgemm(false, false, size, d, keys, 1f, dp, stride, seen, ld, 0f, dq + queries, ld);
-    gemm.sgemm(true, false, keys, d, size, 1f, dp, stride, q + queries, ld, 1f, dSeen, dkLd);
+    gemm.sgemm(false, false, keys, d, size, 1f, p, BLOCK, dO, width, beta, dSeen + values, dkLd);
+    gemm.sgemm(false, true, keys, size, d, 1f, seen + values, ld, dO, width, 0f, dp, BLOCK);
+    // Where a key is hidden, its probability is 0, and so is the gradient.
+    kernels.softmaxBackward(dp, p, keys, scale(s));
+    gemm.sgemm(true, false, size, d, keys, 1f, dp, BLOCK, seen, ld, 0f, dq + queries, ld);
+    gemm.sgemm(false, false, keys, d, size, 1f, dp, BLOCK, q + queries, ld, beta, dSeen, dkLd);
   }
 
-  private static void addParts(RowKernels rows, Piece p) {
+  private static void addParts(OuterKernels flat, Piece p) {
     long sums = p.address();
     int ld = p.integer();
     long first = p.address();
@@ -271,7 +313,7 @@ final class CpuAttention {
     for (int part = 0; part < parts; part++) {
       for (int r = 0; r < p.size(); r++) {
         long to = sums + 4L * r * ld;
-        rows.add(to, to, first + part * apart + 4L * r * p.width(), p.width());
+        flat.axpy(to, first + part * apart + 4L * r * p.width(), p.width(), 1);
       }
     }
   }

@@ -6,6 +6,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.ref.Reference;
 import java.util.List;
+import org.estafette.kernel.AttentionKernels;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.Gemm;
@@ -62,8 +63,9 @@ public final class CpuDevice implements Device {
     this.exact = new CpuProducts(layers.exact());
     this.layers = new CpuProducts(layers);
     this.rows = new ParallelRowKernels(rows);
-    this.attention = new CpuAttention(gemm, rows);
-    boolean scalar = rows == RowKernels.scalar();
+    boolean scalar = rows.equals(RowKernels.scalar());
+    this.attention =
+        new CpuAttention(gemm, scalar ? AttentionKernels.scalar() : AttentionKernels.best());
     this.images = new CpuImageOps(gemm, scalar ? ImageKernels.scalar() : ImageKernels.best());
     this.decoder =
         new CpuDecoderOps(rows, scalar ? DecoderKernels.scalar() : DecoderKernels.best());
@@ -441,7 +443,16 @@ public final class CpuDevice implements Device {
 
   @Override
   public long attentionKept(AttentionShape shape) {
-    return 0;
+    return CpuAttention.kept(shape);
+  }
+
+  /**
+   * The address for the probabilities, or 0. A vector that was sized for long sequences has no room
+   * for those of short ones.
+   */
+  private static long kept(DeviceVector kept, long from, AttentionShape shape) {
+    long elements = CpuAttention.kept(shape);
+    return elements == 0 || kept.length() < from + elements ? 0 : kept.address() + 4 * from;
   }
 
   @Override
@@ -467,6 +478,7 @@ public final class CpuDevice implements Device {
     long inputs = shape.inputWidth();
     attention.forward(
         need("out", out, row * width, shape.rows() * width),
+        kept(kept, keptAt, shape),
         need("qkv", qkv, row * inputs, shape.rows() * inputs),
         CpuAttention.examples(shape));
   }
@@ -478,7 +490,7 @@ public final class CpuDevice implements Device {
     if (rows > 0) {
       AttentionShape s = examples.shape(0);
       attention.forward(
-          need("out", out, rows * s.width()), need("qkv", qkv, rows * s.inputWidth()), examples);
+          need("out", out, rows * s.width()), 0, need("qkv", qkv, rows * s.inputWidth()), examples);
     }
   }
 
@@ -510,6 +522,7 @@ public final class CpuDevice implements Device {
     attention.backward(
         need("dQkv", dQkv, row * inputs, shape.rows() * inputs),
         need("dOut", dOut, row * width, shape.rows() * width),
+        kept(kept, keptAt, shape),
         need("qkv", qkv, row * inputs, shape.rows() * inputs),
         need("scratch", scratch, CpuAttention.scratch(shape)),
         CpuAttention.examples(shape));
@@ -530,6 +543,7 @@ public final class CpuDevice implements Device {
       attention.backward(
           need("dQkv", dQkv, rows * s.inputWidth()),
           need("dOut", dOut, rows * s.width()),
+          0,
           need("qkv", qkv, rows * s.inputWidth()),
           need("scratch", scratch, CpuAttention.scratch(examples)),
           examples);

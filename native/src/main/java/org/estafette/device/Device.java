@@ -355,7 +355,10 @@ public interface Device extends AutoCloseable {
       int period,
       int width);
 
-  /** Elements that {@link #attention} saves for its gradient; 0 if it computes them again. */
+  /**
+   * Elements that {@link #attention} saves for its gradient. They also suffice for fewer or shorter
+   * sequences. The CPU saves nothing for long ones, and computes again what it needs.
+   */
   long attentionKept(AttentionShape shape);
 
   /** Elements of working space that {@link #attentionBackward} needs. */
@@ -397,7 +400,8 @@ public interface Device extends AutoCloseable {
    * As {@link #attention}, within each of several examples. Rows of {@code out} that the examples
    * call unused may stay unwritten.
    *
-   * @param kept the sum of {@link #attentionKept} over the examples
+   * @param kept {@link #attentionKept} of a shape with at least as many rows, whose sequences are
+   *     as long as any example
    */
   default void attention(
       DeviceVector out, DeviceVector kept, DeviceVector qkv, PackedExamples examples) {
@@ -454,8 +458,7 @@ public interface Device extends AutoCloseable {
   /**
    * As {@link #attentionBackward}, within each of several examples.
    *
-   * @param scratch {@link #attentionScratch} of a shape with at least as many rows, whose sequences
-   *     are as long as any example
+   * @param scratch {@link #attentionScratch} of the same shape as for {@code kept}
    */
   default void attentionBackward(
       DeviceVector dQkv,

@@ -1,6 +1,6 @@
 package org.estafette.kernel;
 
-/** Selects the row, image and decoder kernels: all vectorised, or all scalar. */
+/** Selects the row, image, decoder and attention kernels: all vectorised, or all scalar. */
 final class LayerKernelsProvider {
   private static final String REFUSAL = VectorModule.refusal();
   private static final boolean VECTORIZED = REFUSAL.isEmpty();
@@ -12,6 +12,9 @@ final class LayerKernelsProvider {
   static final DecoderKernels SCALAR_DECODER = new DecoderKernelsScalar();
   static final DecoderKernels BEST_DECODER =
       VECTORIZED ? new DecoderKernelsVector() : SCALAR_DECODER;
+  static final AttentionKernels SCALAR_ATTENTION = new AttentionKernelsScalar();
+  static final AttentionKernels BEST_ATTENTION =
+      VECTORIZED ? new AttentionKernelsVector() : SCALAR_ATTENTION;
 
   static final String REASON =
       VECTORIZED
