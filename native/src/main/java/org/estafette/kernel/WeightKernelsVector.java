@@ -12,6 +12,7 @@ import static org.estafette.kernel.WeightLanes.bfloat16;
 import static org.estafette.kernel.WeightLanes.bytes;
 import static org.estafette.kernel.WeightLanes.float16;
 import static org.estafette.kernel.WeightLanes.highLevels;
+import static org.estafette.kernel.WeightLanes.levelPairs;
 import static org.estafette.kernel.WeightLanes.lowLevels;
 import static org.estafette.kernel.WeightLanes.scale;
 import static org.estafette.kernel.WeightLanes.storeBfloat16;
@@ -71,7 +72,7 @@ final class WeightKernelsVector {
     for (int i = 0; i < n; i += BLOCK, block += Q4_BYTES) {
       FloatVector scale = scale(block);
       for (int j = 0; j < HALF; j += L) {
-        IntVector both = bytes(block + 2 + j);
+        IntVector both = levelPairs(block + 2 + j);
         store(lowLevels(both).mul(scale), to + 4L * i + 4L * j);
         store(highLevels(both).mul(scale), to + 4L * i + 4L * (HALF + j));
       }
@@ -99,7 +100,7 @@ final class WeightKernelsVector {
     for (int i = 0; i < n; i += BLOCK, block += Q4_BYTES) {
       FloatVector scale = scale(block);
       for (int j = 0; j < HALF; j += L) {
-        IntVector both = bytes(block + 2 + j);
+        IntVector both = levelPairs(block + 2 + j);
         storeBfloat16(lowLevels(both).mul(scale), to + 2L * i + 2L * j);
         storeBfloat16(highLevels(both).mul(scale), to + 2L * i + 2L * (HALF + j));
       }
@@ -145,7 +146,7 @@ final class WeightKernelsVector {
     for (int i = 0; i < n; i += BLOCK, block += Q4_BYTES) {
       FloatVector scale = scale(block);
       for (int j = 0; j < HALF; j += L) {
-        IntVector both = bytes(block + 2 + j);
+        IntVector both = levelPairs(block + 2 + j);
         Lanes.addScaled(lowLevels(both).mul(scale), factor, to + 4L * i + 4L * j);
         Lanes.addScaled(highLevels(both).mul(scale), factor, to + 4L * i + 4L * (HALF + j));
       }
@@ -173,13 +174,12 @@ final class WeightKernelsVector {
   }
 
   static float dotFloat16(long from, long x, int n) {
-    FloatVector even = Lanes.zero();
-    FloatVector odd = Lanes.zero();
-    for (int i = 0; i < n; i += 2 * L) {
-      even = float16(from + 2L * i).fma(load(x + 4L * i), even);
-      odd = float16(from + 2L * (i + L)).fma(load(x + 4L * (i + L)), odd);
+    // With two sums the method would be too large for the JIT to inline all its calls.
+    FloatVector sum = Lanes.zero();
+    for (int i = 0; i < n; i += L) {
+      sum = float16(from + 2L * i).fma(load(x + 4L * i), sum);
     }
-    return Lanes.sum(even.add(odd));
+    return Lanes.sum(sum);
   }
 
   static float dotQ8(long from, long x, int n) {
@@ -201,7 +201,7 @@ final class WeightKernelsVector {
     for (long at = x, end = x + 4L * n; at < end; at += 4 * BLOCK, block += Q4_BYTES) {
       FloatVector part = Lanes.zero();
       for (int j = 0; j < HALF; j += L) {
-        IntVector both = bytes(block + 2 + j);
+        IntVector both = levelPairs(block + 2 + j);
         part = lowLevels(both).fma(load(at + 4L * j), part);
         part = highLevels(both).fma(load(at + 4L * (HALF + j)), part);
       }

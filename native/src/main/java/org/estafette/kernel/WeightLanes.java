@@ -12,6 +12,7 @@ import static jdk.incubator.vector.VectorOperators.LSHR;
 import static jdk.incubator.vector.VectorOperators.LT;
 import static jdk.incubator.vector.VectorOperators.OR;
 import static jdk.incubator.vector.VectorOperators.S2I;
+import static jdk.incubator.vector.VectorOperators.XOR;
 import static org.estafette.kernel.Lanes.ALL;
 import static org.estafette.kernel.Lanes.F;
 import static org.estafette.kernel.Lanes.L;
@@ -76,9 +77,7 @@ final class WeightLanes {
   /** Bytes with their signs. */
   static IntVector bytes(long address) {
     if (L == 4) {
-      return IntVector.broadcast(INTS, Lanes.getInt(address))
-          .lanewise(LSHL, BYTE_TO_TOP)
-          .lanewise(ASHR, 24);
+      return spread(Lanes.getInt(address));
     }
     return (IntVector)
         ByteVector.fromMemorySegment(BYTES, ALL, address, ORDER).convertShape(B2I, INTS, 0);
@@ -94,13 +93,21 @@ final class WeightLanes {
     }
   }
 
-  /** The levels of q4_0, from −8 to 7, in the lower halves of bytes. */
-  static FloatVector lowLevels(IntVector bytes) {
-    return toFloat(bytes.and(15).sub(8));
+  /** Bytes of q4_0 with both levels in two's complement, which flipping their top bits gives. */
+  static IntVector levelPairs(long address) {
+    if (L == 4) {
+      return spread(Lanes.getInt(address) ^ 0x88888888);
+    }
+    ByteVector stored = ByteVector.fromMemorySegment(BYTES, ALL, address, ORDER);
+    return (IntVector) stored.lanewise(XOR, (byte) 0x88).convertShape(B2I, INTS, 0);
   }
 
-  static FloatVector highLevels(IntVector bytes) {
-    return lowLevels(bytes.lanewise(LSHR, 4));
+  static FloatVector lowLevels(IntVector pairs) {
+    return toFloat(pairs.lanewise(LSHL, 28).lanewise(ASHR, 28));
+  }
+
+  static FloatVector highLevels(IntVector pairs) {
+    return toFloat(pairs.lanewise(ASHR, 4));
   }
 
   static FloatVector toFloat(IntVector v) {
@@ -110,6 +117,10 @@ final class WeightLanes {
   /** Rounds toward zero. */
   static IntVector toInt(FloatVector v) {
     return (IntVector) v.convert(F2I, 0);
+  }
+
+  private static IntVector spread(int fourBytes) {
+    return IntVector.broadcast(INTS, fourBytes).lanewise(LSHL, BYTE_TO_TOP).lanewise(ASHR, 24);
   }
 
   private static IntVector shorts(long address) {

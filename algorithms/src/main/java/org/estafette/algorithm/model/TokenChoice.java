@@ -4,9 +4,11 @@ import java.util.Arrays;
 
 /** Chooses tokens by their logits. */
 final class TokenChoice {
+  private final int[] eligible;
   private final double[] weights;
 
   TokenChoice(int vocabulary) {
+    eligible = new int[vocabulary];
     weights = new double[vocabulary];
   }
 
@@ -17,37 +19,40 @@ final class TokenChoice {
    */
   int of(float[] logits, Sampling sampling, double uniform) {
     int likeliest = 0;
+    float largest = logits[0];
     for (int i = 1; i < logits.length; i++) {
-      if (logits[i] > logits[likeliest]) {
+      if (logits[i] > largest) {
         likeliest = i;
+        largest = logits[i];
       }
     }
     if (sampling.temperature() == 0) {
       return likeliest;
     }
-    double threshold = threshold(logits, sampling.topK());
+    float threshold = threshold(logits, sampling.topK());
+    int count = 0;
     double sum = 0;
     for (int i = 0; i < logits.length; i++) {
-      weights[i] =
-          logits[i] >= threshold
-              ? Math.exp((logits[i] - logits[likeliest]) / sampling.temperature())
-              : 0;
-      sum += weights[i];
+      if (logits[i] >= threshold) {
+        eligible[count] = i;
+        weights[count] = Math.exp((logits[i] - largest) / sampling.temperature());
+        sum += weights[count++];
+      }
     }
     double left = uniform * sum;
-    for (int i = 0; i < weights.length; i++) {
+    for (int i = 0; i < count; i++) {
       left -= weights[i];
       if (weights[i] > 0 && left < 0) {
-        return i;
+        return eligible[i];
       }
     }
     return likeliest;
   }
 
   /** The K-th largest logit. */
-  private static double threshold(float[] logits, int topK) {
+  private static float threshold(float[] logits, int topK) {
     if (topK == 0 || topK >= logits.length) {
-      return Double.NEGATIVE_INFINITY;
+      return Float.NEGATIVE_INFINITY;
     }
     // The largest K so far, ascending. Insertions are rare, so a large vocabulary costs little.
     float[] largest = Arrays.copyOf(logits, topK);

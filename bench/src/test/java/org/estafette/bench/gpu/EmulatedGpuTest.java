@@ -242,7 +242,7 @@ class EmulatedGpuTest extends GpuContract {
     try (Device device = new Emulation(2 * MEMORY, 0).open(ComputePrecision.FLOAT32);
         FrozenMatrix matrix = device.freeze(parts);
         Side side = new Side(device)) {
-      DeviceVector out = side.empty(2 * columns);
+      DeviceVector out = side.empty(2L * columns);
       matrix.lookup(out, side.of(new int[] {0, matrix.rows() - 1}), 2);
       assertThat(device.squaredNorm(out)).isEqualTo(64.0 * columns);
     }
@@ -381,7 +381,7 @@ class EmulatedGpuTest extends GpuContract {
   @Test
   void aTrainerThatDoesNotFitShouldReportItsSizesAndLeakNothing() {
     Emulation emulation = emulation(0);
-    Gpt2 large = new Gpt2(new GptConfig(150_000, 1024, 1, 2, 16, true), 2);
+    Gpt2 large = new Gpt2(new GptConfig(4_000_000, 1024, 1, 2, 16, true), 2);
     try (Device device = emulation.open(ComputePrecision.FLOAT32);
         Gpt gpt = new Gpt(device, large.config(), large.batch())) {
       long vectors = 5 * large.config().layout().length();
