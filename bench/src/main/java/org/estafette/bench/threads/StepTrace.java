@@ -43,6 +43,29 @@ final class StepTrace {
     last = System.nanoTime();
   }
 
+  /**
+   * Keeps the shorter time of each piece and gap, since one interruption would look like a limit.
+   */
+  void keepFaster(StepTrace other) {
+    if (other.handOvers() != handOvers()) {
+      throw new IllegalStateException(
+          "hand-overs=" + other.handOvers() + " (expected " + handOvers() + " in every step)");
+    }
+    for (int i = 0; i < shared.size(); i++) {
+      Shared mine = shared.get(i);
+      Shared theirs = other.shared.get(i);
+      long[] pieces = mine.pieces();
+      Arrays.setAll(pieces, j -> Math.min(pieces[j], theirs.pieces()[j]));
+      shared.set(i, new Shared(Math.min(mine.gap(), theirs.gap()), pieces));
+    }
+    lastGap = Math.min(lastGap, other.lastGap);
+  }
+
+  /** The time of the whole step. */
+  double seconds() {
+    return 1e-9 * (serialNanos() + sharedNanos());
+  }
+
   int handOvers() {
     return shared.size();
   }
@@ -63,7 +86,7 @@ final class StepTrace {
   }
 
   /** The time until all pieces are done, if each goes to the first core that is free. */
-  static long span(long[] pieces, int cores) {
+  private static long span(long[] pieces, int cores) {
     PriorityQueue<Long> free = new PriorityQueue<>();
     long end = 0;
     for (long piece : pieces) {

@@ -19,7 +19,7 @@ import org.estafette.kernel.ComputeThreads;
  * training step. It also measures the speed-up on the cores that are present, and predicts that on
  * 8 and 16 from the times of the step's pieces on one core.
  *
- * <pre>dev/bench threads [--precision bfloat16] [--layers 30] [--rounds 2] [--out FILE]</pre>
+ * <pre>dev/bench threads [--precision bfloat16] [--layers 30] [--rounds 3] [--out FILE]</pre>
  */
 public final class ThreadsBench {
   private static final String LEFT_OUT =
@@ -62,7 +62,7 @@ public final class ThreadsBench {
     Map<String, String> options = new LinkedHashMap<>();
     options.put("--precision", Devices.fastestPrecision("cpu").toString());
     options.put("--layers", "30");
-    options.put("--rounds", "2");
+    options.put("--rounds", "3");
     options.put("--out", "bench/results/threads.json");
     Benchmarks.parse(args, options);
     int layers = Integer.parseInt(options.getOrDefault("--layers", ""));
@@ -104,13 +104,15 @@ public final class ThreadsBench {
     // For the JIT, and to touch all memory.
     seconds(work, cores);
     seconds(work, cores);
-    double one = Double.MAX_VALUE;
-    double all = Double.MAX_VALUE;
-    for (int round = 0; round < rounds; round++) {
-      one = Math.min(one, seconds(work, 1));
+    StepTrace trace = StepTrace.of(work::step);
+    double one = trace.seconds();
+    double all = seconds(work, cores);
+    for (int round = 1; round < rounds; round++) {
+      StepTrace next = StepTrace.of(work::step);
+      one = Math.min(one, next.seconds());
+      trace.keepFaster(next);
       all = Math.min(all, seconds(work, cores));
     }
-    StepTrace trace = StepTrace.of(work::step);
     List<Prediction> predictions = new ArrayList<>();
     for (int n : new TreeSet<>(List.of(cores, 8, 16))) {
       predictions.add(Prediction.of(trace, n, cost));
