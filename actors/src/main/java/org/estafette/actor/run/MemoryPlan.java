@@ -29,10 +29,11 @@ final class MemoryPlan {
   /**
    * What a run's parts hold with one model.
    *
+   * @param shared once in each JVM, such as the frozen base
    * @param parameters of the model without adapters
    */
   record Holders(
-      Footprint base,
+      Footprint shared,
       Footprint worker,
       Footprint validator,
       ConfiguredServers servers,
@@ -120,7 +121,7 @@ final class MemoryPlan {
     int children = placement.processes() ? workers : 0;
     Footprint validator = placement.server() ? parts.validator() : Footprint.NONE;
     Footprint all =
-        inJvms(parts.base(), 1 + children)
+        inJvms(parts.shared(), 1 + children)
             .plus(parts.worker().times(workers))
             .plus(validator)
             .plus(exchange(parts.servers(), workers))
@@ -131,7 +132,7 @@ final class MemoryPlan {
     }
     // The first GPU has most workers, and the validator.
     long gpu =
-        parts.base().bytes(Place.DEVICE) * (1 + Math.ceilDiv(children, machine.gpus()))
+        parts.shared().bytes(Place.DEVICE) * (1 + Math.ceilDiv(children, machine.gpus()))
             + parts.worker().bytes(Place.DEVICE) * Math.ceilDiv(workers, machine.gpus())
             + validator.bytes(Place.DEVICE);
     long host = all.bytes() - all.bytes(Place.DEVICE);
