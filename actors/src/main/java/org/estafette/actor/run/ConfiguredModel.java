@@ -3,7 +3,6 @@ package org.estafette.actor.run;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -187,14 +186,6 @@ public final class ConfiguredModel {
    */
   Footprint baseFootprint(Optional<WeightFormat> format, Device on) {
     return frozen == null ? Footprint.NONE : frozen.weights().footprint(format, on);
-  }
-
-  /**
-   * Replaces {@code model.base}, before any model is created. The caller records it in the run's
-   * configuration, from which other nodes and a resumed run take it.
-   */
-  void useBase(WeightFormat format) {
-    Objects.requireNonNull(frozen).weights().use(format);
   }
 
   /**

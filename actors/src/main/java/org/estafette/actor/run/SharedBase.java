@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A node's frozen weights, once for each device. They are opened when the first model needs them,
- * so that their format can be chosen until then.
+ * so that a run can compare formats without converting any.
  */
 final class SharedBase {
   private final BaseWeights files;
   private final Consumer<String> notices;
   private final IdentityHashMap<Device, FrozenBase> onDevices = new IdentityHashMap<>();
   private final IdentityHashMap<Device, FrozenBase> inspected = new IdentityHashMap<>();
-  private volatile Optional<WeightFormat> format;
+  private final Optional<WeightFormat> format;
   private @Nullable StoredWeights opened;
 
   SharedBase(BaseWeights files, Optional<WeightFormat> format, Consumer<String> notices) {
@@ -34,13 +34,6 @@ final class SharedBase {
   /** Empty for that of the files. */
   Optional<WeightFormat> format() {
     return format;
-  }
-
-  synchronized void use(WeightFormat other) {
-    if (opened != null) {
-      throw new IllegalStateException("the base is in use (expected its format to be set before)");
-    }
-    format = Optional.of(other);
   }
 
   Footprint footprint(Optional<WeightFormat> in, Device device) {

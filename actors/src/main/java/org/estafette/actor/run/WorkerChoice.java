@@ -1,6 +1,7 @@
 package org.estafette.actor.run;
 
 import java.util.List;
+import java.util.function.Supplier;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.MethodChoice;
@@ -48,16 +49,19 @@ public record WorkerChoice(int count, String reason) {
   record Machine(int cores, int gpus) {
     static Machine of(RunConfig config) {
       try {
-        boolean found = Devices.providers().stream().anyMatch(provider -> provider.count() > 0);
         long gpus =
             Devices.named(config.device().names()).stream()
-                .filter(name -> name.equals("auto") ? found : !name.equals("cpu"))
+                .filter(name -> name.equals("auto") ? hasGpu() : !name.equals("cpu"))
                 .count();
         return new Machine(ConfiguredThreads.cores(), (int) gpus);
       } catch (IllegalArgumentException e) {
         throw new ConfigException("estafette.device: " + e.getMessage());
       }
     }
+  }
+
+  private static boolean hasGpu() {
+    return Devices.providers().stream().anyMatch(provider -> provider.count() > 0);
   }
 
   /** As many as fit into memory. */
@@ -72,24 +76,25 @@ public record WorkerChoice(int count, String reason) {
 
   /** For the machine that starts a run. */
   public static WorkerChoice ofCoordinator(RunConfig config) {
-    return ofCoordinator(config, Machine.of(config));
+    return ofCoordinator(config, () -> Machine.of(config));
   }
 
-  static WorkerChoice ofCoordinator(RunConfig config, Machine machine) {
+  /** Looks at the machine only to choose: a program may use GPUs that we cannot open. */
+  static WorkerChoice ofCoordinator(RunConfig config, Supplier<Machine> machine) {
     return isFixed(config) || !config.tuned()
         ? new WorkerChoice(config.workers().count(), "")
-        : choose(config, machine, most(config));
+        : choose(config, machine.get(), most(config));
   }
 
   /** For a node that joins a run. As many nodes may join as the run expects workers. */
   public static WorkerChoice ofNode(RunConfig config) {
-    return ofNode(config, Machine.of(config));
+    return ofNode(config, () -> Machine.of(config));
   }
 
-  static WorkerChoice ofNode(RunConfig config, Machine machine) {
+  static WorkerChoice ofNode(RunConfig config, Supplier<Machine> machine) {
     return isFixed(config) || !config.tuned()
         ? new WorkerChoice(1, "")
-        : choose(config, machine, most(config) / config.workers().count());
+        : choose(config, machine.get(), most(config) / config.workers().count());
   }
 
   private static WorkerChoice choose(RunConfig config, Machine machine, int most) {
@@ -103,7 +108,11 @@ public record WorkerChoice(int count, String reason) {
     }
     int room = Math.max(1, machine.cores() / Math.max(1, config.device().threads()));
     return room <= most
-        ? new WorkerChoice(room, "a small model gains more from workers than from threads")
+        ? new WorkerChoice(
+            room,
+            room == 1
+                ? "more would share its cores"
+                : "a small model gains more from workers than from threads")
         : new WorkerChoice(Math.max(1, most), "more workers would not pay in this run");
   }
 

@@ -49,7 +49,8 @@ class WorkerChoiceTest {
           """)
   void theCoordinatorChoosesByModelAndMachine(String settings, int cores, int gpus, int workers) {
     assertThat(
-            WorkerChoice.ofCoordinator(config(settings), new WorkerChoice.Machine(cores, gpus))
+            WorkerChoice.ofCoordinator(
+                    config(settings), () -> new WorkerChoice.Machine(cores, gpus))
                 .count())
         .isEqualTo(workers);
   }
@@ -71,7 +72,7 @@ class WorkerChoiceTest {
   void aNodeLeavesRoomForTheOthersThatTheRunExpects(String settings, int cores, int workers) {
     RunConfig sent =
         ConfigReader.parse(ConfigReader.renderForNodes(config(settings)), Map.of(), _ -> {});
-    assertThat(WorkerChoice.ofNode(sent, new WorkerChoice.Machine(cores, 0)).count())
+    assertThat(WorkerChoice.ofNode(sent, () -> new WorkerChoice.Machine(cores, 0)).count())
         .isEqualTo(workers);
   }
 }
