@@ -397,9 +397,7 @@ public final class TrainingParts implements AutoCloseable {
   private MemoryPlan.Holders holders(Map<String, String> settings, boolean remote) {
     if (settings.isEmpty()) {
       return new MemoryPlan.Holders(
-          model
-              .baseFootprint(config.model().base(), devices.of(0))
-              .plus(trainers.sharedFootprint()),
+          model.baseFootprint(config.model().base(), devices.of(0)),
           trainers.workerFootprint(remote),
           trainers.validatorFootprint(),
           servers(),
