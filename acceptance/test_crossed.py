@@ -113,6 +113,8 @@ class Scenario:
             keys |= {"model.gpt.layers": 1, "model.gpt.width": 32, "model.gpt.heads": 2}
         if self.chats:
             keys |= {"model.batch": 1, "model.context": 192}
+        if self.chats and self.row["place"] != "jvm":
+            keys |= {"model.base": "q8_0"}  # Each process or machine has to come by the same base.
         return self._files("--model") + (["--lora"] if self.chats else []) + settings(keys)
 
     def start(self, tokens: int, *options: str) -> None:
