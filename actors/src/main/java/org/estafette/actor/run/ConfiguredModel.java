@@ -185,7 +185,18 @@ public final class ConfiguredModel {
    * @param on a GPU holds a copy
    */
   Footprint baseFootprint(Optional<WeightFormat> format, Device on) {
-    return frozen == null ? Footprint.NONE : frozen.weights().footprint(format, on);
+    if (frozen == null) {
+      return Footprint.NONE;
+    }
+    try (Model probe = createBase(device, recompute)) {
+      boolean widens = FrozenModels.needsWidening((LanguageModel) probe);
+      long copies = !widens ? 0 : format.isEmpty() ? 1 : 2; // One to inspect, one to compute with.
+      long bytes = copies * baseLayout.length() * Float.BYTES;
+      return frozen
+          .weights()
+          .footprint(format, on)
+          .plus(Footprint.of("base", "weights in float32", Footprint.Place.HOST, bytes));
+    }
   }
 
   /**

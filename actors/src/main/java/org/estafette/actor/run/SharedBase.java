@@ -61,7 +61,11 @@ final class SharedBase {
 
   /** The weights for models that compute. */
   synchronized FrozenBase on(Device device) {
-    return onDevices.computeIfAbsent(device, d -> new FrozenBase(d, open()));
+    StoredWeights weights = open();
+    // A model that needs them in float32 should not widen them twice.
+    return format.isEmpty()
+        ? inspected(device)
+        : onDevices.computeIfAbsent(device, d -> new FrozenBase(d, weights));
   }
 
   /** The weights as they are stored, for models that compute nothing. */

@@ -10,9 +10,22 @@ import static org.estafette.format.model.TinyFolders.queries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.estafette.algorithm.model.FrozenBase;
+import org.estafette.algorithm.model.Sampling;
+import org.estafette.algorithm.model.TextLimits;
+import org.estafette.algorithm.model.lora.FrozenModels;
+import org.estafette.algorithm.model.lora.LoraLayout;
+import org.estafette.algorithm.model.lora.LoraModel;
+import org.estafette.device.Device;
+import org.estafette.device.DeviceArena;
+import org.estafette.device.DeviceVector;
+import org.estafette.device.Devices;
 import org.estafette.format.ModelFileException;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +53,36 @@ class StoredAdapterTest {
 
   private double original(String tensor) throws IOException {
     return first(ModelFolder.open(dir.resolve("base")), tensor);
+  }
+
+  private static int[] sample(
+      ModelFolder model, BaseWeights weights, @Nullable StoredAdapter beside) throws IOException {
+    LoraLayout layout =
+        beside == null
+            ? new LoraLayout(model.form().layout(), List.of(), List.of())
+            : beside.layout();
+    long length = layout.adapters().length();
+    try (Device cpu = Devices.open("cpu");
+        FrozenBase base = new FrozenBase(cpu, weights.asStored());
+        LoraModel adapted =
+            FrozenModels.adapted(
+                cpu, model.form().create(cpu, TextLimits.ofOneText(16)), layout, base);
+        DeviceArena arena = cpu.allocate("adapters", length)) {
+      DeviceVector x = arena.all().slice(0, length);
+      if (beside != null) {
+        cpu.upload(beside.parameters(layout.adapters()), x);
+      }
+      return adapted.generator(x).generate(new int[] {1, 7}, 8, new Sampling(1, 0, 1), _ -> {});
+    }
+  }
+
+  /** As {@code generate} uses it, and as a run does that merges it first. */
+  private static void assertSameWhenMapped(ModelFolder model) throws IOException {
+    BaseWeights merged = BaseWeights.merged(model, model.form().layout(), Set.of());
+    assertThat(merged.asStored().widen().segment().mismatch(model.parameters().segment()))
+        .isNegative();
+    assertThat(sample(model, BaseWeights.unmerged(model), model.adapters()))
+        .isEqualTo(sample(model, merged, null));
   }
 
   /** Each element of B·A is rank/16. */
@@ -83,6 +126,7 @@ class StoredAdapterTest {
     assertThat(first(adapted, TABLE)).isEqualTo(original(TABLE));
     assertThat(first(adapted, HEAD) - original(TABLE)).isCloseTo(0.375, within(1e-6));
     assertThat(adapted.form().content()).containsEntry("tie_word_embeddings", false);
+    assertSameWhenMapped(adapted);
   }
 
   @Test
@@ -92,6 +136,7 @@ class StoredAdapterTest {
     ModelFolder adapted = adapter(QUERIES + ", 'modules_to_save': ['embed_tokens']", tensors);
     assertThat(first(adapted, TABLE)).isEqualTo(0.25);
     assertThat(first(adapted, HEAD)).isEqualTo(original(TABLE));
+    assertSameWhenMapped(adapted);
   }
 
   @Test
@@ -101,6 +146,7 @@ class StoredAdapterTest {
     tensors.put(HEAD, new int[] {520, 8});
     ModelFolder adapted = adapter(QUERIES, tensors);
     assertThat(adapted.form().vocabulary()).isEqualTo(520);
+    assertSameWhenMapped(adapted);
     assertThat(first(adapted, TABLE)).isEqualTo(0.25);
     assertThatThrownBy(Objects.requireNonNull(adapted.adapters())::checkTrainable)
         .hasMessageContaining("the frozen tensor base_model.model.lm_head.weight differs");
