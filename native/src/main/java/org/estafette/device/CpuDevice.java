@@ -10,6 +10,7 @@ import org.estafette.kernel.AttentionKernels;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.Gemm;
+import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
@@ -45,6 +46,7 @@ public final class CpuDevice implements Device {
 
   private final CpuProducts exact;
   private final CpuProducts layers;
+  private final boolean mixed;
   private final RowKernels rows;
   private final CpuAttention attention;
   private final ImageOps images;
@@ -62,6 +64,7 @@ public final class CpuDevice implements Device {
   CpuDevice(Gemm gemm, TileGemm layers, RowKernels rows) {
     this.exact = new CpuProducts(layers.exact());
     this.layers = new CpuProducts(layers);
+    this.mixed = layers instanceof GemmBfloat16;
     this.rows = new ParallelRowKernels(rows);
     boolean scalar = rows.equals(RowKernels.scalar());
     this.attention =
@@ -246,6 +249,11 @@ public final class CpuDevice implements Device {
   @Override
   public long frozenBytes(StoredMatrix matrix) {
     return 0;
+  }
+
+  @Override
+  public boolean prefersBfloat16Activations() {
+    return mixed;
   }
 
   @Override

@@ -229,6 +229,14 @@ public interface Device extends AutoCloseable {
   }
 
   /**
+   * Whether a model should keep activations through {@link #toBfloat16}: products round their
+   * operands like that anyway, and take much longer than the conversion.
+   */
+  default boolean prefersBfloat16Activations() {
+    return false;
+  }
+
+  /**
    * Rounds {@code count} floats to bfloat16, to keep them in half the memory. The default
    * implementation does so on the host, and allocates.
    *

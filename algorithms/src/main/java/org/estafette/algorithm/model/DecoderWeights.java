@@ -71,9 +71,13 @@ public final class DecoderWeights {
     return gradients;
   }
 
-  /** Whether frozen matrices have 8 bits or fewer, next to which bfloat16 is exact enough. */
-  public boolean isQuantized() {
-    return adaptation != null && adaptation.base().isQuantized();
+  /**
+   * Whether to keep activations in bfloat16. Beside a frozen base they take most of the memory, and
+   * that is exact enough if the weights or the products are no more exact.
+   */
+  public boolean keepsBfloat16() {
+    return adaptation != null
+        && (device.prefersBfloat16Activations() || adaptation.base().isQuantized());
   }
 
   /** Whether the backward pass must reach the layers made so far, since one of them is trained. */
@@ -187,7 +191,7 @@ public final class DecoderWeights {
     Supplier<FrozenMatrix> matrix = base().matrix(names);
     // A device that is too small should say so before the first step.
     uploads.add(() -> {
-      var unused = matrix.get();
+      var _ = matrix.get();
     });
     return matrix;
   }

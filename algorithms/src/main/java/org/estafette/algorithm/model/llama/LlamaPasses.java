@@ -37,7 +37,7 @@ final class LlamaPasses extends DecoderPasses {
     this.ops = device.decoder();
     this.config = config;
     this.keeping =
-        recompute ? Keeping.NOTHING : weights.isQuantized() ? Keeping.PRODUCTS : Keeping.ALL;
+        recompute ? Keeping.NOTHING : weights.keepsBfloat16() ? Keeping.PRODUCTS : Keeping.ALL;
     this.epsilon = (float) config.epsilon();
     this.scales = config.variant().scales();
     this.layers = new LlamaLayers(config, weights);

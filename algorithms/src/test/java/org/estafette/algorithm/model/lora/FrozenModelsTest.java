@@ -29,6 +29,7 @@ import org.estafette.algorithm.model.TextLimits;
 import org.estafette.algorithm.model.llama.LlamaConfig;
 import org.estafette.algorithm.model.llama.LlamaVariant;
 import org.estafette.algorithm.model.llama.Rotary;
+import org.estafette.device.ComputePrecision;
 import org.estafette.device.Device;
 import org.estafette.device.DeviceArena;
 import org.estafette.device.DeviceVector;
@@ -271,6 +272,27 @@ class FrozenModelsTest {
     assertMatchesMerged(c, WeightFormat.BFLOAT16, LIMITS, 2e-4);
     assertMatchesMerged(c, WeightFormat.Q8_0, LIMITS, 0.05);
     assertMatchesMerged(c, WeightFormat.Q8_0, new TextLimits(3, 1, 9, true), 2e-4);
+  }
+
+  @Test
+  void productsInBfloat16ShouldKeepSmallerActivationsForNearlyTheSameGradient() {
+    Device mixed = Devices.open("cpu", ComputePrecision.BFLOAT16);
+    LoraLayout layout = adapters(LLAMA, LoraConfig.ALL);
+    Float32Vector weights = values(LLAMA.layout().length());
+    try (Model narrow = new LoraModel(mixed, LLAMA.create(mixed, LIMITS), layout, weights);
+        Model wide = new LoraModel(DEVICE, LLAMA.create(DEVICE, LIMITS), layout, weights)) {
+      boolean rounds = !mixed.description().equals(DEVICE.description());
+      assertThat(narrow.memory().elements() < wide.memory().elements()).isEqualTo(rounds);
+      float[] expected = step(wide, chats()).gradient;
+      float[] actual = step(narrow, chats()).gradient;
+      double error = 0;
+      double size = 0;
+      for (int i = 0; i < expected.length; i++) {
+        error = Math.hypot(error, actual[i] - expected[i]);
+        size = Math.hypot(size, expected[i]);
+      }
+      assertThat(error / size).isLessThan(0.05);
+    }
   }
 
   @Test
