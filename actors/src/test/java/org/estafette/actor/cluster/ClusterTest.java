@@ -26,9 +26,11 @@ import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.FailingModel;
+import org.estafette.actor.run.SlowModel;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
 import org.estafette.algorithm.server.ServerState;
 import org.estafette.memory.FlatVector;
@@ -250,6 +252,56 @@ final class ClusterTest {
                 "\"estafette-local-\"");
         Coordinator coordinator = Coordinator.start(plan(parts, null, 2, 0))) {
       assertThat(end(coordinator).reason()).contains("all workers have ended");
+    }
+  }
+
+  private TrainingParts slowParts(String method, String seconds) throws Exception {
+    return TinyRuns.parts(
+        text,
+        "model.kind",
+        SlowModel.class.getName(),
+        "model.options.method",
+        method,
+        "model.options.seconds",
+        seconds,
+        "local-steps.count",
+        "100");
+  }
+
+  private boolean said(String start) {
+    return metrics.stream()
+        .anyMatch(m -> m instanceof Metric.RunEvent e && e.text().startsWith(start));
+  }
+
+  @Test
+  void shouldShowSlowStepsBeforeTheFirstPushAndSayThatAnInterruptDropsThem() throws Exception {
+    try (TrainingParts parts = slowParts("lossAndGradient", "1");
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0))) {
+      await()
+          .atMost(Duration.ofSeconds(40))
+          .until(() -> coordinator.now().withUnpushed().localSteps() >= 2);
+      RunMonitor.Snapshot shown = coordinator.now().withUnpushed();
+      assertThat(shown.version()).isZero();
+      assertThat(shown.tokens()).isEqualTo(32 * shown.localSteps());
+      assertThat(shown.trainLoss()).isBetween(1.0, 7.0);
+      assertThat(coordinator.view().status().etaSeconds()).isPositive();
+      coordinator.stop(RunActor.INTERRUPTED);
+      verified(end(coordinator));
+      assertThat(said("interrupted: saving a checkpoint, without the ")).isTrue();
+    }
+  }
+
+  @Test
+  void shouldSaveTheFinalModelWhenInterruptedInAnEndlessValidation() throws Exception {
+    try (TrainingParts parts = slowParts("score", "1e6");
+        Coordinator coordinator = Coordinator.start(plan(parts, null, 1, 0))) {
+      await().atMost(Duration.ofSeconds(40)).until(() -> said(RunActor.FINISHED));
+      assertThat(coordinator.result()).isNotDone();
+      coordinator.stop(RunActor.INTERRUPTED);
+      RunResult ended = end(coordinator);
+      assertThat(ended.finished()).isTrue();
+      verified(ended);
+      assertThat(said("interrupted: saving the final model")).isTrue();
     }
   }
 

@@ -1,5 +1,6 @@
 package org.estafette.bench.finetune;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,15 @@ import java.util.stream.Stream;
 record Measured(double seconds, long peakBytes) {
   private static final long POLL_MILLIS = 100;
 
+  /** Our exit status after a signal and the checkpoint that follows it. */
+  private static final int INTERRUPTED = 130;
+
+  /** Says whether a command has run for long enough. */
+  @FunctionalInterface
+  interface Enough {
+    boolean now() throws IOException;
+  }
+
   /**
    * Runs a command to its end.
    *
@@ -23,6 +33,13 @@ record Measured(double seconds, long peakBytes) {
    * @throws IOException if it fails
    */
   static Measured run(List<String> command, Path log) throws IOException, InterruptedException {
+    return runUntil(command, log, () -> false);
+  }
+
+  /** As {@link #run}, but sends SIGTERM once the command has run for long enough. */
+  static Measured runUntil(List<String> command, Path log, Enough enough)
+      throws IOException, InterruptedException {
+    boolean stopped = false;
     long start = System.nanoTime();
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
@@ -32,15 +49,26 @@ record Measured(double seconds, long peakBytes) {
         Stream<ProcessHandle> all =
             Stream.concat(Stream.of(process.toHandle()), process.descendants());
         peak = Math.max(peak, all.mapToLong(Measured::peakOf).sum());
+        if (!stopped && enough.now()) {
+          stopped = true;
+          process.destroy();
+        }
       }
     } finally {
       process.destroy();
     }
-    if (process.exitValue() != 0) {
+    if (process.exitValue() != (stopped ? INTERRUPTED : 0)) {
       throw new IOException(
           String.join(" ", command) + " ended with status " + process.exitValue() + "; see " + log);
     }
     return new Measured((System.nanoTime() - start) / 1e9, peak);
+  }
+
+  ObjectNode figures() {
+    return Workspace.JSON
+        .createObjectNode()
+        .put(Results.SECONDS, seconds)
+        .put(Results.PEAK, peakBytes);
   }
 
   /** The kernel's high-water mark, which misses no peak between two polls. */

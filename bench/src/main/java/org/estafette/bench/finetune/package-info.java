@@ -1,4 +1,4 @@
-/** Compares a fine-tune through the launcher with one by TRL. */
+/** Compares fine-tuning through the launcher with transformers, PEFT, TRL and llama.cpp. */
 @NullMarked
 package org.estafette.bench.finetune;
 

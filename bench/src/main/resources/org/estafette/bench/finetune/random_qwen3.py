@@ -1,6 +1,6 @@
 """Writes a model of Qwen3's shape with random bfloat16 weights, one row at a time.
 
-Usage: random_qwen3.py 0.6b|4b TOKENIZER_MODEL OUT
+Usage: random_qwen3.py 0.6b|4b OUT
 """
 
 import json
@@ -16,6 +16,8 @@ from huggingface_hub import hf_hub_download
 #: Width, inner width, layers and heads.
 SIZES = {"0.6b": (1024, 3072, 28, 16), "4b": (2560, 9728, 36, 32)}
 VOCABULARY, KEY_HEADS, HEAD = 151_936, 8, 128
+#: Any tokenizer with a smaller vocabulary serves, and the benchmark has this one already.
+TOKENIZER = "HuggingFaceTB/SmolLM2-135M-Instruct"
 BFLOAT16_ONE = 0x3F80
 Shape = tuple[int, ...]
 
@@ -63,12 +65,12 @@ def write_weights(file: Path, shapes: dict[str, Shape]) -> None:
                 out.write(pool[start:start + columns].data)
 
 
-def main(size: str, tokenizer: str, out: str) -> None:
+def main(size: str, out: str) -> None:
     width, inner, layers, heads = SIZES[size]
     partial = Path(out + ".partial")
     partial.mkdir(parents=True, exist_ok=True)
     for name in ("tokenizer.json", "tokenizer_config.json"):
-        shutil.copyfile(hf_hub_download(tokenizer, name), partial / name)
+        shutil.copyfile(hf_hub_download(TOKENIZER, name), partial / name)
     (partial / "config.json").write_text(json.dumps({
         "architectures": ["Qwen3ForCausalLM"], "model_type": "qwen3", "dtype": "bfloat16",
         "hidden_size": width, "intermediate_size": inner, "num_hidden_layers": layers,

@@ -1,0 +1,94 @@
+package org.estafette.bench.finetune;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** One epoch of LoRA on chats, by TRL and by Estafette with its defaults. */
+final class ChatRows {
+  private final Workspace workspace;
+
+  /** The adapters that are trained so far, by row. */
+  private final Map<String, Path> adapters = new LinkedHashMap<>();
+
+  ChatRows(Workspace workspace) {
+    this.workspace = workspace;
+  }
+
+  Map<String, Row> rows() {
+    Map<String, Row> rows = new LinkedHashMap<>();
+    for (String mode : List.of("float32", "autocast", "bfloat16", "packed")) {
+      rows.put("trl-" + mode, row -> peer(row, mode));
+    }
+    rows.put("chats", row -> ours(row, "train"));
+    // With one worker the order of the steps is fixed, so only the base makes these differ.
+    for (String base : List.of("bfloat16", "q8_0", "q4_0")) {
+      rows.put(
+          "chats-" + base,
+          row -> ours(row, "train", "--workers", "1", "--set", "model.base=" + base));
+    }
+    rows.put("chats-two-workers", row -> ours(row, "train", "--workers", "2"));
+    rows.put(
+        "chats-four-unequal",
+        row ->
+            ours(row, "simulate", "--workers", "4", "--set", "workers.speeds=[1,0.75,0.5,0.25]"));
+    return rows;
+  }
+
+  private ObjectNode peer(String row, String mode) throws IOException, InterruptedException {
+    Path out = workspace.folder().resolve(row);
+    Path chats = workspace.chats().resolve("train.jsonl");
+    Measured cost =
+        workspace.run(
+            row, workspace.script("trl_finetune.py", workspace.model(), chats, out, mode));
+    adapters.put(row, out);
+    return cost.figures();
+  }
+
+  private ObjectNode ours(String row, String verb, String... more)
+      throws IOException, InterruptedException {
+    RunRecord run = new RunRecord(workspace, row);
+    List<String> command =
+        Workspace.estafette(
+            verb,
+            "--out",
+            run.folder(),
+            "--model",
+            workspace.model(),
+            "--data",
+            workspace.chats(),
+            "--lora",
+            "--epochs",
+            1);
+    command.addAll(List.of(more));
+    ObjectNode figures = run.figures(workspace.run(row, command));
+    JsonNode summary = run.summary();
+    adapters.put(row, run.folder().resolve(summary.get("checkpoint").asText()));
+    if (verb.equals("train")) {
+      // Validation runs beside the workers, so it costs its processor time spread over the cores.
+      double validating = summary.at("/fine_tune/time/processor_seconds").asDouble();
+      figures.put(Results.VALIDATING, validating / Runtime.getRuntime().availableProcessors());
+      figures.set(Results.OWN_LOSS, summary.at("/fine_tune/after"));
+    }
+    return figures;
+  }
+
+  /** Has transformers score the new adapters and the untrained model, in one process. */
+  void judge(Results results) throws IOException, InterruptedException {
+    if (adapters.isEmpty()) {
+      return;
+    }
+    Path scores = workspace.folder().resolve("scores.json");
+    List<String> command =
+        workspace.script("judge.py", workspace.model(), workspace.chats(), scores, "untrained=");
+    adapters.forEach((row, adapter) -> command.add(row + "=" + adapter));
+    workspace.run("judge", command);
+    for (Map.Entry<String, JsonNode> score : workspace.read("scores.json").properties()) {
+      results.add(score.getKey(), (ObjectNode) score.getValue());
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package org.estafette.bench.finetune;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import org.estafette.bench.Benchmarks;
+import org.estafette.bench.Machine;
+
+/** The figures of all rows. Each row is written to the file as soon as it is measured. */
+final class Results {
+  static final String SECONDS = "seconds";
+  static final String PEAK = "peak_bytes";
+  static final String ESTIMATE = "estimated_bytes";
+  static final String RATE = "tokens_per_second";
+  static final String PARAMETERS = "parameters";
+  static final String SGEMM = "sgemm_flops";
+  static final String VALIDATING = "validating_seconds";
+
+  /** As the run has measured it, on the base that it trained on. */
+  static final String OWN_LOSS = "own_loss";
+
+  /** As transformers measures it, in float32. */
+  static final String LOSS = "loss";
+
+  static final String NOTE = "note";
+
+  private final Path file;
+  private final Map<String, Object> report = Benchmarks.report("finetune");
+  private final ObjectNode rows = Workspace.JSON.createObjectNode();
+  private final String commit;
+
+  /**
+   * @param keep whether to keep the file's rows, if they have the same machine and settings
+   */
+  Results(Path file, Map<String, Object> settings, boolean keep)
+      throws IOException, InterruptedException {
+    this.file = file;
+    this.commit = Machine.commit();
+    report.put("settings", settings);
+    JsonNode now = Workspace.JSON.valueToTree(report);
+    report.put("rows", rows);
+    if (keep && Files.exists(file)) {
+      JsonNode old = Workspace.JSON.readTree(file.toFile());
+      if (!old.path("settings").equals(now.get("settings"))
+          || !old.path("machine").equals(now.get("machine"))) {
+        throw new IllegalArgumentException(
+            file
+                + " has rows of another machine or other settings (expected "
+                + settings
+                + "): measure all rows, or name another file with --out");
+      }
+      rows.setAll((ObjectNode) old.get("rows"));
+    }
+  }
+
+  void put(String row, ObjectNode figures) throws IOException {
+    System.out.println(row + ": " + figures);
+    rows.set(row, figures.put("commit", commit));
+    save();
+  }
+
+  /** Adds figures to those that a row has. */
+  void add(String row, ObjectNode figures) throws IOException {
+    rows.withObjectProperty(row).setAll(figures);
+    save();
+  }
+
+  void remove(String row) throws IOException {
+    rows.remove(row);
+    save();
+  }
+
+  private void save() throws IOException {
+    Files.createDirectories(file.toAbsolutePath().getParent());
+    Files.writeString(file, Benchmarks.json(report));
+  }
+
+  /** NaN if it was not measured. */
+  double get(String row, String figure) {
+    return rows.path(row).path(figure).asDouble(Double.NaN);
+  }
+
+  String note(String row) {
+    return rows.path(row).path(NOTE).asText();
+  }
+
+  /** The rows that have this figure. */
+  List<String> with(String figure) {
+    return rows.properties().stream()
+        .filter(r -> r.getValue().has(figure))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** The fastest of a peer's rows: by tokens per second if they have these, or else by time. */
+  String fastest(String peer) {
+    ToDoubleFunction<String> speed =
+        row -> Double.isNaN(get(row, RATE)) ? 1 / get(row, SECONDS) : get(row, RATE);
+    return with(SECONDS).stream()
+        .filter(row -> row.startsWith(peer + "-"))
+        .max(Comparator.comparingDouble(speed))
+        .orElse(peer);
+  }
+}

@@ -1,0 +1,191 @@
+package org.estafette.bench.finetune;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Steps of AdamW on one sequence of 512 tokens: their speed, and the whole process's memory. */
+final class StepRows {
+  private static final int CONTEXT = 512;
+
+  /** The local steps of a round: the fewest that tuning chooses for all weights. */
+  private static final int ROUND = 3;
+
+  private static final List<String> ALL = List.of();
+  private static final List<String> QUERIES_AND_VALUES =
+      List.of(
+          "--lora", "--set", "model.lora.rank=8", "--set", "model.lora.targets=\"q_proj, v_proj\"");
+
+  private final Workspace workspace;
+
+  StepRows(Workspace workspace) {
+    this.workspace = workspace;
+  }
+
+  Map<String, Row> rows() {
+    Map<String, Row> rows = new LinkedHashMap<>();
+    add(rows, "transformers", "all", ALL);
+    add(rows, "peft", "lora", QUERIES_AND_VALUES);
+    rows.put("qwen3-0.6b", this::smallQwen);
+    rows.put("qwen3-4b", this::largeQwen);
+    return rows;
+  }
+
+  private void add(Map<String, Row> rows, String peer, String trained, List<String> options) {
+    for (String mode : List.of("float32", "autocast", "bfloat16")) {
+      rows.put(peer + "-" + mode, row -> peer(row, trained, mode));
+    }
+    rows.put(trained, row -> ours(row, command(row, 1, options), 1));
+    rows.put(
+        trained + "-float32",
+        row -> {
+          List<String> command = command(row, 1, options);
+          Workspace.set(command, "compute.precision=float32");
+          return ours(row, command, 1);
+        });
+    rows.put(
+        trained + "-one-core",
+        row -> {
+          List<String> command = command(row, 1, options);
+          command.addAll(0, List.of("taskset", "--cpu-list", firstCore()));
+          return ours(row, command, 1);
+        });
+    rows.put(trained + "-two-workers", row -> ours(row, command(row, 2, options), 2));
+  }
+
+  private ObjectNode peer(String row, String trained, String mode)
+      throws IOException, InterruptedException {
+    Path out = workspace.folder().resolve(row + ".json");
+    List<String> command =
+        workspace.script(
+            "torch_steps.py",
+            workspace.model(),
+            workspace.text(),
+            trained,
+            mode,
+            workspace.steps(),
+            out);
+    ObjectNode figures = workspace.run(row, command).figures();
+    return figures.set(Results.RATE, workspace.read(row + ".json").get(Results.RATE));
+  }
+
+  private ObjectNode ours(String row, List<String> command, int workers)
+      throws IOException, InterruptedException {
+    Measured cost = workspace.run(row, command);
+    RunRecord run = new RunRecord(workspace, row);
+    return run.figures(cost).put(Results.RATE, run.tokensPerSecond(workers));
+  }
+
+  private List<String> command(String row, int workers, List<String> options) {
+    int rounds = Math.ceilDiv(workspace.steps(), ROUND);
+    return command(row, workspace.model(), workers, ROUND, rounds, options);
+  }
+
+  /**
+   * @param rounds that each worker is timed for, after one to warm up
+   */
+  private List<String> command(
+      String row, String model, int workers, int round, int rounds, List<String> options) {
+    List<String> command =
+        Workspace.estafette(
+            "train",
+            "--out",
+            workspace.folder().resolve(row),
+            "--model",
+            model,
+            "--data",
+            workspace.text(),
+            "--device",
+            "cpu",
+            "--workers",
+            workers,
+            "--tokens",
+            (long) workers * (1 + rounds) * round * CONTEXT);
+    command.addAll(options);
+    Workspace.set(
+        command,
+        "model.context=" + CONTEXT,
+        "model.batch=1",
+        "inner.optimizer=adamw",
+        "local-steps.schedule=fixed",
+        "local-steps.count=" + round,
+        // The memory of validations and checkpoints counts, but they stay out of the timed rounds.
+        "evaluation.every=1",
+        "evaluation.batches=1",
+        "evaluation.sample=0",
+        "checkpoint.every=24h");
+    return command;
+  }
+
+  private ObjectNode smallQwen(String row) throws IOException, InterruptedException {
+    int rounds = Math.ceilDiv(workspace.steps(), 3);
+    return ours(row, command(row, randomQwen("0.6b"), 1, 1, rounds, QUERIES_AND_VALUES), 1);
+  }
+
+  private ObjectNode largeQwen(String row) throws IOException, InterruptedException {
+    int rounds = Math.ceilDiv(workspace.steps(), 6);
+    List<String> command = command(row, randomQwen("4b"), 1, 1, rounds, List.of("--lora"));
+    Workspace.set(command, "model.base=q4_0", "compute.memory=6GB");
+    List<String> limit = memoryLimit();
+    command.addAll(0, limit);
+    double sgemm = SgemmRate.onAllCores();
+    ObjectNode figures = ours(row, command, 1).put(Results.SGEMM, sgemm);
+    String how =
+        limit.isEmpty() ? "only the peak was measured, without a cgroup" : "in a cgroup of 6 GB";
+    return figures.put(Results.NOTE, figures.get(Results.NOTE).asText() + "; " + how);
+  }
+
+  /** What to put before a command to give it a cgroup of 6 GB; nothing if systemd makes none. */
+  private List<String> memoryLimit() throws InterruptedException {
+    for (String manager : List.of("--user", "--system")) {
+      List<String> limit =
+          List.of(
+              "systemd-run",
+              manager,
+              "--scope",
+              "--quiet",
+              "--no-ask-password",
+              "--property=MemoryMax=6000000000",
+              "--property=MemorySwapMax=0");
+      // Systemd accepts a limit even if it may not use the memory controller.
+      List<String> probe = new ArrayList<>(limit);
+      probe.addAll(
+          List.of(
+              "sh",
+              "-c",
+              "grep '^[0-9]' /sys/fs/cgroup$(sed -n 's/^0:://p' /proc/self/cgroup)/memory.max"));
+      try {
+        workspace.run("cgroup", probe);
+        return limit;
+      } catch (IOException e) {
+        System.out.println("no cgroup from systemd-run " + manager);
+      }
+    }
+    return List.of();
+  }
+
+  /** The folder of a model of that size, which is written once. */
+  private String randomQwen(String size) throws IOException, InterruptedException {
+    String cache =
+        Objects.requireNonNullElse(
+            System.getenv("XDG_CACHE_HOME"), System.getProperty("user.home") + "/.cache");
+    Path folder = Path.of(cache, "estafette", "bench", "qwen3-" + size);
+    if (!Files.exists(folder)) {
+      System.out.println("writing " + folder);
+      workspace.run("random-" + size, workspace.script("random_qwen3.py", size, folder));
+    }
+    return folder.toString();
+  }
+
+  /** A container need not have core 0. */
+  private static String firstCore() throws IOException {
+    return Files.readString(Path.of("/proc/self/status"))
+        .replaceAll("(?s).*Cpus_allowed_list:\\s*(\\d+).*", "$1");
+  }
+}

@@ -1,0 +1,147 @@
+package org.estafette.bench.finetune;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** What the rows share: the options, the commands, and a folder for data, runs and logs. */
+final class Workspace {
+  static final ObjectMapper JSON = new ObjectMapper();
+
+  private final String model;
+  private final Path data;
+  private final int steps;
+  private final int chats;
+  private final Path folder;
+  private String python;
+
+  Workspace(Map<String, String> options) throws IOException {
+    this.model = Objects.requireNonNull(options.get("--model"));
+    this.data = Path.of(Objects.requireNonNull(options.get("--data"))).toAbsolutePath();
+    this.steps = positive(options, "--steps");
+    this.chats = positive(options, "--chats");
+    this.python = Objects.requireNonNull(options.get("--python"));
+    if (!Files.isRegularFile(data.resolve("train.jsonl"))) {
+      throw new IllegalArgumentException(
+          "--data " + data + " (expected a folder with train.jsonl and validation.jsonl)");
+    }
+    this.folder = Files.createTempDirectory("finetune");
+  }
+
+  private static int positive(Map<String, String> options, String name) {
+    String value = Objects.requireNonNull(options.get(name));
+    if (!value.matches("[1-9]\\d{0,8}")) {
+      throw new IllegalArgumentException(name + " " + value + " (expected a number above 0)");
+    }
+    return Integer.parseInt(value);
+  }
+
+  /** Installs, builds and downloads what is missing, so that no row pays for that. */
+  void prepare() throws IOException, InterruptedException {
+    if (python.isEmpty()) {
+      Process peers =
+          new ProcessBuilder("dev/peers").redirectError(ProcessBuilder.Redirect.INHERIT).start();
+      python = peers.inputReader().readLine() + "/python";
+      if (peers.waitFor() != 0) {
+        throw new IOException("dev/peers failed; name a Python that has TRL with --python");
+      }
+    }
+    // The speed of a step does not depend on what the text says.
+    Files.copy(data.resolve("train.jsonl"), text());
+    Files.createDirectories(chats());
+    for (String part : List.of("train.jsonl", "validation.jsonl", "test.jsonl")) {
+      if (Files.exists(data.resolve(part))) {
+        int count = part.equals("train.jsonl") ? chats : Math.ceilDiv(chats, 10);
+        List<String> lines = Files.readAllLines(data.resolve(part));
+        Files.write(chats().resolve(part), lines.subList(0, Math.min(count, lines.size())));
+      }
+    }
+    run("first", estafette("generate", model, "--tokens", "1"));
+  }
+
+  /** What rows must have in common to be compared. */
+  Map<String, Object> settings() {
+    String name = String.valueOf(data.getFileName());
+    return new TreeMap<>(Map.of("model", model, "data", name, "steps", steps, "chats", chats));
+  }
+
+  String model() {
+    return model;
+  }
+
+  /** How many steps a worker or a peer is timed for. */
+  int steps() {
+    return steps;
+  }
+
+  Path folder() {
+    return folder;
+  }
+
+  Path text() {
+    return folder.resolve("text.txt");
+  }
+
+  /** The folder with the chats that are used. */
+  Path chats() {
+    return folder.resolve("chats");
+  }
+
+  Path log(String row) {
+    return folder.resolve(row + ".log");
+  }
+
+  /** A call of the launcher, to which more arguments may be added. */
+  static List<String> estafette(Object... arguments) {
+    return command(List.of(Path.of("estafette").toAbsolutePath().toString()), arguments);
+  }
+
+  /** Adds settings to a call of the launcher. */
+  static void set(List<String> command, String... settings) {
+    for (String setting : settings) {
+      command.addAll(List.of("--set", setting));
+    }
+  }
+
+  /** A call of one of this package's Python scripts. */
+  List<String> script(String name, Object... arguments) throws IOException {
+    Path file = folder.resolve(name);
+    try (InputStream script = Workspace.class.getResourceAsStream(name)) {
+      Files.copy(Objects.requireNonNull(script), file, StandardCopyOption.REPLACE_EXISTING);
+    }
+    return command(List.of(python, file.toString()), arguments);
+  }
+
+  /** A call of a program that lies beside Python, or else on the PATH. */
+  List<String> program(String name, Object... arguments) {
+    Path beside = Path.of(python).resolveSibling(name);
+    return command(List.of(Files.exists(beside) ? beside.toString() : name), arguments);
+  }
+
+  private static List<String> command(List<String> start, Object... arguments) {
+    List<String> command = new ArrayList<>(start);
+    for (Object argument : arguments) {
+      command.add(argument.toString());
+    }
+    return command;
+  }
+
+  /** Runs a command to its end, with its output in the row's log. */
+  Measured run(String row, List<String> command) throws IOException, InterruptedException {
+    return Measured.run(command, log(row));
+  }
+
+  /** A JSON file in the folder. */
+  JsonNode read(String file) throws IOException {
+    return JSON.readTree(folder.resolve(file).toFile());
+  }
+}
