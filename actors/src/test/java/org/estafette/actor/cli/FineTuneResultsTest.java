@@ -62,6 +62,7 @@ final class FineTuneResultsTest {
         List.of(
             "data.validation=" + heldOut,
             "data.cache=" + dir.resolve("cache"),
+            "compute.precision=float32", // As evaluate computes.
             "model.context=128",
             "model.batch=1",
             "inner.rate=0.003",

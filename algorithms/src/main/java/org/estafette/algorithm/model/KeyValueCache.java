@@ -53,7 +53,7 @@ public final class KeyValueCache implements AutoCloseable {
 
   /** The elements of device memory that a cache takes. */
   static long elements(AttentionShape shape, int layers) {
-    return 2 * layers * piece(shape) + (long) shape.heads() * shape.tokens();
+    return 2L * layers * piece(shape) + (long) shape.heads() * shape.tokens();
   }
 
   /** The keys or the values of a layer. Each such piece begins at a cache line. */
