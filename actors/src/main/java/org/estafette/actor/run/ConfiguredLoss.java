@@ -147,7 +147,7 @@ public final class ConfiguredLoss {
 
   private Model checked(Model model, Supplier<Model> wrapper) {
     try {
-      Model result = UserClasses.call(MethodKind.LOSS.key(), choice.name(), wrapper::get);
+      Model result = UserClasses.call(MethodKind.LOSS.key(), choice.name(), wrapper);
       if (!result.layout().equals(model.layout())) {
         throw new ConfigException(
             String.format(
