@@ -42,6 +42,9 @@ public final class ComputeThreads {
    */
   public static final long SPIN_NANOS = 200_000;
 
+  /** A helper ends after so long without work, so that a finished run leaves no thread behind. */
+  private static final long IDLE_NANOS = 2_000_000_000L;
+
   /** After so many spins a waiting thread offers its core to others. */
   private static final int SPINS_PER_YIELD = 256;
 
@@ -95,7 +98,9 @@ public final class ComputeThreads {
     }
   }
 
-  /** Starts a helper for every core but one, or more if {@code threads} exceeds the cores. */
+  /**
+   * Makes room for a helper on every core but one, or more if {@code threads} exceeds the cores.
+   */
   private static synchronized int provide(int threads) {
     if (threads < 1) {
       throw new IllegalArgumentException("threads=" + threads + " (expected >= 1)");
@@ -223,31 +228,38 @@ public final class ComputeThreads {
     }
   }
 
-  /** A thread of the pool. */
+  /** A place in the pool. Its thread starts when it is first asked, and ends if it stays idle. */
   private static final class Helper {
     private static final Caller BUSY = new Caller();
+    private static final Caller ABSENT = new Caller();
 
-    /** Null if idle, the caller if it was asked, {@link #BUSY} once it has begun. */
-    private final AtomicReference<@Nullable Caller> state = new AtomicReference<>();
+    /**
+     * {@link #ABSENT} without a thread; otherwise null if idle, the caller if it was asked, and
+     * {@link #BUSY} once it has begun.
+     */
+    private final AtomicReference<@Nullable Caller> state = new AtomicReference<>(ABSENT);
 
-    private final Thread thread;
-    private volatile boolean asleep;
+    private final int number;
+    private volatile @Nullable Thread sleeper;
 
     Helper(int number) {
-      thread =
-          Thread.ofPlatform()
-              .daemon()
-              .inheritInheritableThreadLocals(false)
-              .name("estafette-compute-" + number)
-              .start(this::serve);
+      this.number = number;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean offer(Caller caller) {
-      if (state.get() != null || !state.compareAndSet(null, caller)) {
+      Caller before = state.get();
+      if ((before != null && before != ABSENT) || !state.compareAndSet(before, caller)) {
         return false;
       }
-      if (asleep) {
-        LockSupport.unpark(thread);
+      if (before == null) {
+        LockSupport.unpark(sleeper);
+      } else {
+        Thread.ofPlatform()
+            .daemon()
+            .inheritInheritableThreadLocals(false)
+            .name("estafette-compute-" + number)
+            .start(this::serve);
       }
       return true;
     }
@@ -258,8 +270,7 @@ public final class ComputeThreads {
 
     private void serve() {
       CALLERS.get().limit = 1;
-      while (true) {
-        Caller caller = await();
+      for (Caller caller = await(); caller != null; caller = await()) {
         if (state.compareAndSet(caller, BUSY)) {
           caller.takePieces();
           // Idle first, so that the caller's next operation finds this helper.
@@ -269,7 +280,8 @@ public final class ComputeThreads {
       }
     }
 
-    private Caller await() {
+    /** The next caller; null if the thread is to end. */
+    private @Nullable Caller await() {
       long since = System.nanoTime();
       for (int spins = 1; ; spins++) {
         Caller caller = state.get();
@@ -278,16 +290,25 @@ public final class ComputeThreads {
         }
         pause(spins);
         if (spins % SPINS_PER_YIELD == 0 && System.nanoTime() - since > SPIN_NANOS) {
-          asleep = true;
-          if (state.get() == null) {
-            LockSupport.park(this);
-            // An interrupt would end every later sleep at once.
-            Thread.interrupted();
+          if (sleep() && state.compareAndSet(null, ABSENT)) {
+            return null;
           }
-          asleep = false;
           since = System.nanoTime();
         }
       }
+    }
+
+    /** Returns whether nobody woke it. */
+    private boolean sleep() {
+      long since = System.nanoTime();
+      sleeper = Thread.currentThread();
+      if (state.get() == null) {
+        LockSupport.parkNanos(this, IDLE_NANOS);
+        // An interrupt would end every later sleep at once.
+        Thread.interrupted();
+      }
+      sleeper = null;
+      return System.nanoTime() - since >= IDLE_NANOS;
     }
   }
 }
