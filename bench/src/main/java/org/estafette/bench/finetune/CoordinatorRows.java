@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -65,10 +66,17 @@ final class CoordinatorRows {
         "evaluation.sample=0");
     List<Process> nodes = new ArrayList<>();
     try {
-      for (int i = 0; i < NODES; i++) {
-        nodes.add(startNode(row + "-node-" + i, port));
-      }
-      return run.figures(Measured.runUntil(command, run.log(), () -> allHavePushed(run, nodes)));
+      Measured.Enough allHavePushed =
+          () -> {
+            // Eight JVMs that start beside it would keep the coordinator from answering them.
+            if (nodes.isEmpty() && Files.readString(run.log()).contains("node --join")) {
+              for (int i = 0; i < NODES; i++) {
+                nodes.add(startNode(row + "-node-" + i, port));
+              }
+            }
+            return allHavePushed(run, nodes);
+          };
+      return run.figures(Measured.runUntil(command, run.log(), allHavePushed));
     } finally {
       nodes.forEach(Process::destroy);
       for (Process node : nodes) {
@@ -88,7 +96,9 @@ final class CoordinatorRows {
                 "--workers",
                 1,
                 "--threads",
-                1))
+                1,
+                "--set",
+                "cluster.timeout=5m"))
         .directory(workspace.folder().toFile())
         .redirectErrorStream(true)
         .redirectOutput(workspace.log(name).toFile())
