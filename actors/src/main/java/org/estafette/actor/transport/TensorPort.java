@@ -203,12 +203,13 @@ public final class TensorPort implements AutoCloseable {
     } else {
       lastSent = bytes;
     }
-    if (handsOver && plain && to.equals(endpoint())) {
+    boolean local = to.equals(endpoint());
+    if (handsOver && plain && local) {
       channel.countHandedOver(head.length + bytes);
       listener.received(frame, ByteBuffer.wrap(head), payload, bytes);
       return;
     }
-    Transfer transfer = new Transfer(destination, h, payload, failed);
+    Transfer transfer = new Transfer(destination, local, h, payload, failed);
     try {
       sender.send(to, frame, head, payload, bytes, transfer);
     } catch (IllegalArgumentException e) {
@@ -292,12 +293,16 @@ public final class TensorPort implements AutoCloseable {
     private final PushTurns.@Nullable Answer answer;
     private final boolean mayWaitForTurn;
 
-    Transfer(PeerId destination, Header header, Lease payload, Consumer<String> failed) {
+    Transfer(
+        PeerId destination, boolean local, Header header, Lease payload, Consumer<String> failed) {
       this.destination = destination;
       this.header = header;
       this.failed = failed;
+      // No push may wait for an answer to this port, which can be behind it in the same stream.
       this.answer =
-          turns != null && header.sender().isServer() ? turns.sending(payload.vector()) : null;
+          turns != null && header.sender().isServer() && !local
+              ? turns.sending(payload.vector())
+              : null;
       this.mayWaitForTurn = destination.isServer() && PortPlan.large(payloads.plainBytes());
       if (mayWaitForTurn) {
         link.pushQueued();

@@ -15,7 +15,9 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.wire.Payloads;
+import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.Header;
+import org.estafette.algorithm.Outcome;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.RoundReport;
@@ -60,13 +62,13 @@ final class LargePortTest {
     return ports.getLast();
   }
 
-  private FlatVector push(TensorPort from, int slot) {
+  private FlatVector push(TensorPort from, TensorPort to, int slot) {
     Lease delta = from.lease();
     FlatVector vector = delta.vector();
     vector.fill(slot);
     Header header = new Header(RUN, PeerId.worker(slot), 1, 1, 1, 0, 1);
     Update push = new PseudoGradient(header, delta, new RoundReport(1, 1, 1, 1, 0));
-    from.send(server.endpoint(), PeerId.SERVER, push, failures::add);
+    from.send(to.endpoint(), PeerId.SERVER, push, failures::add);
     return vector;
   }
 
@@ -74,7 +76,7 @@ final class LargePortTest {
   void eightNodesShouldShareOneBufferAndNeverTimeOutWhileTheyWait() throws Exception {
     for (int slot = 0; slot < 8; slot++) {
       ChannelConfig node = ChannelSettings.sharing(CONFIG, RUN, "node-" + slot, own.directory());
-      push(open(node, PortPlan.holding(3)), slot);
+      push(open(node, PortPlan.holding(3)), server, slot);
     }
     await().atMost(Duration.ofSeconds(30)).until(() -> server.stats().leaseWaits() >= 7);
     for (int i = 0; i < 8; i++) {
@@ -87,8 +89,34 @@ final class LargePortTest {
   }
 
   @Test
+  void aPushShouldNotWaitForAnswersToTheServersOwnWorkers() throws Exception {
+    ChannelConfig config = ChannelSettings.sharing(CONFIG, RUN, "copying", own.directory());
+    TensorPort copying = open(config, new PortPlan(1, true, false));
+    BlockingQueue<Update> answers = new LinkedBlockingQueue<>();
+    copying.register(PeerId.SERVER, pushes::add);
+    copying.register(PeerId.worker(0), answers::add);
+    // The first answer takes the only buffer, and the others fill the stream.
+    int versions = 12;
+    for (int i = 1; i <= versions; i++) {
+      Header header = new Header(RUN, PeerId.SERVER, 0, i, 1, i, 1);
+      Update answer = new GlobalModel(header, copying.lease(), 1, new Outcome.Welcome(), null);
+      copying.send(copying.endpoint(), PeerId.worker(0), answer, failures::add);
+    }
+    await().atMost(Duration.ofSeconds(30)).until(() -> copying.stats().leaseWaits() == 1);
+    push(server, copying, 1);
+    pushes.take().discard();
+    long waits = copying.stats().leaseWaits();
+    int queued = copying.queued(copying.endpoint());
+    for (int i = 0; i < versions; i++) {
+      answers.take().discard();
+    }
+    assertThat(queued).isGreaterThan(PortPlan.ANSWERS_IN_TURN);
+    assertThat(waits).isEqualTo(1);
+  }
+
+  @Test
   void aWorkerAtTheSamePortShouldHandOverItsVectorAndBeCounted() {
-    FlatVector sent = push(server, 3);
+    FlatVector sent = push(server, server, 3);
     assertThat(pushes)
         .singleElement()
         .isInstanceOfSatisfying(
