@@ -3,6 +3,8 @@ package org.estafette.toy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import org.estafette.algorithm.graph.GraphProvider;
 import org.estafette.topology.Edge;
 import org.estafette.topology.Graph;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -47,6 +50,18 @@ final class ToyMethodsTest {
         run.run(() -> false, at -> {});
       }
       return monitor.now().trainLoss();
+    }
+  }
+
+  /** It would have nothing to reorder, and one that waits for a second push would wait for ever. */
+  @ParameterizedTest
+  @CsvSource({"lifo, false", "fifo, true"})
+  void pushesOfALargeModelShouldNotTakeTurnsBeforeAUsersMailbox(
+      String mailbox, boolean takeTurns, @TempDir Path dir) throws Exception {
+    Path text = Files.writeString(dir.resolve("text.txt"), "the quick brown fox\n".repeat(500));
+    String large = "data.kind=text model.kind=gpt model.context=16 model.gpt.width=432";
+    try (TrainingParts parts = open(large + " mailbox=" + mailbox + " data.path=" + text)) {
+      assertThat(parts.servers().port(0, 4).takesTurns()).isEqualTo(takeTurns);
     }
   }
 

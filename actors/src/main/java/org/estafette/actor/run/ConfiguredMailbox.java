@@ -50,7 +50,7 @@ public final class ConfiguredMailbox {
   public static void check(RunConfig config) {
     ConfiguredPeers.checkMailbox(config, create(config));
     String name = name(config);
-    if (!usersOwn(config)
+    if (!namesClass(config)
         && !MethodKind.MAILBOXES
             .get(name)
             .methodInfo()
@@ -64,8 +64,17 @@ public final class ConfiguredMailbox {
     }
   }
 
-  /** Whether the policy is a user's class. */
+  /** Whether the policy is a user's class, or comes from a user's provider. */
   static boolean usersOwn(RunConfig config) {
+    return namesClass(config)
+        || !MethodKind.MAILBOXES
+            .get(name(config))
+            .getClass()
+            .getPackageName()
+            .equals(UpdateQueue.class.getPackageName());
+  }
+
+  private static boolean namesClass(RunConfig config) {
     return config.mailbox().section(name(config)).containsKey(POLICY);
   }
 
