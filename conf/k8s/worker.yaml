@@ -37,7 +37,8 @@ spec:
           # Otherwise :latest is pulled at each start, though the machine has the image.
           imagePullPolicy: IfNotPresent
           # --key: a replaced pod takes its predecessor's place. --stay: a coordinator that is
-          # restarted finds its workers waiting.
+          # restarted finds its workers waiting. --threads: the CPU request below; without a CPU
+          # limit, a pod sees all cores of its machine.
           command: ["/opt/estafette/bin/estafette"]
           args:
             - node
@@ -46,6 +47,8 @@ spec:
             - --stay
             - --workers
             - "1"
+            - --threads
+            - "2"
             - --key
             - $(POD_NAME)
             - --host

@@ -68,11 +68,7 @@ final class MachineSetup {
   private void choose() {
     options.set = typed;
     RunConfig first = options.read(null);
-    open =
-        local
-            && options.workers == null
-            && !options.userSets("workers.count")
-            && ConfigReader.isUntouched(first, "workers.count");
+    open = local && ConfigReader.isUnset(first, "workers.count");
     List<String> set = new ArrayList<>(typed);
     int workers = first.workers().count();
     if (open) {
@@ -96,7 +92,7 @@ final class MachineSetup {
         && List.of(
                 "cluster.host", "cluster.join", "exchange", "local-steps", "outer", "inner.state")
             .stream()
-            .allMatch(section -> ConfigReader.isUntouched(config, section));
+            .allMatch(section -> ConfigReader.isUnset(config, section));
   }
 
   /** Opens the data and the devices, and fits the run into memory. {@link #run} may change. */

@@ -175,6 +175,10 @@ final class WorkerChildren implements AutoCloseable {
     int threads =
         config.device().threadsOfEach(config.workers().count(), ConfiguredThreads.cores());
     command.addAll(List.of("--workers", "1", "--threads", Integer.toString(threads)));
+    if (config.device().memory() > 0) {
+      // Or a child would refuse what the run may do beyond the available memory.
+      command.addAll(List.of("--set", "compute.memory=" + config.device().memory()));
+    }
     if (!program.isEmpty()) {
       command.addAll(List.of("--device", config.device().names()));
       command.add("--");

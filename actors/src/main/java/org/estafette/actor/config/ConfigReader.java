@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -239,12 +240,29 @@ public final class ConfigReader {
 
   /** Whether a key, or every key of a section, has its default or the value that tuning chose. */
   public static boolean isUntouched(RunConfig config, String section) {
+    return unlessChosen(config, section, ConfigReader::isValue);
+  }
+
+  /** As {@link #isUntouched}, but false also if the user has set a key to its default. */
+  public static boolean isUnset(RunConfig config, String section) {
+    return unlessChosen(
+        config,
+        section,
+        (defaults, e) ->
+            isValue(defaults, e)
+                && defaults.getValue(e.getKey()).origin().equals(e.getValue().origin()));
+  }
+
+  private static boolean unlessChosen(
+      RunConfig config,
+      String section,
+      BiPredicate<Config, Map.Entry<String, ConfigValue>> isDefault) {
     Config all = config.source();
     Config defaults = Reference.defaults(all).withFallback(reference());
     Set<String> chosen = chosenKeys(config);
     return all.withOnlyPath(ROOT + "." + section).entrySet().stream()
-        .allMatch(
-            e -> isValue(defaults, e) || chosen.contains(e.getKey().substring(ROOT.length() + 1)));
+        .filter(e -> !chosen.contains(e.getKey().substring(ROOT.length() + 1)))
+        .allMatch(e -> isDefault.test(defaults, e));
   }
 
   private static boolean isValue(Config in, Map.Entry<String, ConfigValue> e) {

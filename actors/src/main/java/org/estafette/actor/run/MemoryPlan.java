@@ -1,11 +1,15 @@
 package org.estafette.actor.run;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.device.Device;
 import org.estafette.device.HostMemory;
@@ -178,7 +182,9 @@ final class MemoryPlan {
 
   private ConfigException refusal(MemoryFit fit) {
     RunSize least = fit.smallest(wanted, placement.allowed());
-    List<String> options = fit.alternatives(wanted, placement.allowed(), placement.possible());
+    List<String> options =
+        new ArrayList<>(fit.alternatives(wanted, placement.allowed(), placement.possible()));
+    threadsThatFit(least).ifPresent(threads -> options.addFirst("--threads " + threads));
     long parameters =
         fit.parametersThatFit(least, holders(least).parameters(), fixed(least.workers()).bytes());
     StringBuilder text =
@@ -193,9 +199,22 @@ final class MemoryPlan {
               "; as it is, a model of about %,d million parameters would fit",
               parameters / 1_000_000));
     } else if (options.isEmpty()) {
-      text.append("; the run needs a machine with more memory");
+      boolean limited = config.device().memory() > 0;
+      text.append(limited ? "; raise that limit" : "; the run needs a machine with more memory");
     }
     return new ConfigException(text.toString());
+  }
+
+  /** A container with little memory may see all cores of a large machine. */
+  private OptionalInt threadsThatFit(RunSize size) {
+    int now = config.device().threadsOfEach(size.workers(), machine.cores());
+    return IntStream.iterate(now / 2, threads -> threads > 0, threads -> threads / 2)
+        .filter(threads -> {
+          RunConfig fewer =
+              ConfigReader.with(config, Map.of("compute.threads", Integer.toString(threads)));
+          return new MemoryPlan(fewer, placement, machine, holders).need(size).fits(room);
+        })
+        .findFirst();
   }
 
   private String who(int workers) {

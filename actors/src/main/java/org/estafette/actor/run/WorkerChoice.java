@@ -36,7 +36,8 @@ public record WorkerChoice(int count, String reason) {
           "shards",
           "grace",
           "data.partition",
-          "outer.aggregation");
+          "outer.aggregation",
+          "simulation.regions");
 
   /** Settings that may suit two workers and not more. */
   private static final List<String> NOT_SCALED = List.of("outer", "staleness");
@@ -71,7 +72,8 @@ public record WorkerChoice(int count, String reason) {
 
   /** Whether the run would be another one with another number of workers. */
   public static boolean isFixed(RunConfig config) {
-    return config.model().external() || touches(config, ABOUT_WORKERS);
+    return config.model().external()
+        || !ABOUT_WORKERS.stream().allMatch(section -> ConfigReader.isUntouched(config, section));
   }
 
   /** For the machine that starts a run. */
@@ -111,7 +113,7 @@ public record WorkerChoice(int count, String reason) {
         ? new WorkerChoice(
             room,
             room == 1
-                ? "more would share its cores"
+                ? "there are no cores for a second"
                 : "a small model gains more from workers than from threads")
         : new WorkerChoice(Math.max(1, most), "more workers would not pay in this run");
   }
@@ -119,7 +121,8 @@ public record WorkerChoice(int count, String reason) {
   /** The most workers that the run as a whole has use for. */
   private static int most(RunConfig config) {
     // The length of a run by epochs is not known before its data is read.
-    if (!config.epochs().off() || touches(config, NOT_SCALED)) {
+    if (!config.epochs().off()
+        || !NOT_SCALED.stream().allMatch(section -> ConfigReader.isUnset(config, section))) {
       return 2;
     }
     long steps = config.tokens() / config.model().stepBatch() / config.model().context();
@@ -139,9 +142,5 @@ public record WorkerChoice(int count, String reason) {
                 .orElse(0)
             : ModelArchitecture.parse(architecture).width();
     return width >= LARGE;
-  }
-
-  private static boolean touches(RunConfig config, List<String> sections) {
-    return !sections.stream().allMatch(section -> ConfigReader.isUntouched(config, section));
   }
 }

@@ -71,6 +71,12 @@ final class MachineSetupTest {
   }
 
   @Test
+  void aWorkerThatIsAloneKeepsTheRoundsThatTheUserHasSetToTheirDefault() {
+    assertThat(run(DRY + " --set compute.memory=1000GB --set local-steps.count=20"))
+        .contains("20 local steps (dylu)");
+  }
+
+  @Test
   void activationsAreRecomputedUnlessTheUserForbidsIt() {
     String limited = DRY + " --set compute.memory=" + (megabytes("") - 1000) + "MB";
     assertThat(run(limited)).contains("memory    is short, so activations are recomputed");

@@ -62,6 +62,14 @@ final class MemoryPlanTest {
   }
 
   @Test
+  void aRefusalSuggestsFewerThreadsWhereTheyAreWhatDoesNotFit() throws IOException {
+    long onFour = estimate(placement(1, false), cpu(PLENTY)).bytes();
+    MemoryPlan.Machine large = new MemoryPlan.Machine(64, HELD, onFour - HELD, 0, PLENTY);
+    assertThatThrownBy(() -> estimate(placement(1, false), large))
+        .hasMessageContaining("it would fit with --threads 4");
+  }
+
+  @Test
   void aRunWithOneByteTooFewTakesSmallerBatchesAndRecordsNoChange() throws IOException {
     long full = estimate(placement(2, false), cpu(PLENTY)).bytes();
     assertThat(estimate(placement(2, false), cpu(full)).bytes()).isEqualTo(full);

@@ -32,6 +32,7 @@ class WorkerChoiceTest {
           tokens=5000                             | 16 | 0 | 2
           epochs=3                                | 16 | 0 | 2
           outer.rate=0.5                          | 16 | 0 | 2
+          outer.rule=delayed-nesterov             | 16 | 0 | 2
           model.gpt.width=256                     | 16 | 0 | 1
           model.gpt.width=256 outer.rate=0.5      | 16 | 0 | 1
           seed=1                                  | 16 | 1 | 1
@@ -43,6 +44,7 @@ class WorkerChoiceTest {
           outer.aggregation.rule=median           | 1  | 0 | 2
           faults.enabled=true                     | 1  | 0 | 2
           workers.speeds=[1,0.5]                  | 16 | 0 | 2
+          simulation.regions.count=2              | 1  | 0 | 2
           grace.quorum=2                          | 1  | 0 | 2
           data.partition=dirichlet                | 16 | 0 | 2
           model.kind=process data.kind=process    | 16 | 0 | 2
