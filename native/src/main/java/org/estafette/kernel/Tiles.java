@@ -44,8 +44,8 @@ final class Tiles {
     this.m = m;
     this.n = n;
     columnUnit = Math.max(UNIT, block);
-    down = even(Math.ceilDiv(m, MAX_ROWS));
-    across = even(Math.ceilDiv(n, MAX_COLUMNS));
+    down = roundUp(Math.ceilDiv(m, MAX_ROWS));
+    across = roundUp(Math.ceilDiv(n, MAX_COLUMNS));
     long least = Math.min(k, Math.min(m, n)) <= NARROW ? MIN_NARROW_WORK : MIN_WORK;
     long most = (long) m * n * k / least;
     if (most < 2) {
@@ -64,9 +64,9 @@ final class Tiles {
     }
   }
 
-  /** An odd number of tiles would leave one of two threads idle at the end. */
-  private static int even(int count) {
-    return count == 1 ? 1 : count + count % 2;
+  /** With few tiles, a power of two leaves none of 2, 4, 8 or 16 threads idle at the end. */
+  private static int roundUp(int count) {
+    return count > 2 * ENOUGH ? count : Integer.highestOneBit(2 * count - 1);
   }
 
   int count() {
