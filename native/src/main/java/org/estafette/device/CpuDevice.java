@@ -247,11 +247,6 @@ public final class CpuDevice implements Device {
   }
 
   @Override
-  public long frozenBytes(StoredMatrix matrix) {
-    return 0;
-  }
-
-  @Override
   public boolean prefersBfloat16Activations() {
     return mixed;
   }

@@ -223,11 +223,6 @@ public interface Device extends AutoCloseable {
     return WidenedMatrix.of(this, parts);
   }
 
-  /** The bytes that {@link #freeze} allocates for a matrix. */
-  default long frozenBytes(StoredMatrix matrix) {
-    return Float.BYTES * matrix.size();
-  }
-
   /**
    * Whether a model should keep activations through {@link #toBfloat16}: products round their
    * operands like that anyway, and take much longer than the conversion.

@@ -4,13 +4,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.estafette.device.Device;
 import org.estafette.device.FrozenMatrix;
 import org.estafette.memory.Float32Vector;
-import org.estafette.memory.Footprint;
 import org.estafette.memory.Layout;
-import org.estafette.memory.StoredMatrix;
 import org.estafette.memory.StoredWeights;
 import org.jspecify.annotations.Nullable;
 
@@ -84,21 +81,10 @@ public final class FrozenBase implements AutoCloseable {
     return matrix;
   }
 
-  /** The device's copies of the matrices; the CPU needs none. Models count their own vectors. */
-  public Footprint footprint() {
-    long bytes = matrices().mapToLong(device::frozenBytes).sum();
-    return Footprint.of("base", "frozen matrices", Footprint.Place.DEVICE, bytes);
-  }
-
   /** Whether any matrix is stored in 8 bits or fewer. */
   boolean isQuantized() {
-    return matrices().anyMatch(matrix -> matrix.format().block() > 1);
-  }
-
-  private Stream<StoredMatrix> matrices() {
     return layout().tensors().stream()
-        .filter(tensor -> tensor.shape().size() > 1)
-        .map(tensor -> weights.get(tensor.name()));
+        .anyMatch(tensor -> weights.get(tensor.name()).format().block() > 1);
   }
 
   /** All weights in float32 on the host, for models that need them in one vector. */

@@ -328,11 +328,6 @@ final class CudaDevice implements Device {
   }
 
   @Override
-  public long frozenBytes(StoredMatrix matrix) {
-    return matrix.bytes().byteSize();
-  }
-
-  @Override
   public void toBfloat16(DeviceVector from, DeviceVector to, long count) {
     long pairs = Math.ceilDiv(count, 2);
     long p = gpu.floatInput("from", from, count);

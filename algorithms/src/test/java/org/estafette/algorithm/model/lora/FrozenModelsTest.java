@@ -322,7 +322,6 @@ class FrozenModelsTest {
       // Four products in each of three blocks, and the table, which is also the output matrix.
       assertThat(calls).hasSize(13);
       models.forEach(LoraModel::close);
-      assertThat(base.footprint().bytes()).isZero();
     }
   }
 
