@@ -106,6 +106,7 @@ final class BaseCache {
 
   private static MemorySegment write(Path file, BaseConversion conversion) throws IOException {
     Path part = file.resolveSibling(file.getFileName() + ".part-" + UUID.randomUUID());
+    part.toFile().deleteOnExit(); // Ctrl+C skips the end of this method.
     try (FileChannel out =
         FileChannel.open(
             part,
