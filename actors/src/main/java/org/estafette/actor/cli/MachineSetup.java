@@ -52,6 +52,7 @@ final class MachineSetup {
     this.local = local;
     this.processes = processes;
     this.moreJvms = moreJvms;
+    options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
   }
 
@@ -95,8 +96,16 @@ final class MachineSetup {
             .allMatch(section -> ConfigReader.isUnset(config, section));
   }
 
-  /** Opens the data and the devices, and fits the run into memory. {@link #run} may change. */
+  /** As {@link #fit}, for a run that is going to train. */
   TrainingParts openParts(ReadProgress progress, Consumer<String> notices) throws IOException {
+    TrainingParts fitted = fit(progress, notices);
+    TrainingParts parts = options.resume ? fitted : fitted.withDigest();
+    run = run.with(parts);
+    return parts;
+  }
+
+  /** Opens the data and the devices, and fits the run into memory. {@link #run} may change. */
+  TrainingParts fit(ReadProgress progress, Consumer<String> notices) throws IOException {
     Consumer<String> once = TrainingParts.once(notices);
     while (true) {
       RunConfig config = run.config();

@@ -178,7 +178,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           options.json,
           out);
     }
-    try (TrainingParts parts = open(setup, out)) {
+    try (TrainingParts parts =
+        setup.openParts(
+            new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
       parts.model().openBase();
       RunFolder folder = setup.run().begin();
       try {
@@ -190,11 +192,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
   }
 
-  private TrainingParts open(MachineSetup setup, PrintStream out) throws IOException {
-    return setup.openParts(
-        new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
-  }
-
   /** Prints the first lines of the run, and what its memory is for. */
   private int explain(MachineSetup setup, PrintStream out) throws IOException {
     if (program.given() || options.json) {
@@ -203,7 +200,9 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               ? "--dry-run with a program of your own (expected none: only it knows its model)"
               : "--dry-run with --json (expected only one of them: there is no summary)");
     }
-    try (TrainingParts parts = open(setup, out);
+    try (TrainingParts parts =
+            setup.fit(
+                new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line));
         ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
       ProgressPrinter.header(display, parts.overview());
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));

@@ -155,6 +155,11 @@ final class TrainingOptions {
   /** Settings that apply unless the configuration or the command line overrides them. */
   Map<String, String> defaults = Map.of();
 
+  /**
+   * Whether the caller adds the digests of a new run's model itself, once the run is sure to start.
+   */
+  boolean digestLater;
+
   private @Nullable PretrainedSettings pretrained;
 
   /** What follows from the stored model that the run starts from; overrides all else. */
@@ -349,7 +354,10 @@ final class TrainingOptions {
         && (given.containsKey("model.init") || given.containsKey("data.tokenizer"))) {
       derived.put("model.digest", quoted("")); // The file may be a copy of another run's.
     }
-    derived.putAll(BaseSettings.recorded(read(recorded), recorded != null));
+    derived.putAll(
+        recorded == null && digestLater
+            ? BaseSettings.withoutDigest(read(null), false)
+            : BaseSettings.recorded(read(recorded), recorded != null));
     return read(recorded);
   }
 

@@ -58,10 +58,42 @@ public final class BaseSettings {
    * @param resumed whether the run has begun; if so, what it trains stays as it is
    */
   public static Map<String, String> recorded(RunConfig config, boolean resumed) throws IOException {
-    Map<String, String> settings = commits(config, resumed);
-    RunConfig pinned = settings.isEmpty() ? config : ConfigReader.with(config, settings);
-    settings.putAll(ofFiles(pinned, resumed));
+    Map<String, String> settings = withoutDigest(config, resumed);
+    if (needsModel(config.model(), resumed)) {
+      settings.putAll(digest(with(config, settings)));
+    }
     return settings;
+  }
+
+  /** As {@link #recorded}, but without the digests, for which all weights are read. */
+  public static Map<String, String> withoutDigest(RunConfig config, boolean resumed)
+      throws IOException {
+    Map<String, String> settings = commits(config, resumed);
+    settings.putAll(ofFiles(with(config, settings), resumed));
+    return settings;
+  }
+
+  /** The digests that {@link #withoutDigest} left out; empty if the run has them, or needs none. */
+  static Map<String, String> digest(RunConfig config) throws IOException {
+    Map<String, String> settings = new LinkedHashMap<>();
+    ModelSection m = config.model();
+    if (m.digest().isEmpty() && isStored(m)) {
+      FileDigests digests = FileDigests.ofModel(HubModel.folder(Path.of(m.init())));
+      if (!tokenizer(config).isEmpty()) {
+        Path tokenizer = HubTokenizer.folder(Path.of(tokenizer(config)));
+        digests = digests.and(FileDigests.ofTokenizer(tokenizer));
+      }
+      put(settings, DIGEST, digests.text());
+    }
+    return settings;
+  }
+
+  private static boolean isStored(ModelSection m) throws IOException {
+    return !m.init().isEmpty() && !m.external() && Files.exists(HubModel.folder(Path.of(m.init())));
+  }
+
+  private static RunConfig with(RunConfig config, Map<String, String> settings) {
+    return settings.isEmpty() ? config : ConfigReader.with(config, settings);
   }
 
   /** Replaces branches and tags by their commits, which mean the same files on every machine. */
@@ -122,10 +154,7 @@ public final class BaseSettings {
     ModelSection m = config.model();
     Map<String, String> settings = new LinkedHashMap<>();
     Path init = Path.of(m.init());
-    if (m.init().isEmpty()
-        || m.external()
-        || !needsModel(m, resumed)
-        || !Files.exists(HubModel.folder(init))) {
+    if (!needsModel(m, resumed) || !isStored(m)) {
       return settings;
     }
     StoredAdapter adapter = null;
@@ -145,17 +174,9 @@ public final class BaseSettings {
         put(settings, LORA, adapter.config().text());
       }
     }
-    if (m.digest().isEmpty()) {
-      Path files = HubModel.folder(init);
-      if (Files.isDirectory(files)) {
-        ModelFolder.open(files); // Says what is wrong with a folder that holds no model.
-      }
-      FileDigests digests = FileDigests.ofModel(files);
-      if (!tokenizer(config).isEmpty()) {
-        Path tokenizer = HubTokenizer.folder(Path.of(tokenizer(config)));
-        digests = digests.and(FileDigests.ofTokenizer(tokenizer));
-      }
-      put(settings, DIGEST, digests.text());
+    if (m.digest().isEmpty() && Files.isDirectory(HubModel.folder(init))) {
+      ModelFolder.open(
+          HubModel.folder(init)); // Says what is wrong with a folder that holds no model.
     }
     return settings;
   }

@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TrainingParts implements AutoCloseable {
   private final RunConfig config;
+
+  /** The configuration with this machine's own choices, which are not recorded. */
+  private final RunConfig here;
+
   private final Dataset dataset;
   private final WorkerDevices devices;
   private final @Nullable Processes processes;
@@ -54,6 +58,7 @@ public final class TrainingParts implements AutoCloseable {
       Consumer<String> notices,
       @Nullable Processes processes) {
     this.config = config;
+    this.here = config;
     this.dataset = dataset;
     this.devices = devices;
     this.processes = processes;
@@ -82,6 +87,7 @@ public final class TrainingParts implements AutoCloseable {
   private TrainingParts(
       TrainingParts from, RunConfig config, RunConfig here, Consumer<String> notices) {
     this.config = config;
+    this.here = here;
     this.dataset = from.dataset;
     this.devices = from.devices;
     this.processes = from.processes;
@@ -389,6 +395,29 @@ public final class TrainingParts implements AutoCloseable {
       threads.divide(fewer ? WorkerChoice.byMemory(size.workers()) : placement.workers());
       return placed;
     } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /**
+   * Adds the digests of the stored model that a new run starts from. That reads all its weights, so
+   * it comes after all that may refuse the run. The result takes the place of these parts, which
+   * are closed if there is none.
+   */
+  public TrainingParts withDigest() throws IOException {
+    try {
+      Map<String, String> digest = BaseSettings.digest(config);
+      if (digest.isEmpty()) {
+        return this;
+      }
+      TrainingParts parts =
+          new TrainingParts(
+              this, ConfigReader.with(config, digest), ConfigReader.with(here, digest), notices);
+      parts.memory = memory;
+      model.close();
+      return parts;
+    } catch (IOException | RuntimeException e) {
       close();
       throw e;
     }

@@ -7,11 +7,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.format.model.FileDigests;
 import org.estafette.format.model.TinyFolders;
 import org.estafette.kernel.WeightFormat;
 import org.junit.jupiter.api.AfterEach;
@@ -133,6 +135,26 @@ final class BaseFormatCommandsTest {
     }
     assertThat(refusal("evaluate @/run --base-format q8_0 --gradients"))
         .contains("measured in float32");
+  }
+
+  @Test
+  void onlyARunThatStartsShouldReadTheWeightsForTheirDigest() throws IOException {
+    // Only the digest of a large file leaves a trace.
+    Path config = dir.resolve("base/config.json");
+    Files.writeString(config, Files.readString(config) + " ".repeat(1 << 24));
+    Files.setLastModifiedTime(config, FileTime.fromMillis(0));
+    String train = "train" + OPTIONS + CLUSTER + LORA + " --base-format q8_0";
+
+    assertThat(run(train + " --dry-run").out()).contains("frozen in q8_0");
+    assertThat(refusal(train + " --set compute.memory=1MB")).contains("memory");
+    assertThat(dir.resolve("cache")).doesNotExist();
+
+    run(train);
+    assertThat(dir.resolve("cache/digests")).isNotEmptyDirectory();
+    assertThat(recorded().model().digest()).contains("model.safetensors", "tokenizer.json");
+    copyAdapter();
+    assertThat(dir.resolve("adapter").resolve(FileDigests.NAME))
+        .hasContent(recorded().model().digest());
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Computes the SHA-256 of files, and remembers it until they change: several processes and commands
@@ -21,6 +23,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class KnownDigests {
   /** The digests of smaller files are not worth keeping beyond the process. */
   static final long LARGE = 1 << 24;
+
+  /** Reading a file of this size takes long enough to say so. */
+  private static final long SLOW = 1_000_000_000;
+
+  private static final long PROGRESS_NANOS = 5_000_000_000L;
 
   /** A file that changed more recently could change again without getting another time. */
   private static final Duration SETTLED = Duration.ofSeconds(2);
@@ -38,7 +45,10 @@ final class KnownDigests {
       Path note = UserCache.folder().resolve("digests").resolve(version);
       digest = keep ? recall(note) : "";
       if (digest.isEmpty()) {
-        digest = compute(file);
+        // Like a download, this may happen in any command, whose output must stay clean.
+        Consumer<String> progress =
+            Files.size(file) < SLOW ? _ -> {} : line -> System.err.println("  " + line);
+        digest = compute(file, progress, System::nanoTime);
         if (keep) {
           remember(note, digest);
         }
@@ -80,12 +90,23 @@ final class KnownDigests {
     }
   }
 
-  private static String compute(Path file) throws IOException {
+  static String compute(Path file, Consumer<String> progress, LongSupplier clock)
+      throws IOException {
+    long size = Files.size(file);
+    progress.accept("digest    reading " + file + ", " + BaseCache.size(size) + ", once");
     MessageDigest sha = UserCache.sha256();
     byte[] buffer = new byte[1 << 16];
+    long done = 0;
+    long reported = clock.getAsLong();
     try (InputStream in = Files.newInputStream(file)) {
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
         sha.update(buffer, 0, n);
+        done += n;
+        long now = clock.getAsLong();
+        if (now - reported >= PROGRESS_NANOS && done < size) {
+          reported = now;
+          progress.accept("digest    " + 100 * done / size + " % of " + file.getFileName());
+        }
       }
     }
     return HexFormat.of().formatHex(sha.digest());

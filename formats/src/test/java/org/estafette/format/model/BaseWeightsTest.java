@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
@@ -258,5 +259,19 @@ final class BaseWeightsTest {
     }
     Files.setLastModifiedTime(file, old);
     assertThat(KnownDigests.of(file)).isNotEqualTo(digest);
+  }
+
+  @Test
+  void aDigestThatTakesLongShouldShowItsProgress() throws IOException {
+    Path file = Files.write(dir.resolve("slow.bin"), new byte[8 << 16]);
+    AtomicLong clock = new AtomicLong();
+    String digest = KnownDigests.compute(file, notices::add, () -> clock.addAndGet(3_000_000_000L));
+    assertThat(digest).isEqualTo(KnownDigests.of(file));
+    assertThat(notices)
+        .containsExactly(
+            "digest    reading " + file + ", 525 kB, once",
+            "digest    25 % of slow.bin",
+            "digest    50 % of slow.bin",
+            "digest    75 % of slow.bin");
   }
 }
