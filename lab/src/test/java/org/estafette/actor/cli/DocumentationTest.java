@@ -35,7 +35,7 @@ final class DocumentationTest {
       Pattern.compile(
           "(runs|logs|\\.\\./shared|checkpoints|target|my|my/.*|/dev/shm|keys|ca|corrupt-version-…|\\.writing-)(/.*)?"
               + "|(config\\.conf|metrics\\.jsonl|summary\\.json|report\\.html|tables\\.md|figures\\.html"
-              + "|privacy\\.jsonl?|validation\\.json"
+              + "|privacy\\.jsonl?|validation\\.json|(train|validation|test)\\.jsonl"
               + "|verdict\\.(md|json)|src\\.zip|lib/src\\.zip|data_batch_1\\.bin|test_batch\\.bin"
               + "|org/example|([a-z-]+\\.)+options|hs_err_pid|adapter_names\\.json|config\\.json|management\\.json|estafette\\.classpath)");
 
@@ -84,9 +84,13 @@ final class DocumentationTest {
     reference = ConfigReader.reference().getConfig("estafette");
   }
 
-  /** What the scripts for GPUs understand stands in their text. */
+  /** What the scripts for GPUs and the benchmark understand stands in their text. */
   private static void collectScripts() throws IOException {
-    for (String script : List.of("dev/gpu-check", "dev/gpu/run")) {
+    for (String script :
+        List.of(
+            "dev/gpu-check",
+            "dev/gpu/run",
+            "bench/src/main/java/org/estafette/bench/finetune/FinetuneBench.java")) {
       Pattern.compile("(?<![\\w-])--[a-z][a-z-]*")
           .matcher(Files.readString(InProcessCli.ROOT.resolve(script)))
           .results()
