@@ -1,11 +1,12 @@
-"""What the screen says about worker processes."""
+"""What worker processes get, and what the screen says about them."""
 
 from __future__ import annotations
 
+import sys
 from pathlib import Path
 
 import samples
-from launcher import Estafette, settings
+from launcher import ROOT, Estafette, settings
 
 
 def test_a_process_that_cannot_start_shows_its_cause_and_ends_the_run(
@@ -23,3 +24,17 @@ def test_a_process_that_cannot_start_shows_its_cause_and_ends_the_run(
     assert "ended with status 2" in screen
     assert screen.count(f"cannot read data {text}") == 1
     assert "no worker's process can start" in screen
+
+
+def test_scripts_in_processes_get_a_gpu_each(
+    estafette: Estafette, tmp_path: Path
+) -> None:
+    report = 'echo "$CUDA_VISIBLE_DEVICES" > gpu-$ESTAFETTE_INDEX; exec "$@"'
+    train = estafette.start(
+        "train", "--plain", "--processes", "--device", "cuda:3,cuda:5", "--tokens", 10**9,
+        *settings({"management.port": 0}),
+        "--", "sh", "-c", report, "sh", sys.executable, ROOT / "python/examples/linear.py",
+    )
+    second = tmp_path / "gpu-1"
+    train.until(lambda: second.exists() and second.read_text(), "the second script starts")
+    assert second.read_text() == "5\n"

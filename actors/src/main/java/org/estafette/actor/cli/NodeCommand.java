@@ -229,7 +229,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     String prefix =
         own != null && log == null ? name : "node-" + name + "-" + Long.toHexString(run);
     Processors machine = ConfigReader.read(null, overrides).device();
-    return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers(), index));
+    return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers()));
   }
 
   private static int joinOnce(WorkerRole.Plan plan) throws Exception {

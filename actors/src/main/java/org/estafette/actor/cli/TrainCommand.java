@@ -236,8 +236,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     RunFolder folder = known.begin();
     int workers = run.config().workers().count();
     try (Processes trainers =
-        program.processes(
-            folder.logs(), "", ProcessShare.of(known.config().device(), workers, 0))) {
+        program.processes(folder.logs(), "", ProcessShare.of(known.config().device(), workers))) {
       RunConfig config = known.config();
       if (here) {
         config = model(trainers, config, folder, out);
@@ -261,7 +260,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   private OpenedRun probeModel(OpenedRun run, PrintStream out) throws Exception {
     RunFolder folder = run.begin();
     try (Processes one =
-        program.processes(folder.logs(), "first-", ProcessShare.of(run.config().device(), 1, 0))) {
+        program.processes(folder.logs(), "first-", ProcessShare.of(run.config().device(), 1))) {
       return run.with(model(one, run.config(), folder, out), folder);
     } catch (Exception e) {
       run.rollBack(folder);

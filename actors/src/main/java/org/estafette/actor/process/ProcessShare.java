@@ -13,23 +13,22 @@ import org.estafette.device.Devices;
  * @param workers of this node
  * @param threads of each process
  * @param devices {@code estafette.device}; its GPUs are assigned in turn, one to a process
- * @param first number of this node's first worker on its machine
  */
-public record ProcessShare(int workers, int threads, String devices, int first) {
+public record ProcessShare(int workers, int threads, String devices) {
   private static final Pattern GPU = Pattern.compile("cuda:(\\d+)");
   private static final String THREADS = "OMP_NUM_THREADS";
   private static final String VISIBLE = "CUDA_VISIBLE_DEVICES";
 
   /** The share of that many workers on this machine. */
-  public static ProcessShare of(Processors config, int workers, int first) {
+  public static ProcessShare of(Processors config, int workers) {
     int cores = Runtime.getRuntime().availableProcessors();
-    return new ProcessShare(workers, config.threadsOfEach(workers, cores), config.names(), first);
+    return new ProcessShare(workers, config.threadsOfEach(workers, cores), config.names());
   }
 
   /**
    * The variables that tell a process its share.
    *
-   * @param index of its worker at this node
+   * @param index of its worker on this machine, where each may have a node of its own
    * @param inherited the variables that it gets anyway
    */
   Map<String, String> environment(int index, Map<String, String> inherited) {
@@ -39,7 +38,7 @@ public record ProcessShare(int workers, int threads, String devices, int first) 
     }
     List<String> gpus = gpus(inherited.getOrDefault(VISIBLE, ""));
     if (!gpus.isEmpty()) {
-      own.put(VISIBLE, gpus.get((first + index) % gpus.size()));
+      own.put(VISIBLE, gpus.get(index % gpus.size()));
     }
     return own;
   }

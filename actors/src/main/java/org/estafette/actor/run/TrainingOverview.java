@@ -64,8 +64,9 @@ public final class TrainingOverview {
     model.loss().describe().ifPresent(loss -> facts.put("loss", loss));
     if (processes == null) {
       facts.put("device", devices.describe());
-      facts.put("compute", threads.describe());
+      // Not in a server's own process: the one that started it has said how the machine is used.
       if (memory != null) {
+        facts.put("compute", threads.describe());
         facts.put("memory", memory.describe());
       }
     } else {

@@ -48,7 +48,7 @@ final class ProcessTrainerTest {
   }
 
   private Processes processes(List<String> command) {
-    return new Processes(command, Python.HOME, dir, "", new ProcessShare(1, 1, "cpu", 0));
+    return new Processes(command, Python.HOME, dir, "", new ProcessShare(1, 1, "cpu"));
   }
 
   /** A client that joins with one tensor w of four numbers and then runs {@code body}. */

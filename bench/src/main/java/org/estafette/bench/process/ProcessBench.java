@@ -66,7 +66,7 @@ public final class ProcessBench {
                 Path.of(System.getProperty("estafette.home", ".")),
                 folder,
                 "",
-                new ProcessShare(1, 1, "cpu", 0));
+                new ProcessShare(1, 1, "cpu"));
         LocalTrainer trainer = processes.newTrainer(0, plan)) {
       Float32Vector parameters = Float32Vector.allocate(trainer.dimension());
       Float32Vector delta = Float32Vector.allocate(trainer.dimension());
