@@ -59,7 +59,7 @@ public final class Coordinator extends Role implements AutoCloseable {
    * @param parts of the run
    * @param monitor tracks its progress
    * @param checkpoints of the run
-   * @param resume state to resume from; null for a new run
+   * @param resume state to resume from, whose vectors the run takes over; null for a new run
    * @param localWorkers workers in this JVM
    * @param moreWorkers workers expected from other JVMs
    * @param origin name and folder of the run

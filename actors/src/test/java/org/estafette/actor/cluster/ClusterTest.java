@@ -335,7 +335,8 @@ final class ClusterTest {
       }
       run++;
       ServerState again;
-      try (Coordinator coordinator = Coordinator.start(plan(parts, saved, 2, 0))) {
+      ServerState unused = store.read(CheckpointStore.open(checkpoint));
+      try (Coordinator coordinator = Coordinator.start(plan(parts, unused, 2, 0))) {
         await().atMost(Duration.ofSeconds(20)).until(() -> accepted() > 2);
         coordinator.stop("interrupted");
         again = store.read(CheckpointStore.open(verified(end(coordinator))));
