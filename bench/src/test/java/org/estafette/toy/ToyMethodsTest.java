@@ -13,6 +13,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.run.ConfiguredMailbox;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.simulation.SimulatedRun;
 import org.estafette.algorithm.data.Partition;
@@ -62,6 +63,15 @@ final class ToyMethodsTest {
     String large = "data.kind=text model.kind=gpt model.context=16 model.gpt.width=432";
     try (TrainingParts parts = open(large + " mailbox=" + mailbox + " data.path=" + text)) {
       assertThat(parts.servers().port(0, 4).takesTurns()).isEqualTo(takeTurns);
+    }
+  }
+
+  /** It may keep a view of the parameters, so they have to stay in one vector. */
+  @ParameterizedTest
+  @CsvSource({"damped, false", "sgd, true", "fedadam, true"})
+  void parametersShouldNotMoveUnderAUsersOuterRule(String rule, boolean mayMove) throws Exception {
+    try (TrainingParts parts = open("outer.rule=" + rule)) {
+      assertThat(PortPlan.builtIn(parts.config())).isEqualTo(mayMove);
     }
   }
 

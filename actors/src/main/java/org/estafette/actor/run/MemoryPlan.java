@@ -27,7 +27,7 @@ final class MemoryPlan {
   /** The pages of the JDK and of native libraries that a run touches. */
   private static final long LIBRARIES = 75_000_000;
 
-  /** The packed tiles of a thread's matrix products. */
+  /** The packed tiles of a thread's matrix products; for a small model, a byte per parameter. */
   private static final long THREAD_SCRATCH = 8_000_000;
 
   /**
@@ -129,7 +129,7 @@ final class MemoryPlan {
             .plus(parts.worker().times(workers))
             .plus(validator)
             .plus(exchange(parts.servers(), workers))
-            .plus(fixed(workers));
+            .plus(fixed(workers, parts.parameters()));
     boolean limited = config.device().memory() > 0;
     if (machine.gpus() == 0) {
       return new MemoryEstimate(all, new MemoryNeed(all.bytes(), 0), room, limited);
@@ -155,8 +155,9 @@ final class MemoryPlan {
         : servers.footprint(workers, 0);
   }
 
-  /** What does not grow with the model. */
-  private Footprint fixed(int workers) {
+  /** What hardly grows with the model. */
+  private Footprint fixed(int workers, long parameters) {
+    long scratch = Math.min(THREAD_SCRATCH, parameters);
     int children = placement.processes() ? workers : 0;
     int threads =
         config.device().threadsOfAll(workers, machine.cores())
@@ -166,7 +167,7 @@ final class MemoryPlan {
             .plus(Footprint.of("JVM", "code and buffers still to come", Place.HOST, JVM_LATER))
             .plus(Footprint.of("JVM", "libraries", Place.FILE, LIBRARIES));
     return inJvms(jvm, 1 + children + placement.moreJvms())
-        .plus(Footprint.of("threads", "scratch space", Place.HOST, threads * THREAD_SCRATCH));
+        .plus(Footprint.of("threads", "scratch space", Place.HOST, threads * scratch));
   }
 
   /** Processes share the pages of a file, and nothing else. */
@@ -185,8 +186,8 @@ final class MemoryPlan {
     List<String> options =
         new ArrayList<>(fit.alternatives(wanted, placement.allowed(), placement.possible()));
     threadsThatFit(least).ifPresent(threads -> options.addFirst("--threads " + threads));
-    long parameters =
-        fit.parametersThatFit(least, holders(least).parameters(), fixed(least.workers()).bytes());
+    long all = holders(least).parameters();
+    long parameters = fit.parametersThatFit(least, all, fixed(least.workers(), all).bytes());
     StringBuilder text =
         new StringBuilder(who(least.workers()) + " at least " + estimate(least).shortage());
     if (!options.isEmpty()) {

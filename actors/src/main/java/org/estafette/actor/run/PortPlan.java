@@ -1,6 +1,8 @@
 package org.estafette.actor.run;
 
+import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.outer.OuterProvider;
 import org.estafette.algorithm.outer.StagedOuter;
 import org.estafette.memory.Precision;
 
@@ -28,6 +30,16 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
     return vectorBytes >= LARGE_BYTES;
   }
 
+  /**
+   * Whether only our own code works on the server's vectors. A user's server or outer optimizer may
+   * keep any vector that it is given, and change it at any time.
+   */
+  public static boolean builtIn(RunConfig config) {
+    OuterProvider rule = MethodKind.OUTER.provider(config.outer().rule());
+    return !config.ownStrategy().named()
+        && rule.getClass().getPackageName().equals(OuterProvider.class.getPackageName());
+  }
+
   /** A port with that many receive buffers and no other limit. */
   public static PortPlan holding(int capacity) {
     return new PortPlan(capacity, false, false);
@@ -52,7 +64,7 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
     }
     // A user's server or mailbox may wait for several pushes, and their worker may change an
     // answer.
-    boolean frugal = large(vectorBytes) && !config.ownStrategy().named();
+    boolean frugal = large(vectorBytes) && builtIn(config);
     // Faults act on frames, and a server that changes a push would change its repetition, too.
     boolean handsOver = frugal && !config.faults().enabled() && !changesPushes(config);
     // A synchronous round keeps all pushes until the last one has arrived, so any limit could block

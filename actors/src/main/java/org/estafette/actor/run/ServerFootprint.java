@@ -75,7 +75,7 @@ record ServerFootprint(
 
   /** Versions before the newest that workers are still being sent, or train from. */
   private int versions(PortPlan port, int sending) {
-    if (config.ownStrategy().named() || config.staleness().compensation() != 0) {
+    if (!PortPlan.builtIn(config) || config.staleness().compensation() != 0) {
       return workers() + 1;
     }
     if (codecs.answerBytes() > 0) {

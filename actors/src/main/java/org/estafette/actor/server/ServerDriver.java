@@ -17,6 +17,7 @@ import org.estafette.actor.mailbox.UpdateMessageQueue;
 import org.estafette.actor.monitor.RunControl.Reply;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.PortPlan;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.Effects;
 import org.estafette.algorithm.Event;
@@ -80,7 +81,7 @@ final class ServerDriver implements ModelSource {
       }
     }
     ResumeVerification.check(resume, setup.epoch(), setup.log(), server);
-    if (builtIn()) {
+    if (PortPlan.builtIn(setup.config())) {
       server.shareParameters();
       if (resume != null) {
         resume.vectors().values().forEach(Pages::release); // The server has copied them.
@@ -89,11 +90,6 @@ final class ServerDriver implements ModelSource {
     this.mailbox =
         MailboxRegistry.get(Adapter.toClassic(context.getSystem()))
             .find(Adapter.toClassic(context.getSelf()));
-  }
-
-  /** A user's server may keep any vector that it is given, and change it at any time. */
-  private boolean builtIn() {
-    return !setup.config().ownStrategy().named();
   }
 
   @Override
@@ -292,7 +288,9 @@ final class ServerDriver implements ModelSource {
     if (lent != null) {
       return lent;
     }
-    return ended && builtIn() ? Lease.unpooled(vector) : setup.port().copyOf(vector);
+    return ended && PortPlan.builtIn(setup.config())
+        ? Lease.unpooled(vector)
+        : setup.port().copyOf(vector);
   }
 
   @Override

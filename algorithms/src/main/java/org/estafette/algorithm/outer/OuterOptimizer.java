@@ -8,7 +8,7 @@ public interface OuterOptimizer {
   /**
    * Applies {@code count} pushes, one after another.
    *
-   * @param parameters x, updated; it may be another vector in each call, so keep no view of it
+   * @param parameters x, updated. Only for built-in rules may it be another vector in each call
    * @param pushes Δ_1 … Δ_count; not changed by AdamW and delay compensation
    * @param weights w_1 … w_count
    */

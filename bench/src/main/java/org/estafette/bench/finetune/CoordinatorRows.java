@@ -86,19 +86,22 @@ final class CoordinatorRows {
   }
 
   private Process startNode(String name, int port) throws IOException {
-    return new ProcessBuilder(
-            Workspace.estafette(
-                "node",
-                "--join",
-                "127.0.0.1:" + port,
-                "--key",
-                name,
-                "--workers",
-                1,
-                "--threads",
-                1,
-                "--set",
-                "cluster.timeout=5m"))
+    List<String> command =
+        Workspace.estafette(
+            "node",
+            "--join",
+            "127.0.0.1:" + port,
+            "--key",
+            name,
+            "--workers",
+            1,
+            "--threads",
+            1,
+            "--set",
+            "cluster.timeout=5m");
+    // Eight busy nodes must not keep the coordinator from answering heartbeats.
+    command.addFirst("nice");
+    return new ProcessBuilder(command)
         .directory(workspace.folder().toFile())
         .redirectErrorStream(true)
         .redirectOutput(workspace.log(name).toFile())
