@@ -8,13 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Matrix products on all {@linkplain ComputeThreads threads} of the caller, a {@linkplain Tiles
  * tile} at a time. B is converted from its stored format in blocks that stay in the cache, so a
- * thread needs at most 1 MB for it, and the caller 4 MB for A, whatever the size of the model.
+ * thread needs at most 1 MB for it, and the caller 8 MB for rounded copies, whatever the size of
+ * the model.
  */
 public final class TiledProduct {
   /** Below this dimension, rounding the operands costs more than it saves. */
   private static final int MIN_ROUNDED = 32;
 
-  /** Bytes of A that are rounded at a time, once for all tiles. */
+  /** Bytes of A, or of a small B, that are rounded at a time, once for all tiles. */
   private static final int SLAB_BYTES = 4 << 20;
 
   /** The least inner dimension of such a slab, since each adds to C once more. */
@@ -23,18 +24,16 @@ public final class TiledProduct {
   /** Bytes along the inner dimension of a converted block of B. */
   private static final int BLOCK_DEPTH_BYTES = 2560;
 
-  /** Elements that a thread rounds at a time. */
-  private static final int ROUNDING_GRAIN = 1 << 15;
-
   private static final ThreadLocal<TiledProduct> OF_THREAD =
       ThreadLocal.withInitial(TiledProduct::new);
 
-  private final ComputeThreads.Work rounding = this::round;
   private final ComputeThreads.Work multiplying = this::multiplyTile;
   private final Tiles tiles = new Tiles();
   private final WeightRows floats = new WeightRows(1);
   private final RowProduct byRows = new RowProduct();
-  private final Scratch slab = new Scratch();
+  private final WeightRows rounded = new WeightRows(1);
+  private final RoundedCopy slab = new RoundedCopy();
+  private final RoundedCopy wholeB = new RoundedCopy();
   private final Scratch block = new Scratch();
 
   private @Nullable TileGemm gemm;
@@ -43,9 +42,7 @@ public final class TiledProduct {
   private boolean transB;
   private int ldc;
 
-  // The current slab: A before and after rounding, its place in the inner dimension, and its C.
-  private long unrounded;
-  private int unroundedWidth;
+  // The current slab: A, its place in the inner dimension, and its C.
   private long a;
   private int lda;
   private int firstInner;
@@ -120,6 +117,14 @@ public final class TiledProduct {
     this.ldc = ldc;
     boolean rounds = chosen.rounds();
     int room = SLAB_BYTES / chosen.elementBytes();
+    if (chosen.reads(WeightFormat.BFLOAT16) && b.isPlain() && (long) n * k <= room) {
+      // Whole rows are read much faster than a tile's part of each, and only once.
+      int rows = transB ? n : k;
+      int columns = transB ? k : n;
+      long copy = wholeB.round(chosen, b.address(0, 0, 0), b.stride(0), rows, columns);
+      rounded.set(0, WeightFormat.BFLOAT16, copy, rows, columns);
+      this.b = rounded;
+    }
     int slabDepth = rounds ? even(k, Math.max(SLAB_DEPTH, room / m)) : k;
     int slabRows = rounds ? even(m, room / slabDepth) : m;
     for (int i = 0; i < m; i += slabRows) {
@@ -131,7 +136,8 @@ public final class TiledProduct {
         this.a = a + 4 * (transA ? (long) firstInner * lda + i : (long) i * lda + firstInner);
         this.lda = lda;
         if (rounds) {
-          roundSlab(chosen, transA ? depth : rows, transA ? rows : depth);
+          this.lda = transA ? rows : depth;
+          this.a = slab.round(chosen, this.a, 4L * lda, transA ? depth : rows, this.lda);
         }
         tiles.divide(rows, n, depth, transB ? 1 : b.block());
         ComputeThreads.run(multiplying, tiles.count(), 1);
@@ -144,22 +150,6 @@ public final class TiledProduct {
     int blocks = Math.ceilDiv(size, WeightQuantizer.BLOCK);
     int parts = Math.ceilDiv(blocks, max / WeightQuantizer.BLOCK);
     return Math.ceilDiv(blocks, parts) * WeightQuantizer.BLOCK;
-  }
-
-  private void roundSlab(TileGemm chosen, int rows, int columns) {
-    unrounded = a;
-    unroundedWidth = lda;
-    a = slab.of((long) rows * columns * chosen.elementBytes());
-    lda = columns;
-    ComputeThreads.run(rounding, rows, Math.ceilDiv(ROUNDING_GRAIN, columns));
-  }
-
-  private void round(long from, long to) {
-    TileGemm chosen = Objects.requireNonNull(gemm);
-    long line = (long) lda * chosen.elementBytes();
-    for (long r = from; r < to; r++) {
-      chosen.convert(WeightFormat.FLOAT32, unrounded + 4 * r * unroundedWidth, a + r * line, lda);
-    }
   }
 
   private void multiplyTile(long tile, long next) {
@@ -204,6 +194,43 @@ public final class TiledProduct {
           accumulate || l > 0,
           c + 4 * ((long) i * ldc + j),
           ldc);
+    }
+  }
+
+  /** A dense copy of a float32 matrix in the form of an operand, which all threads make. */
+  private static final class RoundedCopy implements ComputeThreads.Work {
+    /** Elements that a thread rounds at a time. */
+    private static final int GRAIN = 1 << 15;
+
+    private final Scratch memory = new Scratch();
+    private @Nullable TileGemm gemm;
+    private long source;
+    private long stride;
+    private int columns;
+    private long copy;
+
+    /**
+     * Returns the copy's address.
+     *
+     * @param stride bytes from one row of the source to the next
+     */
+    long round(TileGemm gemm, long source, long stride, int rows, int columns) {
+      this.gemm = gemm;
+      this.source = source;
+      this.stride = stride;
+      this.columns = columns;
+      copy = memory.of((long) rows * columns * gemm.elementBytes());
+      ComputeThreads.run(this, rows, Math.ceilDiv(GRAIN, columns));
+      return copy;
+    }
+
+    @Override
+    public void run(long from, long to) {
+      TileGemm chosen = Objects.requireNonNull(gemm);
+      long line = (long) columns * chosen.elementBytes();
+      for (long r = from; r < to; r++) {
+        chosen.convert(WeightFormat.FLOAT32, source + r * stride, copy + r * line, columns);
+      }
     }
   }
 

@@ -88,7 +88,11 @@ public final class ConfiguredServers {
   }
 
   private long streamBytes() {
-    return ChannelConfig.streamBytes(config.channel().term());
+    // Only nodes on this machine can reach one that listens on the loopback interface.
+    boolean local = config.cluster().host().equals("127.0.0.1");
+    return local
+        ? ChannelConfig.localStreamBytes(config.channel().term())
+        : ChannelConfig.streamBytes(config.channel().term());
   }
 
   /**

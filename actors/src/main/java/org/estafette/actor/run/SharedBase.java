@@ -70,7 +70,12 @@ final class SharedBase {
 
   /** The weights as they are stored, for models that compute nothing. */
   synchronized FrozenBase inspected(Device device) {
-    return inspected.computeIfAbsent(device, d -> new FrozenBase(d, asStored()));
+    boolean quantizes =
+        format.filter(f -> f.block() > 1).isPresent()
+            && files.bytes(format) < files.bytes(Optional.empty());
+    return inspected.computeIfAbsent(
+        device,
+        d -> quantizes ? FrozenBase.toBeQuantized(d, asStored()) : new FrozenBase(d, asStored()));
   }
 
   private StoredWeights asStored() {

@@ -62,6 +62,15 @@ final class MemoryPlanTest {
   }
 
   @Test
+  void streamsToOtherMachinesCountOnlyIfTheseCanJoin() throws IOException {
+    try (TrainingParts local = TinyRuns.parts(TinyRuns.text(dir));
+        TrainingParts open = TinyRuns.parts(TinyRuns.text(dir), "cluster.host", "\"192.0.2.1\"")) {
+      assertThat(local.servers().footprint(0, 8).bytes())
+          .isLessThan(open.servers().footprint(0, 8).bytes());
+    }
+  }
+
+  @Test
   void aRefusalSuggestsFewerThreadsWhereTheyAreWhatDoesNotFit() throws IOException {
     long onFour = estimate(placement(1, false), cpu(PLENTY)).bytes();
     MemoryPlan.Machine large = new MemoryPlan.Machine(64, HELD, onFour - HELD, 0, PLENTY);

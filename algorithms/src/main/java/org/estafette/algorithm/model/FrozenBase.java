@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class FrozenBase implements AutoCloseable {
   private final Device device;
   private final StoredWeights weights;
+  private final boolean quantized;
   private final Map<List<String>, Stack> stacks = new HashMap<>();
   private @Nullable Float32Vector widened;
   private boolean closed;
@@ -41,8 +42,18 @@ public final class FrozenBase implements AutoCloseable {
 
   /** Allocates nothing. */
   public FrozenBase(Device device, StoredWeights weights) {
+    this(device, weights, anyQuantized(weights));
+  }
+
+  private FrozenBase(Device device, StoredWeights weights, boolean quantized) {
     this.device = device;
     this.weights = weights;
+    this.quantized = quantized;
+  }
+
+  /** A base whose models ask for the memory that they will need once the weights are quantized. */
+  public static FrozenBase toBeQuantized(Device device, StoredWeights weights) {
+    return new FrozenBase(device, weights, true);
   }
 
   /** For weights that are one vector in float32 already; it is not copied. */
@@ -83,7 +94,11 @@ public final class FrozenBase implements AutoCloseable {
 
   /** Whether any matrix is stored in 8 bits or fewer. */
   boolean isQuantized() {
-    return layout().tensors().stream()
+    return quantized;
+  }
+
+  private static boolean anyQuantized(StoredWeights weights) {
+    return weights.layout().tensors().stream()
         .anyMatch(tensor -> weights.get(tensor.name()).format().block() > 1);
   }
 

@@ -39,6 +39,7 @@ final class Goals {
     goals.addAll(steps("all-float32", "transformers-float32", 1.3, 1.25));
     goals.addAll(coordinator());
     goals.addAll(largeModel("qwen3-4b"));
+    goals.addAll(largeModel("qwen3-4b-recompute"));
     goals.add(
         atMost(
             "chats: loss on q8_0 against bfloat16",

@@ -33,7 +33,8 @@ final class StepRows {
     add(rows, "transformers", "all", ALL);
     add(rows, "peft", "lora", QUERIES_AND_VALUES);
     rows.put("qwen3-0.6b", this::smallQwen);
-    rows.put("qwen3-4b", this::largeQwen);
+    rows.put("qwen3-4b", row -> largeQwen(row, false));
+    rows.put("qwen3-4b-recompute", row -> largeQwen(row, true));
     return rows;
   }
 
@@ -128,10 +129,11 @@ final class StepRows {
     return ours(row, command(row, randomQwen("0.6b"), 1, 1, rounds, QUERIES_AND_VALUES), 1);
   }
 
-  private ObjectNode largeQwen(String row) throws IOException, InterruptedException {
+  private ObjectNode largeQwen(String row, boolean recompute)
+      throws IOException, InterruptedException {
     int rounds = Math.ceilDiv(workspace.steps(), 6);
     List<String> command = command(row, randomQwen("4b"), 1, 1, rounds, List.of("--lora"));
-    Workspace.set(command, "model.base=q4_0", "compute.memory=6GB");
+    Workspace.set(command, "model.base=q4_0", "compute.memory=6GB", "model.recompute=" + recompute);
     List<String> limit = memoryLimit();
     command.addAll(0, limit);
     double sgemm = SgemmRate.onAllCores();

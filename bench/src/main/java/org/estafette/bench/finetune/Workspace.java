@@ -93,7 +93,7 @@ final class Workspace {
 
   /** The folder with the chats that are used. */
   Path chats() {
-    return folder.resolve("chats");
+    return folder.resolve("data");
   }
 
   Path log(String row) {
