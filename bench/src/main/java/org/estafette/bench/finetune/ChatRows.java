@@ -26,7 +26,7 @@ final class ChatRows {
     }
     rows.put("chats", row -> ours(row, "train"));
     // With one worker the order of the steps is fixed, so only the base makes these differ.
-    for (String base : List.of("bfloat16", "q8_0", "q4_0")) {
+    for (String base : List.of("q8_0", "q4_0")) {
       rows.put(
           "chats-" + base,
           row -> ours(row, "train", "--workers", "1", "--set", "model.base=" + base));

@@ -42,14 +42,10 @@ final class Goals {
     goals.addAll(largeModel("qwen3-4b-recompute"));
     goals.add(
         atMost(
-            "chats: loss on q8_0 against bfloat16",
-            ratio(OWN_LOSS, "chats-q8_0", "chats-bfloat16"),
-            1.01));
+            "chats: loss on q8_0 against bfloat16", ratio(OWN_LOSS, "chats-q8_0", "chats"), 1.01));
     goals.add(
         atMost(
-            "chats: loss on q4_0 against bfloat16",
-            ratio(OWN_LOSS, "chats-q4_0", "chats-bfloat16"),
-            1.05));
+            "chats: loss on q4_0 against bfloat16", ratio(OWN_LOSS, "chats-q4_0", "chats"), 1.05));
     goals.add(
         atLeast("generate: speed against llama.cpp", ratio(RATE, "generate", "llama.cpp"), 0.8));
     goals.addAll(chats(results.fastest("trl")));
@@ -92,11 +88,11 @@ final class Goals {
         atMost("chats: loss against " + trl, ratio(LOSS, "chats", trl), 1),
         atMost(
             "chats: loss of two workers against one",
-            ratio(LOSS, "chats-two-workers", "chats-bfloat16"),
+            ratio(LOSS, "chats-two-workers", "chats"),
             1.05),
         atMost(
             "chats: loss of four unequal workers against one",
-            ratio(LOSS, "chats-four-unequal", "chats-bfloat16"),
+            ratio(LOSS, "chats-four-unequal", "chats"),
             1.1),
         atMost(
             "chats: share of validation and samples",
