@@ -10,7 +10,6 @@ import org.estafette.kernel.AttentionKernels;
 import org.estafette.kernel.BlockQuantizer;
 import org.estafette.kernel.DecoderKernels;
 import org.estafette.kernel.Gemm;
-import org.estafette.kernel.GemmBfloat16;
 import org.estafette.kernel.ImageKernels;
 import org.estafette.kernel.KernelCall;
 import org.estafette.kernel.OuterKernels;
@@ -64,7 +63,7 @@ public final class CpuDevice implements Device {
   CpuDevice(Gemm gemm, TileGemm layers, RowKernels rows) {
     this.exact = new CpuProducts(layers.exact());
     this.layers = new CpuProducts(layers);
-    this.mixed = layers instanceof GemmBfloat16;
+    this.mixed = layers.rounds();
     this.rows = new ParallelRowKernels(rows);
     boolean scalar = rows.equals(RowKernels.scalar());
     this.attention =

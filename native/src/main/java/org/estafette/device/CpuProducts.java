@@ -1,6 +1,7 @@
 package org.estafette.device;
 
 import static org.estafette.device.OperandChecks.need;
+import static org.estafette.device.OperandChecks.span;
 
 import java.util.List;
 import org.estafette.kernel.TileGemm;
@@ -42,9 +43,5 @@ final class CpuProducts {
 
   FrozenMatrix freeze(List<StoredMatrix> parts) {
     return new CpuFrozenMatrix(gemm, parts);
-  }
-
-  private static long span(int rows, int columns, int width) {
-    return rows == 0 || columns == 0 ? 0 : (rows - 1L) * width + columns;
   }
 }

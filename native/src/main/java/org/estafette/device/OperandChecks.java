@@ -26,6 +26,11 @@ public final class OperandChecks {
         name + ": length=" + v.length() + " (expected >= " + elements + ")");
   }
 
+  /** Elements from the first to the last of a block whose rows are {@code width} apart. */
+  public static long span(int rows, int columns, int width) {
+    return rows == 0 || columns == 0 ? 0 : (rows - 1L) * width + columns;
+  }
+
   /** Elements from the first row's first head to the last row's last one. */
   public static long headSpan(int rows, int rowWidth, int heads, int headWidth) {
     return (rows - 1L) * rowWidth + (long) heads * headWidth;

@@ -197,7 +197,7 @@ public final class KernelCall {
       partials[i] = bytes;
       bytes += others * paddedBytes(summed[i]);
     }
-    long address = scratch.reserve(bytes / 4);
+    long address = scratch.reserve(bytes);
     for (int i = 0; i < operands; i++) {
       partials[i] += address;
     }

@@ -105,7 +105,7 @@ public final class Piece {
 
   /** The address of this thread's working space: that many floats, with any values. */
   public long scratch(long elements) {
-    return scratch.reserve(elements);
+    return scratch.reserve(Float.BYTES * elements);
   }
 
   /** Adds to the result of {@link KernelCall#sum}. */

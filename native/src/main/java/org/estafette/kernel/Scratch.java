@@ -7,11 +7,11 @@ import java.lang.foreign.MemorySegment;
 final class Scratch {
   private MemorySegment memory = MemorySegment.NULL;
 
-  /** The address of that many floats with any values, valid until the next call. */
-  long reserve(long elements) {
-    if (memory.byteSize() < 4 * elements) {
-      // With room to spare, so that slowly rising sizes seldom allocate.
-      memory = Arena.ofAuto().allocate(5 * elements, 64);
+  /** The address of that many bytes with any values, valid until the next call. */
+  long reserve(long bytes) {
+    if (memory.byteSize() < bytes) {
+      // A power of two, so that slowly rising sizes seldom allocate and leave little garbage.
+      memory = Arena.ofAuto().allocate(Long.highestOneBit(2 * bytes - 1), 64);
     }
     return memory.address();
   }

@@ -1,7 +1,5 @@
 package org.estafette.kernel;
 
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -176,7 +174,7 @@ public final class TiledProduct {
         right = b.address(part, row, column);
         ldb = (int) (b.stride(part) / bytes);
       } else {
-        right = OF_THREAD.get().block.of((long) columns * inner * bytes);
+        right = OF_THREAD.get().block.reserve((long) columns * inner * bytes);
         ldb = transB ? inner : columns;
         b.convert(chosen, row, column, transB ? columns : inner, ldb, right);
       }
@@ -219,7 +217,7 @@ public final class TiledProduct {
       this.source = source;
       this.stride = stride;
       this.columns = columns;
-      copy = memory.of((long) rows * columns * gemm.elementBytes());
+      copy = memory.reserve((long) rows * columns * gemm.elementBytes());
       ComputeThreads.run(this, rows, Math.ceilDiv(GRAIN, columns));
       return copy;
     }
@@ -231,19 +229,6 @@ public final class TiledProduct {
       for (long r = from; r < to; r++) {
         chosen.convert(WeightFormat.FLOAT32, source + r * stride, copy + r * line, columns);
       }
-    }
-  }
-
-  /** Memory that grows to the largest size that was asked for. */
-  private static final class Scratch {
-    private MemorySegment memory = MemorySegment.NULL;
-
-    long of(long bytes) {
-      if (memory.byteSize() < bytes) {
-        // A power of two, so that growing shapes leave little garbage.
-        memory = Arena.ofAuto().allocate(Long.highestOneBit(2 * bytes - 1), 64);
-      }
-      return memory.address();
     }
   }
 }

@@ -2,8 +2,6 @@ package org.estafette.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.Test;
 
 class Bfloat16StorageTest {
@@ -16,15 +14,7 @@ class Bfloat16StorageTest {
 
   @Test
   void aDeviceWithoutKernelsForItShouldDoTheSame() {
-    InvocationHandler defaults =
-        (proxy, method, arguments) ->
-            method.isDefault()
-                ? InvocationHandler.invokeDefault(proxy, method, arguments)
-                : method.invoke(cpu, arguments);
-    assertRoundTrip(
-        (Device)
-            Proxy.newProxyInstance(
-                Device.class.getClassLoader(), new Class<?>[] {Device.class}, defaults));
+    assertRoundTrip(DeviceDefaultsTest.withDefaults(cpu));
   }
 
   private static void assertRoundTrip(Device device) {

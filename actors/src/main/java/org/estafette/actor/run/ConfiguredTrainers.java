@@ -91,11 +91,6 @@ public final class ConfiguredTrainers {
     return threads.each();
   }
 
-  /** Like {@link #workerFootprint(boolean)}, on the machine of the server. */
-  public Footprint workerFootprint() {
-    return workerFootprint(false);
-  }
-
   /**
    * What one worker holds at its peak, activations included; computed without allocating. The
    * server's answer, from which its round starts, is counted with the node's port.

@@ -3,8 +3,6 @@ package org.estafette.actor.run;
 import org.estafette.actor.config.MethodKind;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.outer.OuterProvider;
-import org.estafette.algorithm.outer.StagedOuter;
-import org.estafette.memory.Precision;
 
 /**
  * How a node's port for tensors spends memory. The port and the estimate of memory both follow it.
@@ -83,6 +81,6 @@ public record PortPlan(int capacity, boolean takesTurns, boolean handsOver) {
     return config.staleness().compensation() != 0
         || config.privacy().masked()
         || config.privacy().differentiallyPrivate()
-        || ConfiguredMethods.outer(config, 1, Precision.FLOAT32) instanceof StagedOuter;
+        || ConfiguredMethods.hasStages(config);
   }
 }

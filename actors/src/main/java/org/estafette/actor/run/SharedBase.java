@@ -70,12 +70,14 @@ final class SharedBase {
 
   /** The weights as they are stored, for models that compute nothing. */
   synchronized FrozenBase inspected(Device device) {
-    boolean quantizes =
-        format.filter(f -> f.block() > 1).isPresent()
-            && files.bytes(format) < files.bytes(Optional.empty());
     return inspected.computeIfAbsent(
         device,
-        d -> quantizes ? FrozenBase.toBeQuantized(d, asStored()) : new FrozenBase(d, asStored()));
+        d -> quantizes() ? FrozenBase.toBeQuantized(d, asStored()) : new FrozenBase(d, asStored()));
+  }
+
+  private boolean quantizes() {
+    return format.filter(f -> f.block() > 1).isPresent()
+        && files.bytes(format) < files.bytes(Optional.empty());
   }
 
   private StoredWeights asStored() {

@@ -86,8 +86,8 @@ final class MemoryPlanTest {
       assertThat(placed.memory().orElseThrow().bytes()).isLessThan(full);
       assertThat(placed.config().model().batch()).isEqualTo(8);
       try (TrainingParts unplaced = parts()) {
-        assertThat(placed.trainers().workerFootprint().bytes())
-            .isLessThan(unplaced.trainers().workerFootprint().bytes());
+        assertThat(placed.trainers().workerFootprint(false).bytes())
+            .isLessThan(unplaced.trainers().workerFootprint(false).bytes());
       }
     }
   }

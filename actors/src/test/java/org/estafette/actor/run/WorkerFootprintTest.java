@@ -121,7 +121,7 @@ class WorkerFootprintTest {
       })
   void shouldCoverAWorkerWithNeighbours(String settings) throws Exception {
     try (TrainingParts parts = parts("strategy " + settings)) {
-      Footprint footprint = parts.trainers().workerFootprint();
+      Footprint footprint = parts.trainers().workerFootprint(false);
       long expected = footprint.bytes() - bytes(footprint, "push");
       // Moments are copied only for an instant.
       long spare = settings.contains("qg") ? 2 * vector(parts) : 0;

@@ -39,14 +39,11 @@ public final class DeviceValidator implements AutoCloseable {
    * @param copy for the parameters; 0 if they are read in place
    */
   private record Plan(long copy, long activations) {
-    /** Elements at whose multiples the device's own allocations are aligned. */
-    private static final int BOUNDARY = 64;
-
     static Plan of(Device device, Model model) {
       // A user's model might write to the parameters, which others read at the same time.
       boolean inPlace = TrainerVectors.computesOnHost(device) && bare(model) instanceof Decoder;
       return new Plan(
-          inPlace ? 0 : Math.ceilDiv(model.layout().length(), BOUNDARY) * BOUNDARY,
+          inPlace ? 0 : TrainerVectors.aligned(model.layout().length()),
           TrainerVectors.activations(model));
     }
   }

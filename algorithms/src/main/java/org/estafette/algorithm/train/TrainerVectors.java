@@ -86,7 +86,12 @@ record TrainerVectors(
 
   /** Where the activations begin. */
   long activationsOffset() {
-    return activations == 0 ? own() : Math.ceilDiv(own(), BOUNDARY) * BOUNDARY;
+    return activations == 0 ? own() : aligned(own());
+  }
+
+  /** The first place at which activations may begin behind that many elements. */
+  static long aligned(long elements) {
+    return Math.ceilDiv(elements, BOUNDARY) * BOUNDARY;
   }
 
   Footprint footprint(String holder) {

@@ -1,5 +1,7 @@
 package org.estafette.device.cuda;
 
+import static org.estafette.device.OperandChecks.span;
+
 import java.lang.foreign.MemorySegment;
 import java.lang.ref.Reference;
 import java.util.List;
@@ -315,11 +317,6 @@ final class CudaDevice implements Device {
         cWidth,
         bfloatResult);
     gpu.wrote(bfloatResult, c, size);
-  }
-
-  /** Elements from a block's first to its last. */
-  private static long span(int rows, int columns, int width) {
-    return rows == 0 || columns == 0 ? 0 : (rows - 1L) * width + columns;
   }
 
   @Override
