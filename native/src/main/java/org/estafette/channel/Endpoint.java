@@ -13,8 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param stream the channel's stream id in that driver
  * @param udp {@code host:port} for senders that cannot map the directory; null if the channel
  *     accepts shared memory only
+ * @param mtu the largest packet that is known to reach it; 0 if that is unknown
+ * @param guest 0 for the channel itself; otherwise the number of a node to which the channel's
+ *     owner forwards
  */
-public record Endpoint(String host, String directory, int stream, @Nullable String udp) {
+public record Endpoint(
+    String host, String directory, int stream, @Nullable String udp, int mtu, long guest) {
   /**
    * @throws IllegalArgumentException if {@code stream} is not positive or {@code udp} is not {@code
    *     host:port}
@@ -28,6 +32,16 @@ public record Endpoint(String host, String directory, int stream, @Nullable Stri
     if (udp != null && !udp.matches("(\\[[0-9a-fA-F:.%a-z]+]|[A-Za-z0-9._-]+):[0-9]{1,5}")) {
       throw new IllegalArgumentException("udp=" + udp + " (expected host:port)");
     }
+  }
+
+  /** The address of a channel itself. */
+  public Endpoint(String host, String directory, int stream, @Nullable String udp) {
+    this(host, directory, stream, udp, 0, 0);
+  }
+
+  /** The address of a guest behind this channel, or with 0 that of the channel. */
+  public Endpoint withGuest(long number) {
+    return number == guest ? this : new Endpoint(host, directory, stream, udp, mtu, number);
   }
 
   /**

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * they end; what it does is up to its {@link Role}s. A node is started by {@link Coordinator},
  * {@link StandbyRole}, {@link WorkerRole} or {@link LauncherRole}.
  */
-public final class Node implements AutoCloseable {
+public final class Node implements JoinedNode {
   private final RunConfig config;
   private final ActorSystem<?> system;
   private final CompletableFuture<RunResult> result;
@@ -158,11 +158,13 @@ public final class Node implements AutoCloseable {
    * Completed when this node's part in the run is over, and with the server here, its last
    * checkpoint is written. It fails if the node cannot take part, or was downed.
    */
+  @Override
   public CompletableFuture<RunResult> result() {
     return result.copy();
   }
 
   /** Asks the roles to end; {@link #result} follows. */
+  @Override
   public void stop(String reason) {
     roles.forEach(role -> role.stop(reason));
   }

@@ -2,21 +2,13 @@ package org.estafette.actor.cluster;
 
 import java.nio.file.Path;
 import java.util.function.Consumer;
-import org.estafette.actor.config.ConfigException;
-import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.fault.NodeFaults;
-import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.run.Placement;
-import org.estafette.actor.run.Saving;
 import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.run.WorkerChoice;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
-import org.estafette.algorithm.data.ReadProgress;
-import org.estafette.format.data.UnreadableDataException;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -38,41 +30,10 @@ record NodeResources(
       RunConfig own,
       TrainingThreads threads,
       Consumer<String> lost) {
-    RunConfig config =
-        ConfigReader.parse(
-            run.config(),
-            plan.overrides(),
-            key ->
-                plan.notices()
-                    .accept(
-                        "  note      the coordinator's release "
-                            + run.release()
-                            + " has a key that this release does not know and ignores: "
-                            + key));
-    Processes processes = plan.processes().apply(run.run());
-    if (processes == null && config.model().external()) {
-      throw new ConfigException(
-          "the workers of this run are external training processes (expected the command that"
-              + " starts one: estafette node --join "
-              + plan.join()
-              + " -- python3 train.py)");
-    }
-    TrainingParts parts;
+    TrainingParts parts = JoinedParts.open(run, plan, !run.server().onThisMachine());
     try {
-      parts =
-          TrainingParts.open(config, ReadProgress.NONE, plan.notices(), processes)
-              .placed(placement(config, plan), !run.server().onThisMachine());
-    } catch (UnreadableDataException e) {
-      throw new ConfigException(
-          e.getMessage() + "; on this node, give its location with --data PATH");
-    }
-    try {
+      RunConfig config = parts.config();
       int workers = parts.threads().workers();
-      if (processes == null) {
-        plan.notices().accept("  compute   " + parts.threads().describe());
-        plan.notices().accept("  memory    " + parts.memory().orElseThrow().describe());
-      }
-      parts.model().openBase();
       String name = "node-" + plan.key();
       var channel =
           run.server().onThisMachine()
@@ -97,17 +58,6 @@ record NodeResources(
       parts.close();
       throw e;
     }
-  }
-
-  private static Placement placement(RunConfig config, WorkerRole.Plan plan) {
-    boolean open = plan.workers() == 0;
-    return new Placement(
-        open ? WorkerChoice.ofNode(config) : new WorkerChoice(plan.workers(), ""),
-        false,
-        false,
-        0,
-        Saving.allowed(config, open, false, config::typed),
-        Placement.possible(config, false));
   }
 
   /** Must come before the port is closed, whose vectors the threads use. */

@@ -1,0 +1,16 @@
+package org.estafette.actor.cluster;
+
+import java.util.concurrent.CompletableFuture;
+import org.estafette.actor.server.RunResult;
+
+/** A node that takes part in a run, as a member of its cluster or as a guest. */
+public interface JoinedNode extends AutoCloseable {
+  /** Completed when this node's part in the run is over. It fails if the node cannot take part. */
+  CompletableFuture<RunResult> result();
+
+  /** Asks the node to end; {@link #result} follows. */
+  void stop(String reason);
+
+  @Override
+  void close();
+}
