@@ -16,7 +16,8 @@ public record ClusterSection(
     Duration timeout,
     Duration leaveWithin,
     boolean quickDetection,
-    boolean oldestSurvives) {
+    boolean oldestSurvives,
+    Duration rejoinWithin) {
   static final Range PORTS = Range.within(0, 65535);
 
   private static final Option<String> HOST =
@@ -45,6 +46,12 @@ public record ClusterSection(
           "10s",
           Range.atLeast(0),
           "How long a node may take to submit its round after SIGTERM.");
+  private static final Option<Duration> REJOIN_WITHIN =
+      Option.duration(
+          "cluster.rejoin-within",
+          "24h",
+          Range.atLeast(0),
+          "How long a node that has lost its run tries to join it again. 0: it exits.");
   private static final Option<Boolean> QUICK_DETECTION =
       Option.choice(
               "cluster.failure-detection",
@@ -73,6 +80,7 @@ public record ClusterSection(
               JOIN,
               TIMEOUT,
               LEAVE_WITHIN,
+              REJOIN_WITHIN,
               QUICK_DETECTION,
               OLDEST_SURVIVES);
 
@@ -93,6 +101,7 @@ public record ClusterSection(
         v.get(TIMEOUT),
         v.get(LEAVE_WITHIN),
         v.get(QUICK_DETECTION),
-        v.get(OLDEST_SURVIVES));
+        v.get(OLDEST_SURVIVES),
+        v.get(REJOIN_WITHIN));
   }
 }
