@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+import machines
 from launcher import ROOT, Estafette
 from machines import Network
 
@@ -30,6 +31,8 @@ def estafette(tmp_path: Path) -> Iterator[Estafette]:
 @pytest.fixture
 def network(tmp_path: Path) -> Iterator[Network]:
     """A network to which a test adds machines."""
-    machines = Network(tmp_path)
-    yield machines
-    machines.close()
+    if not machines.available():
+        pytest.skip("network namespaces need root and the programs ip, tc and nft")
+    made = Network(tmp_path)
+    yield made
+    made.close()

@@ -83,17 +83,26 @@ class Estafette:
         self._commands: list[Command] = []
 
     def start(self, *arguments: object) -> Command:
+        return self.start_program(LAUNCHER, *arguments)
+
+    def start_program(self, *arguments: object) -> Command:
+        """Starts any other program in the same place."""
         log = self.folder / f"command-{id(self):x}-{len(self._commands)}"
-        command = Command([*self._prefix, LAUNCHER, *map(str, arguments)], self.folder, log)
+        command = Command([*self._prefix, *map(str, arguments)], self.folder, log)
         self._commands.append(command)
         return command
 
     def run(self, *arguments: object, status: int | None = 0) -> Command:
         return self.start(*arguments).wait(status)
 
-    def close(self) -> None:
+    def signal(self, number: int) -> None:
+        """Signals all commands that were started here."""
         for command in self._commands:
-            command.signal(signal.SIGKILL)
+            command.signal(number)
+
+    def close(self) -> None:
+        self.signal(signal.SIGKILL)
+        for command in self._commands:
             command.process.wait()
 
 

@@ -1,79 +1,259 @@
-"""Machines for tests: network namespaces on one bridge, each with its own disk and /dev/shm."""
+"""Machines for tests: network namespaces with their own name, disk, home and /dev/shm.
+
+All are plugged into one bridge, directly or through a masquerading router of their own:
+
+    a 10.77.0.1 ---- bridge ---- 10.77.0.2 router 192.168.2.1 ---- 192.168.2.2 b
+"""
 
 from __future__ import annotations
 
+import itertools
 import os
 import shutil
+import signal
 import subprocess
+import sys
+from dataclasses import dataclass
 from pathlib import Path
 
-import pytest
-
+import delay_line
 from launcher import Estafette
+
+LAN = "10.77.0"
+#: The bridge's own address. As the default route it swallows what is meant for other networks.
+NOWHERE = f"{LAN}.254"
+_NETWORKS = itertools.count()
+
+# An empty file system hides all disks; the machine's own is put back from the shell's working
+# directory. The process keeps these mounts alive.
+_BOOT = """
+set -e
+mount -t tmpfs tmpfs /dev/shm
+mount -t tmpfs tmpfs "${1%/*}"
+mkdir "$1"
+mount --no-canonicalize --bind . "$1"
+hostname "${1##*/}"
+printf '127.0.0.1 localhost\\n127.0.1.1 %s\\n' "${1##*/}" >"${1%/*}/.hosts"
+echo nameserver 127.0.0.1 >"${1%/*}/.resolv.conf"
+mount --bind "${1%/*}/.hosts" /etc/hosts
+[ ! -e /etc/resolv.conf ] || mount --bind "${1%/*}/.resolv.conf" /etc/resolv.conf
+cd "$1"
+echo up
+exec cat
+"""
+
+
+def available() -> bool:
+    return os.geteuid() == 0 and all(map(shutil.which, ["ip", "tc", "nft"]))
+
+
+@dataclass(frozen=True)
+class Link:
+    """A machine's line to the bridge. The rate holds in each direction, and includes headers."""
+
+    megabits: float
+    round_trip_ms: float
+
+
+@dataclass(frozen=True)
+class Namespace:
+    name: str
+
+    def run(self, command: str, stdin: str | None = None) -> str:
+        return subprocess.run(
+            [*self.prefix(), *command.split()],
+            input=stdin, stdout=subprocess.PIPE, text=True, check=True,
+        ).stdout
+
+    def prefix(self) -> list[str]:
+        return ["ip", "netns", "exec", self.name]
+
+    def set_address(self, address: str, router: str) -> None:
+        commands = ["addr flush dev eth0", f"addr add {address}/24 dev eth0", "link set eth0 up",
+                    f"route replace default via {router}"]
+        self.run("ip -batch -", "\n".join(commands) + "\n")
+
+    def forward(self, on: bool) -> None:
+        self.run("tee /proc/sys/net/ipv4/ip_forward", str(int(on)))
+
+
+@dataclass(frozen=True)
+class _Wiring:
+    """Where a machine is plugged in."""
+
+    number: int
+    own: Namespace
+    router: Namespace | None
+    hub: Namespace
+
+    @property
+    def port(self) -> str:
+        return f"port{self.number}"
 
 
 class Machine(Estafette):
     """Runs the launcher on a machine that sees no other machine's files."""
 
-    def __init__(self, address: str, disk: Path, holder: int) -> None:
-        super().__init__(disk, ["nsenter", f"--target={holder}", "--mount", "--net", "--wd"])
-        self.address = address
+    def __init__(self, disk: Path, prefix: list[str], wiring: _Wiring) -> None:
+        super().__init__(disk, prefix)
+        self.name = disk.name
+        self.home = disk / "home"
+        self._wiring = wiring
+        self._take_address(wiring.number)
+
+    def _take_address(self, number: int) -> None:
+        #: The address that the machine itself has, and the one that others see.
+        self.address = self.outer_address = f"{LAN}.{number}"
+        if router := self._wiring.router:
+            inside = f"192.168.{self._wiring.number}"
+            self.address = f"{inside}.{number + 1}"
+            router.set_address(self.outer_address, NOWHERE)
+            self._wiring.own.set_address(self.address, f"{inside}.1")
+        else:
+            self._wiring.own.set_address(self.address, NOWHERE)
+
+    def change_address(self) -> None:
+        """Gives the machine, and its router, another address. Connections hang without a word."""
+        self._take_address(int(self.outer_address.rpartition(".")[2]) + 50)
+
+    def drop_udp(self) -> None:
+        self._drop("udp", "ip protocol udp")
+
+    def limit_packets(self, mtu: int = 1280) -> None:
+        """As in a VPN: larger packets and all fragments vanish, and no sender is told."""
+        self._wiring.own.run(f"ip link set eth0 mtu {mtu}")
+        self._drop("mtu", "ip frag-off & 0x3fff != 0", f"ip protocol udp ip length > {mtu}")
+
+    def cut(self) -> None:
+        self._drop("cut", "")
+
+    def mend(self) -> None:
+        self._wiring.hub.run(f"nft delete table bridge cut_{self._wiring.port}")
+
+    def sleep(self) -> None:
+        """Closes the lid. Unlike a laptop's, the monotonic clock goes on."""
+        self.signal(signal.SIGSTOP)
+        self.cut()
+
+    def wake(self) -> None:
+        self.mend()
+        self.signal(signal.SIGCONT)
+
+    def traffic(self) -> tuple[int, int]:
+        """The bytes that the machine has received and sent."""
+        lines = self._wiring.own.run("cat /proc/net/dev").splitlines()
+        fields = next(line for line in lines if "eth0:" in line).partition(":")[2].split()
+        return int(fields[0]), int(fields[8])
+
+    def _drop(self, name: str, *matches: str) -> None:
+        port = self._wiring.port
+        rules = [f"{way} {port} {m} drop;" for way in ("iifname", "oifname") for m in matches]
+        chain = f"chain filter_ {{ type filter hook forward priority 0; {' '.join(rules)} }}"
+        self._wiring.hub.run("nft -f -", f"table bridge {name}_{port} {{\n{chain}\n}}\n")
 
 
 class Network:
     """Makes machines. Nothing outside their namespaces is changed."""
 
     def __init__(self, folder: Path) -> None:
-        if os.geteuid() != 0 or not shutil.which("ip"):
-            pytest.skip("network namespaces need root and the program ip")
         self._disks = folder / "disks"
-        self._hub = f"estafette-{os.getpid()}"
-        self._namespaces: list[str] = []
-        self._holders: list[subprocess.Popen[bytes]] = []
+        self._name = f"estafette-{os.getpid()}-{next(_NETWORKS)}"
+        self._namespaces: list[Namespace] = []
+        self._helpers: list[subprocess.Popen[bytes]] = []
         self._machines: list[Machine] = []
-        self._add_namespace(self._hub)
-        _ip(self._hub, "link add bridge type bridge")
-        _ip(self._hub, "link set bridge up")
+        self._hub = self._add_namespace("hub")
+        self._hub.forward(False)
+        self._hub.run("ip link add bridge up type bridge")
+        self._hub.run(f"ip addr add {NOWHERE}/24 dev bridge")
 
-    def add(self, name: str) -> Machine:
-        namespace = f"{self._hub}-{name}"
-        address = f"10.77.0.{len(self._machines) + 1}"
-        self._add_namespace(namespace)
-        _ip(namespace, f"link add eth0 type veth peer name port-{name} netns {self._hub}")
-        _ip(self._hub, f"link set port-{name} master bridge up")
-        _ip(namespace, f"addr add {address}/24 dev eth0")
-        _ip(namespace, "link set lo up")
-        _ip(namespace, "link set eth0 up")
+    def add(
+        self, name: str, *, behind_router: bool = False, link: Link | None = None,
+        models: bool = False, core: int | None = None,
+    ) -> Machine:
+        """The n-th machine, or its router, has the address 10.77.0.n.
+
+        models: whether it has this computer's Hugging Face cache. No machine reaches the hub.
+        core: the only core that it computes on.
+        """
+        number = len(self._machines) + 1
+        router = self._add_namespace(f"{number}-router") if behind_router else None
+        wiring = _Wiring(number, self._add_namespace(str(number)), router, self._hub)
+        self._plug_in(router or wiring.own, wiring.port, link)
+        if router:
+            _masquerade(router, wiring.own, f"192.168.{number}.1")
         disk = self._disks / name
-        disk.mkdir(parents=True)
-        # An empty file system hides all disks; the machine's own is put back from the shell's
-        # working directory. The process keeps these mounts alive.
-        mounts = (
-            'mount -t tmpfs tmpfs /dev/shm && mount -t tmpfs tmpfs "${1%/*}" && mkdir "$1"'
-            ' && mount --no-canonicalize --bind . "$1" && cd "$1" && echo up && exec cat'
-        )
-        holder = subprocess.Popen(
-            ["ip", "netns", "exec", namespace, "unshare", "--mount", "sh", "-c", mounts, "sh",
-             str(disk)],
-            cwd=disk, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-        )
-        self._holders.append(holder)
-        assert holder.stdout and holder.stdout.readline() == b"up\n", f"no disk for {name}"
-        self._machines.append(Machine(address, disk, holder.pid))
+        (disk / "home").mkdir(parents=True)
+        for jdks in filter(Path.exists, [Path.home() / ".sdkman", Path.home() / ".jdks"]):
+            (disk / "home" / jdks.name).symlink_to(jdks)
+        boot = ["unshare", "--mount", "--uts", "sh", "-c", _BOOT, "sh", str(disk)]
+        holder = self._start_helper([*wiring.own.prefix(), *boot], disk)
+        prefix = [
+            *([] if core is None else ["taskset", "--cpu-list", str(core)]),
+            "nsenter", f"--target={holder}", "--mount", "--net", "--uts", "--wd",
+            "env", *_environment(disk / "home", models),
+        ]
+        self._machines.append(Machine(disk, prefix, wiring))
         return self._machines[-1]
 
-    def _add_namespace(self, name: str) -> None:
-        subprocess.run(["ip", "netns", "add", name], check=True)
-        self._namespaces.append(name)
+    def _plug_in(self, namespace: Namespace, port: str, link: Link | None) -> None:
+        if link is None:
+            namespace.run(f"ip link add eth0 type veth peer name {port} netns {self._hub.name}")
+        else:
+            line = [delay_line.__file__, port, "eth0", str(link.round_trip_ms / 2000)]
+            self._start_helper([*self._hub.prefix(), sys.executable, *line])
+            self._hub.run(f"ip link set eth0 netns {namespace.name}")
+            for side, device in (self._hub, port), (namespace, "eth0"):
+                side.run(f"tc qdisc add dev {device} root tbf rate {link.megabits}mbit"
+                         f" burst {max(4000, round(link.megabits * 500))} latency 100ms")
+        self._hub.run(f"ip link set {port} master bridge up")
+
+    def _start_helper(self, command: list[str], folder: Path | None = None) -> int:
+        """Starts a process that says "up", and lives until its input is closed."""
+        helper = subprocess.Popen(
+            command, cwd=folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE
+        )
+        self._helpers.append(helper)
+        assert helper.stdout and helper.stdout.readline() == b"up\n", f"failed: {command}"
+        return helper.pid
+
+    def _add_namespace(self, name: str) -> Namespace:
+        namespace = Namespace(f"{self._name}-{name}")
+        subprocess.run(["ip", "netns", "add", namespace.name], check=True)
+        self._namespaces.append(namespace)
+        namespace.run("ip link set lo up")
+        return namespace
 
     def close(self) -> None:
         for machine in self._machines:
             machine.close()
-        for holder in self._holders:
-            holder.communicate()
-        for name in self._namespaces:
-            subprocess.run(["ip", "netns", "del", name], check=True)
+        for helper in self._helpers:
+            helper.communicate()
+        for namespace in self._namespaces:
+            subprocess.run(["ip", "netns", "del", namespace.name], check=True)
 
 
-def _ip(namespace: str, command: str) -> None:
-    subprocess.run(["ip", "-n", namespace, *command.split()], check=True)
+def _masquerade(router: Namespace, inside: Namespace, address: str) -> None:
+    """A home router: it changes ports at random, and lets in only answers."""
+    router.run(f"ip link add lan up type veth peer name eth0 netns {inside.name}")
+    router.run(f"ip addr add {address}/24 dev lan")
+    router.forward(True)
+    router.run("nft -f -", """
+        table ip router {
+          chain out { type nat hook postrouting priority 100; oifname eth0 masquerade fully-random
+          }
+          chain unasked { type filter hook prerouting priority 0
+            iifname eth0 ct state != { established, related } drop
+          }
+        }
+    """)
+
+
+def _environment(home: Path, models: bool) -> list[str]:
+    """The arguments of env."""
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
+    hub = Path(os.environ.get("HF_HOME") or cache / "huggingface") / "hub"
+    shared = [f"HF_HUB_CACHE={os.environ.get('HF_HUB_CACHE') or hub}", "HF_HUB_OFFLINE=1"]
+    return [
+        *(f"--unset={name}" for name in os.environ if name.startswith("HF_")),
+        f"HOME={home}", f"XDG_CACHE_HOME={home / '.cache'}", *(shared if models else []),
+    ]
