@@ -17,6 +17,7 @@ import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PortPlan;
@@ -28,6 +29,7 @@ import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.ErrorFeedbackFile;
 import org.estafette.actor.worker.TrainingThreads;
+import org.estafette.actor.worker.WorkerListener;
 import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.estafette.algorithm.server.ServerState;
@@ -183,10 +185,19 @@ public final class Coordinator extends Role implements AutoCloseable {
     server.startSingleton(
         guardian.getSystem(), server.runActor(hosted, plan.resume(), epoch), Duration.ZERO);
     server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));
+    NodeFacts facts = LocalFacts.of(plan.parts(), "same process", false);
     for (int i = 0; i < plan.localWorkers(); i++) {
       WorkerSpawner.spawn(
           guardian,
-          new WorkerSetup("local-" + i, i, plan.run(), plan.parts(), server.port, threads));
+          new WorkerSetup(
+              "local-" + i,
+              i,
+              plan.run(),
+              plan.parts(),
+              server.port,
+              threads,
+              facts,
+              WorkerListener.NONE));
     }
     begun.complete(null);
   }

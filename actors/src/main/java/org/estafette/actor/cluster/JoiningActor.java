@@ -29,6 +29,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
 import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
@@ -111,7 +112,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
         .onMessage(NodeMessage.Described.class, this::onDescribed)
         .onMessage(NodeMessage.NoAnswer.class, m -> onNoAnswer(m.why()))
         .onMessage(NodeMessage.Opened.class, this::onOpened)
-        .onMessage(NodeMessage.CannotOpen.class, m -> fail(m.cause()))
+        .onMessage(NodeMessage.CannotOpen.class, m -> cannotTakePart(m.cause()))
         .onMessage(NodeMessage.TimedOut.class, m -> orFail(search.diagnose(true)))
         .onMessage(NodeMessage.Leave.class, m -> onLeave())
         .onMessage(NodeMessage.LeaveNow.class, m -> Behaviors.stopped())
@@ -219,11 +220,11 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     RunDescription described = m.run();
     String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(described.versions());
     if (!refusal.isEmpty()) {
-      return fail(JoinException.permanent(refusal));
+      return cannotTakePart(JoinException.permanent(refusal));
     }
     String keys = KeyDifference.between(described.keys(), config.security(), source.toString());
     if (!keys.isEmpty()) {
-      return fail(new ConfigException(keys));
+      return cannotTakePart(new ConfigException(keys));
     }
     CompletableFuture<NodeResources> opening =
         CompletableFuture.supplyAsync(
@@ -237,7 +238,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
             opening,
             (parts, failure) ->
                 parts != null
-                    ? new NodeMessage.Opened(parts)
+                    ? new NodeMessage.Opened(described, parts)
                     : new NodeMessage.CannotOpen(Objects.requireNonNull(failure)));
     return this;
   }
@@ -256,6 +257,11 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (leaving) {
       return Behaviors.stopped();
     }
+    NodeFacts facts =
+        LocalFacts.of(
+            m.parts().training(),
+            LocalFacts.route(m.parts().port().endpoint(), m.run().server()),
+            plan.overrides().containsKey("data.path"));
     for (int i = 0; i < m.parts().workers(); i++) {
       String key = m.parts().workers() == 1 ? plan.key() : plan.key() + "-" + i;
       WorkerSetup worker =
@@ -265,7 +271,9 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
               m.parts().run(),
               m.parts().training(),
               m.parts().port(),
-              owner.threads());
+              owner.threads(),
+              facts,
+              plan.listener());
       workers.add(WorkerSpawner.spawn(getContext(), worker));
       running++;
     }
@@ -296,6 +304,14 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
       return this;
     }
     return failure == null ? Behaviors.stopped() : fail(failure);
+  }
+
+  /** Tells the run too, which would otherwise never hear of this node. */
+  private Behavior<NodeMessage> cannotTakePart(Throwable cause) {
+    if (server != null) {
+      server.tell(LocalFacts.failure(cause));
+    }
+    return fail(cause);
   }
 
   private Behavior<NodeMessage> fail(Throwable cause) {

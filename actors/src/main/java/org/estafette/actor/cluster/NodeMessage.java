@@ -47,7 +47,7 @@ sealed interface NodeMessage {
   record NoAnswer(String why) implements NodeMessage {}
 
   /** Data, device and channel are open. */
-  record Opened(NodeResources parts) implements NodeMessage {}
+  record Opened(RunDescription run, NodeResources parts) implements NodeMessage {}
 
   /** Data, device or channel could not be opened. */
   record CannotOpen(Throwable cause) implements NodeMessage {}

@@ -47,6 +47,7 @@ final class WireNames {
           entry("estafette.Telemetry", ServerMessage.Telemetry.class),
           entry("estafette.OutOfData", ServerMessage.OutOfData.class),
           entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
+          entry("estafette.NodeFailed", ServerMessage.NodeFailed.class),
           // To a worker.
           entry("estafette.ModelPromised", WorkerMessage.ModelPromised.class),
           entry("estafette.SetPace", WorkerMessage.SetPace.class),

@@ -22,6 +22,7 @@ import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
+import org.estafette.actor.worker.WorkerListener;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +54,7 @@ public final class WorkerRole extends Role {
    * @param overrides node-local settings, for example {@code data.path}
    * @param notices receives messages for the user
    * @param processes the training processes for a run number; null if this JVM trains
+   * @param listener follows the progress of its workers
    */
   public record Plan(
       String join,
@@ -63,7 +65,32 @@ public final class WorkerRole extends Role {
       int firstIndex,
       Map<String, String> overrides,
       Consumer<String> notices,
-      LongFunction<@Nullable Processes> processes) {
+      LongFunction<@Nullable Processes> processes,
+      WorkerListener listener) {
+    /** For workers that nobody follows. */
+    public Plan(
+        String join,
+        String host,
+        int port,
+        String key,
+        int workers,
+        int firstIndex,
+        Map<String, String> overrides,
+        Consumer<String> notices,
+        LongFunction<@Nullable Processes> processes) {
+      this(
+          join,
+          host,
+          port,
+          key,
+          workers,
+          firstIndex,
+          overrides,
+          notices,
+          processes,
+          WorkerListener.NONE);
+    }
+
     /** For workers that train in this JVM. */
     public Plan(
         String join,
@@ -83,7 +110,8 @@ public final class WorkerRole extends Role {
     }
 
     private Plan at(String address, Map<String, String> others) {
-      return new Plan(join, address, port, key, workers, firstIndex, others, notices, processes);
+      return new Plan(
+          join, address, port, key, workers, firstIndex, others, notices, processes, listener);
     }
   }
 

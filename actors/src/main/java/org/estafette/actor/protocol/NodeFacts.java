@@ -1,11 +1,22 @@
 package org.estafette.actor.protocol;
 
+import org.estafette.actor.record.PlainText;
+
 /**
- * What a worker says about its machine, for display only.
+ * What a worker says about its machine, for display only. Nobody vouches for it, so each text is
+ * made one short, plain line, also when it is read from the network.
  *
  * @param host the machine's name
  * @param hardware for example "8 cores, 32 GB, RTX 3060"
  * @param route how its tensors travel, for example "TLS" or "UDP, packets of 1248 bytes"
  * @param ownData whether it trains on data of its own, and not on the run's
  */
-public record NodeFacts(String host, String hardware, String route, boolean ownData) {}
+public record NodeFacts(String host, String hardware, String route, boolean ownData) {
+  static final int HOST_LENGTH = 64;
+
+  public NodeFacts {
+    host = PlainText.line(host, HOST_LENGTH);
+    hardware = PlainText.line(hardware, 100);
+    route = PlainText.line(route, 60);
+  }
+}

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.mailbox.UpdateEnvelope;
 import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.Validation;
+import org.estafette.actor.record.PlainText;
 import org.estafette.actor.wire.ServiceKeys;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.PeerId;
@@ -38,12 +39,36 @@ public sealed interface ServerMessage {
    * @param endpoint address for tensors to the worker
    * @param wantsModel whether its script wants the run's model after its loop; false from releases
    *     that do not say
+   * @param facts about its machine; null from releases that do not say
    */
-  record Register(String key, ActorRef<WorkerMessage> worker, Endpoint endpoint, boolean wantsModel)
+  record Register(
+      String key,
+      ActorRef<WorkerMessage> worker,
+      Endpoint endpoint,
+      boolean wantsModel,
+      @Nullable NodeFacts facts)
       implements ServerMessage, ControlMessage {
+    /** A worker that says nothing about its machine. */
+    public Register(
+        String key, ActorRef<WorkerMessage> worker, Endpoint endpoint, boolean wantsModel) {
+      this(key, worker, endpoint, wantsModel, null);
+    }
+
     /** A worker that needs no model at the end. */
     public Register(String key, ActorRef<WorkerMessage> worker, Endpoint endpoint) {
       this(key, worker, endpoint, false);
+    }
+  }
+
+  /**
+   * A node gives up before any of its workers has registered, for example for lack of memory.
+   *
+   * @param host the machine's name
+   */
+  record NodeFailed(String host, String reason) implements ServerMessage, ControlMessage {
+    public NodeFailed {
+      host = PlainText.line(host, NodeFacts.HOST_LENGTH);
+      reason = PlainText.line(reason, PlainText.REASON);
     }
   }
 

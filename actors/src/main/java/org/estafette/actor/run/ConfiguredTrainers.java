@@ -1,5 +1,6 @@
 package org.estafette.actor.run;
 
+import java.util.List;
 import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.process.Processes;
@@ -171,6 +172,11 @@ public final class ConfiguredTrainers {
   /** The resource usage of this JVM and its training processes. */
   public ProcessUsage usage() {
     return usage;
+  }
+
+  /** The models of the GPUs on which this JVM trains, such as "NVIDIA GeForce RTX 3060". */
+  public List<String> gpus() {
+    return devices.gpus(threads.workers());
   }
 
   /** Whether processes train for the workers of this node. */

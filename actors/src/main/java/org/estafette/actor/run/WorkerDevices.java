@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.Processors;
 import org.estafette.device.ComputePrecision;
@@ -87,6 +88,15 @@ final class WorkerDevices implements AutoCloseable {
       }
     }
     return uses;
+  }
+
+  /** The models of the GPUs that so many workers use. */
+  List<String> gpus(int workers) {
+    return IntStream.range(0, Math.min(workers, count()))
+        .mapToObj(this::of)
+        .filter(device -> !device.name().equals("cpu"))
+        .map(device -> device.description().split(",", 2)[0])
+        .toList();
   }
 
   /** The device names for users; with {@code auto} the device or precision that was chosen. */

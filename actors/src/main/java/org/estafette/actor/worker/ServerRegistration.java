@@ -77,7 +77,7 @@ final class ServerRegistration {
     }
     server.tell(
         new ServerMessage.Register(
-            setup.key(), context.getSelf(), setup.port().endpoint(), wantsModel));
+            setup.key(), context.getSelf(), setup.port().endpoint(), wantsModel, setup.facts()));
     timers.startSingleTimer(REGISTER, new WorkerMessage.TimerDue(REGISTER), RETRY_INTERVAL);
   }
 

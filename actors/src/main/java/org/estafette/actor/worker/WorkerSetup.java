@@ -1,6 +1,7 @@
 package org.estafette.actor.worker;
 
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.ConfiguredTrainers;
 import org.estafette.actor.run.ConfiguredWorkers;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param port for tensors
  * @param threads keeps track of the training thread, which may outlive the actor by a step
  * @param computeThreads how many threads compute its steps
+ * @param facts what it tells the run about its machine
+ * @param listener follows its progress
  */
 public record WorkerSetup(
     String key,
@@ -35,7 +38,9 @@ public record WorkerSetup(
     ConfiguredWorkers factory,
     TensorPort port,
     TrainingThreads threads,
-    int computeThreads) {
+    int computeThreads,
+    NodeFacts facts,
+    WorkerListener listener) {
   /** Takes from a node's parts those that a worker needs. */
   public WorkerSetup(
       String key,
@@ -43,7 +48,9 @@ public record WorkerSetup(
       long run,
       TrainingParts parts,
       TensorPort port,
-      TrainingThreads threads) {
+      TrainingThreads threads,
+      NodeFacts facts,
+      WorkerListener listener) {
     this(
         key,
         index,
@@ -54,7 +61,9 @@ public record WorkerSetup(
         parts.workers(),
         port,
         threads,
-        parts.threads().each());
+        parts.threads().each(),
+        facts,
+        listener);
   }
 
   /** Makes the trainer on the worker's own thread, which keeps its share of the cores for good. */

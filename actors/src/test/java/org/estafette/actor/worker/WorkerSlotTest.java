@@ -10,6 +10,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import java.nio.file.Path;
 import java.util.List;
 import org.estafette.actor.cluster.NodeActorSystem;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.PortPlan;
 import org.estafette.actor.run.TinyRuns;
@@ -42,7 +43,16 @@ final class WorkerSlotTest {
       try {
         ActorRef<WorkerMessage> first =
             system.systemActorOf(
-                TrainingActor.create(new WorkerSetup("first", 0, run, parts, port, threads)),
+                TrainingActor.create(
+                    new WorkerSetup(
+                        "first",
+                        0,
+                        run,
+                        parts,
+                        port,
+                        threads,
+                        new NodeFacts("here", "1 core", "UDP", false),
+                        WorkerListener.NONE)),
                 "first",
                 Props.empty());
         first.tell(new WorkerMessage.Registered(1, 1, 1, port.endpoint(), List.of(), true));

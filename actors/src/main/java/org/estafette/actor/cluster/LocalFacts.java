@@ -1,0 +1,76 @@
+package org.estafette.actor.cluster;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.record.MachineInfo;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.channel.Endpoint;
+
+/** Describes this machine to the run. */
+public final class LocalFacts {
+  private static final Path KERNEL_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+
+  private LocalFacts() {}
+
+  /**
+   * The facts of a node whose workers are about to start.
+   *
+   * @param route how its tensors travel, for example "TLS"
+   * @param ownData whether it trains on data of its own
+   */
+  static NodeFacts of(TrainingParts parts, String route, boolean ownData) {
+    return new NodeFacts(hostName(), hardware(parts.trainers().gpus()), route, ownData);
+  }
+
+  /** Tells the run why this node cannot take part. */
+  static ServerMessage.NodeFailed failure(Throwable cause) {
+    Throwable why =
+        cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
+    return new ServerMessage.NodeFailed(
+        hostName(), Objects.requireNonNullElse(why.getMessage(), why.toString()));
+  }
+
+  /** How tensors travel from a member to the server. */
+  static String route(Endpoint own, Endpoint server) {
+    if (own.sharesMemoryWith(server)) {
+      return "shared memory";
+    }
+    return own.mtu() > 0 ? "UDP, packets of " + own.mtu() + " bytes" : "UDP";
+  }
+
+  /** The name of this machine; "node" if it has none. */
+  public static String hostName() {
+    try {
+      // Java looks the name up in the DNS, which takes seconds and fails where it is unknown there.
+      return Files.isReadable(KERNEL_HOST_NAME)
+          ? Files.readString(KERNEL_HOST_NAME).strip()
+          : InetAddress.getLocalHost().getHostName();
+    } catch (IOException e) {
+      return "node";
+    }
+  }
+
+  private static String hardware(List<String> gpus) {
+    MachineInfo machine = MachineInfo.here();
+    List<String> parts = new ArrayList<>();
+    parts.add(machine.processors() + (machine.processors() == 1 ? " core" : " cores"));
+    if (machine.memoryBytes() > 0) {
+      double gigabytes = machine.memoryBytes() / 1e9;
+      parts.add(String.format(Locale.ROOT, gigabytes < 10 ? "%.1f GB" : "%.0f GB", gigabytes));
+    }
+    for (String gpu : gpus.stream().distinct().toList()) {
+      long count = gpus.stream().filter(gpu::equals).count();
+      parts.add(count == 1 ? gpu : count + " x " + gpu);
+    }
+    return String.join(", ", parts);
+  }
+}
