@@ -233,6 +233,10 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
 
   private void killDriver(Fault.KillDriver k) {
     RegisteredWorker worker = workers.get(k.who());
+    if (worker != null && worker.endpoint().guest() != 0) {
+      refuse(k, k.who() + " is a guest, which has no media driver");
+      return;
+    }
     boolean own =
         k.who().isServer() || worker != null && worker.endpoint().sharesMemoryWith(port.endpoint());
     if (own) {

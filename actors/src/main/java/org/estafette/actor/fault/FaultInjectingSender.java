@@ -12,7 +12,6 @@ import org.estafette.channel.Endpoint;
 import org.estafette.channel.FrameHeader;
 import org.estafette.channel.SendCallback;
 import org.estafette.channel.SendOutcome;
-import org.estafette.channel.TensorChannel;
 import org.estafette.fault.ActiveFaults;
 import org.estafette.memory.Lease;
 
@@ -21,7 +20,7 @@ import org.estafette.memory.Lease;
  * duplicated, or sent with a changed bit that the receiver's checksum must detect.
  */
 public final class FaultInjectingSender implements FrameSender {
-  private final TensorChannel channel;
+  private final FrameCarrier channel;
   private final NodeFaults activeFaults;
   private final FrameFaultListener listener;
   private final ScheduledThreadPoolExecutor scheduler;
@@ -72,7 +71,7 @@ public final class FaultInjectingSender implements FrameSender {
 
   /** Wraps the channel. */
   public FaultInjectingSender(
-      String name, TensorChannel channel, NodeFaults activeFaults, FrameFaultListener listener) {
+      String name, FrameCarrier channel, NodeFaults activeFaults, FrameFaultListener listener) {
     this.channel = channel;
     this.activeFaults = activeFaults;
     this.listener = listener;

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.estafette.actor.fault.FaultInjectingSender;
 import org.estafette.actor.fault.FrameSender;
 import org.estafette.actor.fault.NodeFaults;
@@ -31,7 +33,6 @@ import org.estafette.channel.FrameHeader;
 import org.estafette.channel.FrameKey;
 import org.estafette.channel.SendCallback;
 import org.estafette.channel.SendOutcome;
-import org.estafette.channel.TensorChannel;
 import org.estafette.memory.FlatVector;
 import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
@@ -41,8 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's port for tensors: sends updates through the channel and delivers incoming ones to the
- * participant that they are addressed to. All participants of a node share one port.
+ * A node's port for tensors: sends updates through its {@link Carrier}, and delivers incoming ones
+ * to the participant that they are addressed to. All participants of a node share one port.
  */
 public final class TensorPort implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TensorPort.class);
@@ -66,14 +67,13 @@ public final class TensorPort implements AutoCloseable {
   private final AtomicLong pushBytes = new AtomicLong();
   private final AtomicLong answerBytes = new AtomicLong();
   private final Map<String, AtomicLong> warned = new ConcurrentHashMap<>();
-  private final TensorChannel channel;
+  private final Carrier carrier;
   private final FrameSender sender;
   private final @Nullable NodeFaults activeFaults;
   private final PortHistory history = new PortHistory();
   private volatile @Nullable String lost;
   private volatile long lastSent;
   private final ServerLink link = new ServerLink(System::nanoTime);
-  private final String advertised;
   private final String keys;
 
   /**
@@ -93,10 +93,53 @@ public final class TensorPort implements AutoCloseable {
       Payloads payloads,
       PortPlan plan,
       Consumer<String> lost) {
-    this.advertised = advertised;
+    this(
+        config.run(),
+        config.name(),
+        config.key(),
+        activeFaults,
+        payloads,
+        plan,
+        lost,
+        (port, here) -> new MemberCarrier(config, advertised, port, plan, payloads.length()));
+    if (activeFaults != null) {
+      member().channel().sharedMemoryFull(activeFaults::sharedMemoryFull);
+    }
+  }
+
+  /**
+   * Opens the port of a guest, which needs neither Aeron nor shared memory. Give the frames that
+   * come from the gateway to {@link #fromGateway}.
+   */
+  public TensorPort(
+      long run,
+      String name,
+      Tunnel gateway,
+      @Nullable NodeFaults activeFaults,
+      Payloads payloads,
+      PortPlan plan) {
+    this(
+        run,
+        name,
+        null,
+        activeFaults,
+        payloads,
+        plan,
+        why -> {},
+        (port, here) -> new GuestCarrier(gateway, port, here));
+  }
+
+  private TensorPort(
+      long run,
+      String name,
+      @Nullable FrameKey key,
+      @Nullable NodeFaults activeFaults,
+      Payloads payloads,
+      PortPlan plan,
+      Consumer<String> lost,
+      BiFunction<ChannelListener, LongPredicate, Carrier> open) {
     this.activeFaults = activeFaults;
-    this.run = config.run();
-    FrameKey key = config.key();
+    this.run = run;
     this.keys = key == null ? "" : key.fingerprint();
     this.payloads = payloads;
     long length = payloads.length();
@@ -107,14 +150,30 @@ public final class TensorPort implements AutoCloseable {
     this.turns = plan.takesTurns() ? new PushTurns(System::nanoTime, pushes::outstanding) : null;
     this.handsOver = plan.handsOver();
     this.listener = new Listener(lost);
-    this.channel = TensorChannel.open(config, listener);
-    if (activeFaults != null) {
-      channel.sharedMemoryFull(activeFaults::sharedMemoryFull);
-    }
+    this.carrier = open.apply(listener, sinks::containsKey);
     this.sender =
         activeFaults == null
-            ? channel::send
-            : new FaultInjectingSender(config.name(), channel, activeFaults, history);
+            ? carrier
+            : new FaultInjectingSender(name, carrier, activeFaults, history);
+  }
+
+  /** Connects guests to this port, which must be that of a member. */
+  public GuestRoutes guests() {
+    return member();
+  }
+
+  /** Takes the frames that reach this port, which must be that of a guest. */
+  public ChannelListener fromGateway() {
+    return ((GuestCarrier) carrier).listener();
+  }
+
+  private MemberCarrier member() {
+    return (MemberCarrier) carrier;
+  }
+
+  /** The longest payload of a frame. */
+  public long maxPayloadBytes() {
+    return payloads.plainBytes();
   }
 
   /** The faults that are applied at this node; null if the run allows none. */
@@ -122,17 +181,14 @@ public final class TensorPort implements AutoCloseable {
     return activeFaults;
   }
 
-  /** Ends the media driver as a crash would; false if another JVM runs it. */
+  /** Ends the media driver as a crash would; false if this JVM runs none. */
   public boolean killDriver() {
-    return channel.killDriver();
+    return carrier instanceof MemberCarrier member && member.channel().killDriver();
   }
 
   /** The address at which other nodes reach this one. */
   public Endpoint endpoint() {
-    Endpoint own = channel.endpoint();
-    return advertised.isEmpty()
-        ? own
-        : new Endpoint(own.host(), own.directory(), own.stream(), advertised);
+    return carrier.endpoint();
   }
 
   /** Fingerprint of the key that authenticates frames; empty if there is none. */
@@ -205,7 +261,7 @@ public final class TensorPort implements AutoCloseable {
     }
     boolean local = to.equals(endpoint());
     if (handsOver && plain && local) {
-      channel.countHandedOver(head.length + bytes);
+      member().channel().countHandedOver(head.length + bytes);
       listener.received(frame, ByteBuffer.wrap(head), payload, bytes);
       return;
     }
@@ -222,15 +278,15 @@ public final class TensorPort implements AutoCloseable {
 
   /** Frames waiting to be sent to a peer. */
   int queued(Endpoint peer) {
-    return channel.queued(peer);
+    return member().channel().queued(peer);
   }
 
   public void forget(Endpoint peer) {
-    channel.forget(peer);
+    carrier.forget(peer);
   }
 
   public ChannelStats stats() {
-    return channel.stats();
+    return carrier.stats();
   }
 
   /** Throughput of the link from the server, as last measured; infinite before that. */
@@ -260,7 +316,10 @@ public final class TensorPort implements AutoCloseable {
 
   /** Vectors in use, for received updates and for those to be sent. */
   public int leased() {
-    return incoming.outstanding() + pushes.outstanding() + outgoing.outstanding();
+    return incoming.outstanding()
+        + pushes.outstanding()
+        + outgoing.outstanding()
+        + carrier.leased();
   }
 
   /** The sum of the most vectors that each of its pools has leased at once. */
@@ -280,8 +339,10 @@ public final class TensorPort implements AutoCloseable {
 
   @Override
   public void close() {
-    sender.close();
-    channel.close();
+    if (sender instanceof FaultInjectingSender delaying) {
+      delaying.close();
+    }
+    carrier.close();
     history.close();
   }
 
@@ -291,7 +352,7 @@ public final class TensorPort implements AutoCloseable {
     private final Header header;
     private final Consumer<String> failed;
     private final PushTurns.@Nullable Answer answer;
-    private final boolean mayWaitForTurn;
+    private final boolean mayWait;
 
     Transfer(
         PeerId destination, boolean local, Header header, Lease payload, Consumer<String> failed) {
@@ -303,8 +364,11 @@ public final class TensorPort implements AutoCloseable {
           turns != null && header.sender().isServer() && !local
               ? turns.sending(payload.vector())
               : null;
-      this.mayWaitForTurn = destination.isServer() && PortPlan.large(payloads.plainBytes());
-      if (mayWaitForTurn) {
+      // A guest's link may well be slower towards the server than back, where it is measured.
+      this.mayWait =
+          destination.isServer()
+              && (carrier instanceof GuestCarrier || PortPlan.large(payloads.plainBytes()));
+      if (mayWait) {
         link.pushQueued();
       }
     }
@@ -329,7 +393,7 @@ public final class TensorPort implements AutoCloseable {
       if (turns != null && answer != null) {
         turns.sent(answer);
       }
-      if (mayWaitForTurn) {
+      if (mayWait) {
         link.pushLeft();
       }
     }
@@ -401,11 +465,16 @@ public final class TensorPort implements AutoCloseable {
       try {
         UpdateCodec.Read read = UpdateCodec.read(meta, payload);
         Update update = read.update();
-        if (update.header().sender().slot() != header.sender() || update.header().run() != run) {
+        Header own = update.header();
+        if (own.sender().slot() != header.sender()
+            || own.incarnation() != header.incarnation()
+            || own.run() != run) {
           throw new IllegalStateException("its sender or run differs from the frame's");
         }
         check(update, header.destination() == PeerId.SERVER.slot());
-        update = payloads.unpack(read, payloadBytes);
+        synchronized (payloads) { // Each guest's frames arrive on a thread of their own.
+          update = payloads.unpack(read, payloadBytes);
+        }
         if (header.destination() == PeerId.SERVER.slot()) {
           pushBytes.addAndGet(payloadBytes);
         }

@@ -1,0 +1,19 @@
+package org.estafette.actor.transport;
+
+import org.estafette.actor.fault.FrameCarrier;
+import org.estafette.channel.ChannelStats;
+import org.estafette.channel.Endpoint;
+
+/** How the frames of a {@link TensorPort} leave and enter its node. */
+sealed interface Carrier extends FrameCarrier permits MemberCarrier, GuestCarrier {
+  /** The address at which others reach the node. */
+  Endpoint endpoint();
+
+  /** Drops the frames for a peer that is gone. */
+  void forget(Endpoint peer);
+
+  ChannelStats stats();
+
+  /** Vectors that hold frames of guests, or for them. */
+  int leased();
+}
