@@ -44,6 +44,7 @@ public record RunConfig(
     boolean tensorboard,
     ChannelSection channel,
     ClusterSection cluster,
+    GatewaySection gateway,
     ManagementSection management,
     SecuritySection security,
     FaultsSection faults,
@@ -104,6 +105,7 @@ public record RunConfig(
           .add(FOLDER, TENSORBOARD)
           .include(ChannelSection.KEYS)
           .include(ClusterSection.KEYS)
+          .include(GatewaySection.KEYS)
           .include(ManagementSection.KEYS)
           .include(SecuritySection.KEYS)
           .include(FaultsSection.KEYS)
@@ -158,6 +160,7 @@ public record RunConfig(
         v.get(TENSORBOARD),
         ChannelSection.read(v, cluster),
         cluster,
+        GatewaySection.read(v),
         ManagementSection.read(v),
         SecuritySection.read(v),
         FaultsSection.read(v),

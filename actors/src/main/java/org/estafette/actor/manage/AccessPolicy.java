@@ -38,7 +38,8 @@ record AccessPolicy(
               + config.user()
               + " (expected a name without ':', the separator in HTTP basic authentication)");
     }
-    if (security.keys().isEmpty()) {
+    KeyFolder keys = KeyFolder.forManagement(security).orElse(null);
+    if (keys == null) {
       if (!loopback) {
         throw new ConfigException(
             "estafette.management.host = "
@@ -55,7 +56,6 @@ record AccessPolicy(
                   config.user(), password(Path.of(config.passwordFile()))),
           null);
     }
-    KeyFolder keys = KeyFolder.open(Path.of(security.keys()));
     String password =
         config.passwordFile().isEmpty()
             ? keys.managementPassword()

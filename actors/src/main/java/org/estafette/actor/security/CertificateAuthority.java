@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -35,6 +36,9 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
   /** A name in the certificates of all nodes: a node rejects peers that share no name with it. */
   static final String NODE_NAME = "estafette";
 
+  /** Begins the subject of an invited node. */
+  private static final String INVITED = "CN=" + NODE_NAME + ",OU=invitation ";
+
   /** Names of the local machine, which every certificate includes. */
   private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "0:0:0:0:0:0:0:1");
 
@@ -45,7 +49,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
    * Minimum validity: an authority that expired with its first nodes would have to be replaced on
    * all nodes at once.
    */
-  private static final int MIN_DAYS = 3650;
+  static final int MIN_DAYS = 3650;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -72,6 +76,36 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
     } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
       throw new IllegalStateException("cannot create a certificate with this JDK", e);
     }
+  }
+
+  /** A certificate for a server that signs it itself, and can sign no other. */
+  static Issued selfSigned(Instant now) {
+    KeyPair pair = newPair();
+    X500Principal name = new X500Principal("CN=" + NODE_NAME);
+    try {
+      JcaX509v3CertificateBuilder builder = builder(name, name, pair, MIN_DAYS, now);
+      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+      builder.addExtension(Extension.subjectAlternativeName, false, names(List.of(NODE_NAME)));
+      return new Issued(sign(builder, pair.getPrivate()), pair.getPrivate());
+    } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
+      throw new IllegalStateException("cannot create a certificate with this JDK", e);
+    }
+  }
+
+  /** Issues a certificate that names the invitation of a node, and no address of its choice. */
+  Issued issueInvited(String invitation, Instant now) {
+    if (!invitation.matches("[0-9a-f]+")) {
+      throw new IllegalArgumentException("an invitation's id has only hexadecimal digits");
+    }
+    return issueTo(INVITED + invitation, List.of(NODE_NAME), MIN_DAYS, now);
+  }
+
+  /** The id of the invitation for which a certificate was issued, if any. */
+  static Optional<String> invitationOf(X509Certificate certificate) {
+    String subject = certificate.getSubjectX500Principal().getName();
+    return subject.startsWith(INVITED)
+        ? Optional.of(subject.substring(INVITED.length()))
+        : Optional.empty();
   }
 
   /**

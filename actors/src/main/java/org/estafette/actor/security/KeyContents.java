@@ -15,6 +15,7 @@ import java.util.List;
  *
  * @param authorities trusted certificates
  * @param chain the node's certificate first
+ * @param password empty if the keys protect only the cluster
  */
 record KeyContents(
     List<X509Certificate> authorities,
@@ -29,7 +30,7 @@ record KeyContents(
         Pem.certificates(folder.resolve(KeyFiles.CERTIFICATE)),
         Pem.privateKey(folder.resolve(KeyFiles.KEY)),
         channelKey(folder.resolve(KeyFiles.CHANNEL_KEY)),
-        password(folder.resolve(KeyFiles.PASSWORD)));
+        KeyFiles.clusterOnly(folder) ? "" : password(folder.resolve(KeyFiles.PASSWORD)));
   }
 
   static byte[] channelKey(Path file) throws BadKeyFileException {

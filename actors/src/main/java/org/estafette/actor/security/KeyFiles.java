@@ -1,5 +1,6 @@
 package org.estafette.actor.security;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -21,6 +22,12 @@ final class KeyFiles {
   static final String PASSWORD = "management.password";
 
   /**
+   * Marks keys that protect only the cluster, and have no management password. It is a file of its
+   * own, so that a password that was merely lost never opens the management.
+   */
+  static final String CLUSTER_ONLY = "cluster-only";
+
+  /**
    * Private key of the authority. It is in a subfolder so that it is not included when the files of
    * the key folder are copied, for example into a Kubernetes secret.
    */
@@ -33,6 +40,10 @@ final class KeyFiles {
   static final int CHANNEL_KEY_BYTES = 32;
 
   private KeyFiles() {}
+
+  static boolean clusterOnly(Path folder) {
+    return Files.exists(folder.resolve(CLUSTER_ONLY)) && !Files.exists(folder.resolve(PASSWORD));
+  }
 
   static Path caKey(Path folder) {
     return folder.resolve(CA_KEY);

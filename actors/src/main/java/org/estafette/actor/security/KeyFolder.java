@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -63,6 +64,14 @@ public final class KeyFolder {
     return security.keys().isEmpty()
         ? Optional.empty()
         : Optional.of(open(Path.of(security.keys())));
+  }
+
+  /**
+   * The configured folder if it protects the management, too. The keys that a run makes for its
+   * invitations do not: with them, the management is as it is without keys.
+   */
+  public static Optional<KeyFolder> forManagement(SecuritySection security) {
+    return of(security).filter(keys -> !keys.managementPassword().isEmpty());
   }
 
   /** Describes a folder without showing secrets, even if the folder cannot be used. */
@@ -136,12 +145,15 @@ public final class KeyFolder {
   }
 
   private KeyManager[] keyManagers() {
+    return keyManagers(contents.key(), contents.chain());
+  }
+
+  static KeyManager[] keyManagers(PrivateKey key, List<X509Certificate> chain) {
     // The key store exists only in memory, so its password protects nothing.
     char[] none = {};
     try {
       KeyStore store = empty();
-      store.setKeyEntry(
-          "node", contents.key(), none, contents.chain().toArray(X509Certificate[]::new));
+      store.setKeyEntry("node", key, none, chain.toArray(X509Certificate[]::new));
       KeyManagerFactory factory =
           KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       factory.init(store, none);

@@ -13,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -68,7 +67,7 @@ final class KeyFolderWriter {
       }
       sync(parent);
     } finally {
-      delete(staging);
+      SecretFiles.delete(staging);
     }
   }
 
@@ -83,7 +82,7 @@ final class KeyFolderWriter {
     return alreadyExists;
   }
 
-  private static boolean isFree(Path target) throws IOException {
+  static boolean isFree(Path target) throws IOException {
     if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       return true;
     }
@@ -95,7 +94,7 @@ final class KeyFolderWriter {
     }
   }
 
-  private static void write(Path file, String content) throws IOException {
+  static void write(Path file, String content) throws IOException {
     Path parent = file.getParent();
     if (parent != null && !Files.exists(parent)) {
       Files.createDirectory(parent, FOLDER);
@@ -134,17 +133,6 @@ final class KeyFolderWriter {
       channel.force(true);
     } catch (FileSystemException e) {
       // Some file systems cannot sync folders; the files themselves have been synced.
-    }
-  }
-
-  private static void delete(Path staging) throws IOException {
-    if (!Files.exists(staging)) {
-      return;
-    }
-    try (Stream<Path> all = Files.walk(staging)) {
-      for (Path p : all.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(p);
-      }
     }
   }
 }

@@ -50,7 +50,9 @@ final class KeyInspector {
     List<PrivateKey> key = read(KeyFiles.KEY, List.of(), f -> List.of(Pem.privateKey(f)));
     String fingerprint =
         read(KeyFiles.CHANNEL_KEY, "", f -> FrameKey.of(KeyContents.channelKey(f)).fingerprint());
-    read(KeyFiles.PASSWORD, "", KeyContents::password);
+    if (!KeyFiles.clusterOnly(folder)) {
+      read(KeyFiles.PASSWORD, "", KeyContents::password);
+    }
     authorities.forEach(c -> checkValidity(KeyFiles.CA_CERTIFICATE, c));
     if (!chain.isEmpty()) {
       checkValidity(KeyFiles.CERTIFICATE, chain.getFirst());

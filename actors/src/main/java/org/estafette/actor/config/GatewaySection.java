@@ -1,0 +1,63 @@
+package org.estafette.actor.config;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import org.estafette.algorithm.method.Option;
+
+/**
+ * {@code estafette.gateway}: what the user asks for. The run's folder records the port and the
+ * addresses that follow from it.
+ *
+ * @param hosts the addresses for invitations, as written; empty for those of this machine
+ * @param port empty for "auto"
+ * @param bindHost the address to listen at; 0.0.0.0 stands for all, also those of IPv6
+ */
+public record GatewaySection(
+    boolean enabled, List<String> hosts, OptionalInt port, String bindHost, Direct direct) {
+  /** The port that "auto" tries first, and that of an address without one. */
+  public static final int DEFAULT_PORT = 25443;
+
+  /** When an invited node that could be a member of the cluster becomes one. */
+  public enum Direct {
+    /** If the addresses are private, because tensors between members are not encrypted. */
+    PRIVATE,
+    ALWAYS,
+    NEVER
+  }
+
+  private static final Option<Boolean> ENABLED =
+      Option.flag("gateway.enabled", false, "Accept nodes with an invitation: `train --invite`.");
+  private static final Option<List<String>> HOST =
+      Option.text(
+              "gateway.host",
+              "",
+              "Addresses in the invitation, separated by commas: HOST, HOST:PORT, or the https://"
+                  + " URL of a reverse proxy. Empty: those of this machine.")
+          .map(all ->
+              Arrays.stream(all.split(",")).map(String::strip).filter(a -> !a.isEmpty()).toList());
+  private static final Option<OptionalInt> PORT =
+      ClusterSection.portOrAuto(
+          "gateway.port",
+          "\"auto\": "
+              + DEFAULT_PORT
+              + ", or a free one if that is taken; 0: a free one. A resumed run keeps its port.");
+  private static final Option<String> BIND_HOST =
+      Option.text("gateway.bind-host", "0.0.0.0", "Address to listen at; 0.0.0.0 stands for all.");
+  private static final Option<Direct> DIRECT =
+      Option.choice(
+          "gateway.direct",
+          Direct.PRIVATE,
+          "When an invited node that can be reached joins the cluster itself, where tensors are"
+              + " not encrypted: at a \"private\" address, \"always\" or \"never\".");
+
+  static final Keys KEYS =
+      new Keys()
+          .section("gateway", "The TLS port for invited nodes (docs/invitations.md).")
+          .add(ENABLED, HOST, PORT, BIND_HOST, DIRECT);
+
+  static GatewaySection read(SectionReader v) {
+    return new GatewaySection(
+        v.get(ENABLED), v.get(HOST), v.get(PORT), v.get(BIND_HOST), v.get(DIRECT));
+  }
+}

@@ -1,0 +1,28 @@
+package org.estafette.actor.invitation;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a run keeps of an invitation.
+ *
+ * @param hash the SHA-256 of its secret, in hexadecimal digits
+ * @param label whom it is for; may be empty
+ * @param expires null for never
+ */
+public record Issued(
+    String hash, String label, Instant made, @Nullable Instant expires, boolean revoked) {
+  /** As {@link Invitation#id}. */
+  public String id() {
+    return Invitation.idOf(hash);
+  }
+
+  /** Whether it admits nodes at that time. */
+  public boolean validAt(Instant now) {
+    return !revoked && (expires == null || now.isBefore(expires));
+  }
+
+  Issued asRevoked() {
+    return new Issued(hash, label, made, expires, true);
+  }
+}

@@ -1,0 +1,100 @@
+package org.estafette.actor.invitation;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.SecuritySection;
+import org.estafette.actor.security.KeyFolder;
+import org.estafette.actor.security.KeyFolderGenerator;
+import org.estafette.actor.security.SecretFiles;
+
+/**
+ * The keys with which an invited node becomes a member: a certificate of its own, which names its
+ * invitation, and the channel key. The management password and the authority's key are never among
+ * them.
+ */
+public final class NodeKeys implements AutoCloseable {
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final int MAX_BYTES = 64 * 1024;
+
+  private final Path temporary;
+
+  private NodeKeys(Path temporary) {
+    this.temporary = temporary;
+  }
+
+  /**
+   * At the gateway: makes keys for one more node.
+   *
+   * @param security that of the gateway's node
+   * @param invitation the id of the node's invitation
+   * @throws IOException if this node cannot; the message is for the invited node and has no path
+   */
+  public static byte[] issue(SecuritySection security, String invitation) throws IOException {
+    if (security.keys().isEmpty()) {
+      throw new IOException("the run has no keys to give to a member");
+    }
+    Path folder = Path.of(security.keys());
+    if (!KeyFolderGenerator.canIssue(folder)) {
+      throw new IOException(
+          "the run's --keys lack the authority's key, so it cannot make keys for this node; to"
+              + " join as a member, give this node --keys of its own");
+    }
+    try {
+      return JSON.writeValueAsBytes(KeyFolderGenerator.forInvited(folder, invitation));
+    } catch (ConfigException e) {
+      throw new IOException(
+          "the run's keys cannot be used to make more; `estafette keys show` there says why", e);
+    }
+  }
+
+  /**
+   * At the node: writes what {@link #issue} made into a temporary folder, for its owner only.
+   *
+   * @throws IOException if these are not such keys
+   */
+  public static NodeKeys unpack(byte[] issued) throws IOException {
+    Map<String, String> files;
+    try {
+      files =
+          issued.length > MAX_BYTES
+              ? null
+              : JSON.readValue(issued, new TypeReference<Map<String, String>>() {});
+    } catch (IOException e) {
+      files = null; // The cause would quote the keys.
+    }
+    if (files == null) {
+      throw new IOException("the gateway's answer holds no keys");
+    }
+    NodeKeys keys = new NodeKeys(Files.createTempDirectory("estafette-keys-"));
+    try {
+      KeyFolderGenerator.writeInvited(keys.folder(), files);
+      KeyFolder.open(keys.folder());
+      SecretFiles.deleteOnExit(keys.temporary);
+      return keys;
+    } catch (IOException | ConfigException e) {
+      keys.close();
+      throw new IOException("the keys from the gateway cannot be used: " + e.getMessage(), e);
+    }
+  }
+
+  /** The value for {@code security.keys}. */
+  public Path folder() {
+    return temporary.resolve("keys");
+  }
+
+  /** Deletes the folder, which otherwise happens when the JVM exits. */
+  @Override
+  public void close() {
+    try {
+      SecretFiles.delete(temporary);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package org.estafette.actor.security;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** Writes and deletes files that only their owner may read. */
+public final class SecretFiles {
+  private SecretFiles() {}
+
+  /** Replaces a file atomically. Other users can never read it, not even briefly. */
+  public static void replace(Path file, String content) throws IOException {
+    Path temporary = file.resolveSibling("." + file.getFileName() + "-" + UUID.randomUUID());
+    try {
+      KeyFolderWriter.write(temporary, content);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  /** Deletes a folder with all that is in it, if it exists. */
+  public static void delete(Path folder) throws IOException {
+    if (!Files.exists(folder)) {
+      return;
+    }
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path p : all.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(p);
+      }
+    }
+  }
+
+  /** Deletes a folder with what is in it now when the JVM exits, after its shutdown hooks. */
+  public static void deleteOnExit(Path folder) throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      all.forEach(p -> p.toFile().deleteOnExit());
+    }
+  }
+}
