@@ -14,6 +14,8 @@ import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -122,21 +124,37 @@ public final class FencingEpochs {
   }
 
   private static long newest(Path folder) throws IOException {
-    long newest = 0;
+    SortedSet<Long> all = claimed(folder);
+    return all.isEmpty() ? 0 : all.last();
+  }
+
+  private static SortedSet<Long> claimed(Path folder) throws IOException {
+    SortedSet<Long> all = new TreeSet<>();
     try (DirectoryStream<Path> claims = Files.newDirectoryStream(folder, "epoch-*")) {
       for (Path claim : claims) {
         Matcher m = CLAIM.matcher(claim.getFileName().toString());
         if (m.matches()) {
-          newest = Math.max(newest, Long.parseLong(m.group(1)));
+          all.add(Long.parseLong(m.group(1)));
         }
       }
     }
-    return newest;
+    return all;
+  }
+
+  /** Number of the run, as stored with the lowest epoch that has one. Call this after a claim. */
+  public static OptionalLong firstRun(Path checkpoints) throws IOException {
+    for (long epoch : claimed(checkpoints.resolve(FOLDER))) {
+      OptionalLong run = number(checkpoints, epoch, RUN);
+      if (run.isPresent()) {
+        return run;
+      }
+    }
+    return OptionalLong.empty();
   }
 
   /** Number of the run, as stored with the highest epoch; empty if there is none. */
   public static OptionalLong run(Path checkpoints) throws IOException {
-    return number(checkpoints, RUN);
+    return number(checkpoints, newestIn(checkpoints), RUN);
   }
 
   /**
@@ -144,13 +162,12 @@ public final class FencingEpochs {
    * is none.
    */
   public static OptionalLong process(Path checkpoints) throws IOException {
-    return number(checkpoints, PROCESS);
+    return number(checkpoints, newestIn(checkpoints), PROCESS);
   }
 
-  private static OptionalLong number(Path checkpoints, String key) throws IOException {
-    long newest = newestIn(checkpoints);
-    if (newest > 0) {
-      Path claim = checkpoints.resolve(FOLDER).resolve(name(newest));
+  private static OptionalLong number(Path checkpoints, long epoch, String key) throws IOException {
+    if (epoch > 0) {
+      Path claim = checkpoints.resolve(FOLDER).resolve(name(epoch));
       for (String line : Files.readAllLines(claim)) {
         if (line.startsWith(key)) {
           return OptionalLong.of(Long.parseLong(line.substring(key.length())));

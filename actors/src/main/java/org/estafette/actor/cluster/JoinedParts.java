@@ -22,6 +22,10 @@ final class JoinedParts {
    * @param ownDriver whether the node runs a media driver, which takes memory
    */
   static TrainingParts open(RunDescription run, WorkerRole.Plan plan, boolean ownDriver) {
+    return plan.joined().parts(run, () -> load(run, plan, ownDriver));
+  }
+
+  private static TrainingParts load(RunDescription run, WorkerRole.Plan plan, boolean ownDriver) {
     RunConfig config =
         ConfigReader.parse(
             run.config(),

@@ -33,6 +33,11 @@ abstract class Role {
   /** See {@link Node#stop}. */
   void stop(String reason) {}
 
+  /** Whether another node takes this one's place if it loses its cluster. */
+  boolean rejoins() {
+    return false;
+  }
+
   /** Ends whatever could keep the actor system from terminating. */
   void closing() {}
 

@@ -191,7 +191,13 @@ final class ServerRole extends Role {
       faults.begin(guardian, hosted.clock(), position, port, lastFault + 1);
     }
     RunDescription description =
-        RunDescription.of(run, parts.config(), port.endpoint(), port.keys(), guardian.getSystem());
+        RunDescription.of(
+            run,
+            checkpoints.firstRun(),
+            parts.config(),
+            port.endpoint(),
+            port.keys(),
+            guardian.getSystem());
     guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
     FailoverNotice.announce(guardian, result);
   }

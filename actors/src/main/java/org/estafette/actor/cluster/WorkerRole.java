@@ -55,6 +55,7 @@ public final class WorkerRole extends Role {
    * @param notices receives messages for the user
    * @param processes the training processes for a run number; null if this JVM trains
    * @param listener follows the progress of its workers
+   * @param joined what it keeps from one attempt to join to the next
    */
   public record Plan(
       String join,
@@ -66,7 +67,34 @@ public final class WorkerRole extends Role {
       Map<String, String> overrides,
       Consumer<String> notices,
       LongFunction<@Nullable Processes> processes,
-      WorkerListener listener) {
+      WorkerListener listener,
+      JoinedRun joined) {
+    /** For a node that has not joined yet. */
+    public Plan(
+        String join,
+        String host,
+        int port,
+        String key,
+        int workers,
+        int firstIndex,
+        Map<String, String> overrides,
+        Consumer<String> notices,
+        LongFunction<@Nullable Processes> processes,
+        WorkerListener listener) {
+      this(
+          join,
+          host,
+          port,
+          key,
+          workers,
+          firstIndex,
+          overrides,
+          notices,
+          processes,
+          listener,
+          JoinedRun.once());
+    }
+
     /** For workers that nobody follows. */
     public Plan(
         String join,
@@ -111,7 +139,23 @@ public final class WorkerRole extends Role {
 
     private Plan at(String address, Map<String, String> others) {
       return new Plan(
-          join, address, port, key, workers, firstIndex, others, notices, processes, listener);
+          join,
+          address,
+          port,
+          key,
+          workers,
+          firstIndex,
+          others,
+          notices,
+          processes,
+          listener,
+          joined);
+    }
+
+    /** A copy for a node that makes several attempts. */
+    Plan keeping(JoinedRun run) {
+      return new Plan(
+          join, host, port, key, workers, firstIndex, overrides, notices, processes, listener, run);
     }
   }
 
@@ -223,7 +267,7 @@ public final class WorkerRole extends Role {
     }
   }
 
-  /** Whether it is started again when it ends. */
+  @Override
   boolean rejoins() {
     return rejoins;
   }
@@ -235,6 +279,11 @@ public final class WorkerRole extends Role {
   /** Registers resources to be closed with this node. */
   void opening(CompletableFuture<NodeResources> parts) {
     opening = parts;
+  }
+
+  /** The run is over, for this reason. */
+  void over(String reason) {
+    result.complete(new RunResult(reason, null, ""));
   }
 
   void failed(Throwable why) {

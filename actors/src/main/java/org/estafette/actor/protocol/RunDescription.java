@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param release of the coordinator
  * @param protocol newest version of the control protocol that it supports
  * @param oldestProtocol oldest version that it still supports
+ * @param firstRun the number that the run had at its first start; it gets another with each resume
  */
 public record RunDescription(
     long run,
@@ -34,8 +35,24 @@ public record RunDescription(
     @Nullable String address,
     @Nullable String release,
     int protocol,
-    int oldestProtocol)
+    int oldestProtocol,
+    long firstRun)
     implements ControlMessage {
+
+  /** As from a release that does not tell the run's first number. */
+  public RunDescription(
+      long run,
+      int wire,
+      String config,
+      Endpoint server,
+      @Nullable String keys,
+      @Nullable String name,
+      @Nullable String address,
+      @Nullable String release,
+      int protocol,
+      int oldestProtocol) {
+    this(run, wire, config, server, keys, name, address, release, protocol, oldestProtocol, 0);
+  }
 
   /**
    * Describes a run of this node.
@@ -44,7 +61,12 @@ public record RunDescription(
    * @param keys fingerprint of the channel's key
    */
   public static RunDescription of(
-      long run, RunConfig config, Endpoint server, @Nullable String keys, ActorSystem<?> system) {
+      long run,
+      long firstRun,
+      RunConfig config,
+      Endpoint server,
+      @Nullable String keys,
+      ActorSystem<?> system) {
     ProtocolVersions own = ProtocolVersions.own(UpdateCodec.VERSION);
     return new RunDescription(
         run,
@@ -56,7 +78,13 @@ public record RunDescription(
         Cluster.get(system).selfMember().address().hostPort().replaceFirst("^[^@]*@", ""),
         own.release(),
         own.newest(),
-        own.oldest());
+        own.oldest(),
+        firstRun);
+  }
+
+  /** The same for a run and all its resumptions, if the coordinator's release tells. */
+  public long identity() {
+    return firstRun != 0 ? firstRun : run;
   }
 
   /** The versions that the coordinator supports. */

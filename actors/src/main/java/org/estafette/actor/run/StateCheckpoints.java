@@ -55,6 +55,7 @@ public final class StateCheckpoints {
   private final PrivacyBudget privacy;
   private final ScriptFiles scriptFiles;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
+  private volatile long firstRun;
   private volatile WriteGuard guard = WriteGuard.NONE;
 
   /** The part of a {@link ServerState} that is not a vector. */
@@ -167,7 +168,13 @@ public final class StateCheckpoints {
     CrashInjection.reached(CrashInjection.CLAIMED);
     guard = WriteGuard.of(claim).and(extraGuard);
     store.guard(guard);
+    firstRun = FencingEpochs.firstRun(store.folder()).orElse(number);
     return claim;
+  }
+
+  /** The number that the run had at its first start; 0 before {@link #claim}. */
+  public long firstRun() {
+    return firstRun;
   }
 
   /** Adds a check before each change on disk, so that tests can crash or stall a write. */

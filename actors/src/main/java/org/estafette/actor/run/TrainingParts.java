@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -49,6 +50,7 @@ public final class TrainingParts implements AutoCloseable {
   private final ConfiguredThreads threads;
   private final ConfiguredBatches batches;
   private final Consumer<String> notices;
+  private final AtomicInteger users = new AtomicInteger(1);
   private volatile @Nullable MemoryEstimate memory;
 
   private TrainingParts(
@@ -470,8 +472,17 @@ public final class TrainingParts implements AutoCloseable {
     }
   }
 
+  /** Keeps the parts open until {@link #close} has been called once more. */
+  public TrainingParts retain() {
+    users.incrementAndGet();
+    return this;
+  }
+
   @Override
   public void close() {
+    if (users.decrementAndGet() > 0) {
+      return;
+    }
     if (processes != null) {
       processes.close();
     }

@@ -448,6 +448,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private RunDescription description() {
     return RunDescription.of(
         setup.run(),
+        setup.checkpoints().firstRun(),
         // The initial configuration, so that late joiners use the same learning-rate schedule.
         setup.config(),
         setup.port().endpoint(),

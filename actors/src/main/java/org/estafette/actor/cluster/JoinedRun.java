@@ -1,0 +1,119 @@
+package org.estafette.actor.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.estafette.actor.discovery.HostPort;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.run.TrainingParts;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node keeps from one attempt to join to the next: which run is its own, where that run may
+ * be found, since when it is lost, and the data and the model that were loaded for it. Thread-safe.
+ */
+public final class JoinedRun implements AutoCloseable {
+  private final boolean keeps;
+  private final boolean anyRun;
+  private volatile @Nullable RunDescription run;
+  private volatile List<HostPort> servers = List.of();
+
+  /** On the scale of {@link System#nanoTime}; null while the node takes part. */
+  private volatile @Nullable Long lostAt;
+
+  private @Nullable TrainingParts kept;
+
+  private JoinedRun(boolean keeps, boolean anyRun) {
+    this.keeps = keeps;
+    this.anyRun = anyRun;
+  }
+
+  /** For a node that joins only once. It keeps nothing open, and need not be closed. */
+  static JoinedRun once() {
+    return new JoinedRun(false, true);
+  }
+
+  /**
+   * For a node that joins again.
+   *
+   * @param anyRun whether it may then join another run
+   */
+  static JoinedRun repeatedly(boolean anyRun) {
+    return new JoinedRun(true, anyRun);
+  }
+
+  /**
+   * The parts for a run: those of the last attempt if run and configuration are the same, otherwise
+   * new ones. The caller closes them either way.
+   *
+   * @throws JoinException if it is not this node's run
+   */
+  synchronized TrainingParts parts(RunDescription found, Supplier<TrainingParts> open) {
+    RunDescription before = run;
+    boolean same = before != null && before.identity() == found.identity();
+    if (before != null && !same && !anyRun) {
+      throw JoinException.permanent(
+          "the coordinator has started "
+              + found.title()
+              + " (expected this node's "
+              + before.title()
+              + "); start the node again to join it, or with --stay to join every run");
+    }
+    if (before == null || !same || !before.config().equals(found.config())) {
+      close(); // First, because there may not be memory for both.
+    }
+    run = found;
+    lostAt = null;
+    if (kept != null) {
+      return kept.retain();
+    }
+    TrainingParts parts = open.get();
+    // Training processes end with their workers, and hold the data and the model themselves.
+    if (keeps && !parts.trainers().trainsInProcesses()) {
+      kept = parts.retain();
+    }
+    return parts;
+  }
+
+  /** Whether the node has found a run. */
+  boolean found() {
+    return run != null;
+  }
+
+  /** The node has lost its run. Only the first call counts, until it is back. */
+  void lost() {
+    if (lostAt == null) {
+      lostAt = System.nanoTime();
+    }
+  }
+
+  /** The node takes part again. */
+  void back() {
+    lostAt = null;
+  }
+
+  /** For how long the node has been without its run; empty while it takes part. */
+  Optional<Duration> lostFor() {
+    return Optional.ofNullable(lostAt).map(at -> Duration.ofNanos(System.nanoTime() - at));
+  }
+
+  /** The nodes that had the server or stood by for it, when this node last saw the cluster. */
+  List<HostPort> servers() {
+    return servers;
+  }
+
+  void servers(List<HostPort> seen) {
+    servers = List.copyOf(seen);
+  }
+
+  /** Frees what is kept. Parts that are in use stay open until their user closes them. */
+  @Override
+  public synchronized void close() {
+    if (kept != null) {
+      kept.close();
+      kept = null;
+    }
+  }
+}
