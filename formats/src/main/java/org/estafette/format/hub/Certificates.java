@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.estafette.format.ModelFileException;
 
@@ -27,19 +28,41 @@ final class Certificates {
   private Certificates() {}
 
   static SSLContext context(HubSettings settings) throws IOException {
-    Set<Certificate> trusted = new HashSet<>();
+    Set<Certificate> given = given(settings);
+    try {
+      if (given.isEmpty()) {
+        return SSLContext.getDefault();
+      }
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, withDefaults(given), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw unreadable(e);
+    }
+  }
+
+  static X509ExtendedTrustManager trust(HubSettings settings) throws IOException {
+    try {
+      return (X509ExtendedTrustManager) withDefaults(given(settings))[0];
+    } catch (GeneralSecurityException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private static IOException unreadable(GeneralSecurityException e) {
+    return new IOException("Java's trusted certificates cannot be read: " + e.getMessage(), e);
+  }
+
+  private static Set<Certificate> given(HubSettings settings) throws ModelFileException {
+    Set<Certificate> given = new HashSet<>();
     Set<String> seen = new HashSet<>();
     for (String variable : VARIABLES) {
       String path = settings.get(variable);
       if (!path.isEmpty() && seen.add(path)) {
-        trusted.addAll(read(variable, Path.of(path)));
+        given.addAll(read(variable, Path.of(path)));
       }
     }
-    try {
-      return trusted.isEmpty() ? SSLContext.getDefault() : withDefaults(trusted);
-    } catch (GeneralSecurityException e) {
-      throw new IOException("Java's trusted certificates cannot be read: " + e.getMessage(), e);
-    }
+    return given;
   }
 
   private static List<Certificate> read(String variable, Path path) throws ModelFileException {
@@ -70,7 +93,7 @@ final class Certificates {
     }
   }
 
-  private static SSLContext withDefaults(Set<Certificate> given)
+  private static TrustManager[] withDefaults(Set<Certificate> given)
       throws GeneralSecurityException, IOException {
     Set<Certificate> all = new HashSet<>(given);
     String algorithm = TrustManagerFactory.getDefaultAlgorithm();
@@ -87,8 +110,6 @@ final class Certificates {
       store.setCertificateEntry(String.valueOf(store.size()), certificate);
     }
     factory.init(store);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(null, factory.getTrustManagers(), null);
-    return context;
+    return factory.getTrustManagers();
   }
 }

@@ -1,0 +1,270 @@
+package org.estafette.actor.https;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.estafette.actor.config.GatewaySection;
+import org.estafette.actor.files.FileSource;
+import org.estafette.actor.https.DialException.Kind;
+import org.estafette.actor.invitation.GatewayAddress;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.format.hub.Network;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** Dials the gateway of an invitation, at whichever of its addresses answers. It needs no Akka. */
+public final class HttpsDialer implements Dialer {
+  /** The longest manifest or answer to a call. */
+  static final int MAX_ANSWER_BYTES = 32 << 20;
+
+  private static final int MAX_STANDBYS = 16;
+  private static final byte[] NOTHING = {};
+
+  /** For how long an address that has answered is used without asking the others. */
+  private static final long TRUST_MILLIS = 2000;
+
+  /**
+   * @param connect for the first try; after timeouts it grows by thirds, up to twice as much
+   * @param answer until the answer to a call or for a file begins
+   * @param stall for a pause within an answer
+   */
+  record Timeouts(Duration connect, Duration answer, Duration stall) {
+    static final Timeouts DEFAULT =
+        new Timeouts(Duration.ofSeconds(3), Duration.ofSeconds(45), Duration.ofSeconds(20));
+  }
+
+  private interface Request<T> {
+    T at(GatewayAddress address, Duration connect) throws IOException;
+  }
+
+  private record Greeting(GatewayAddress address, @Nullable DialException failure) {}
+
+  private final Invitation invitation;
+  private final Timeouts timeouts;
+  private final Exchanges exchanges;
+  private final SequencedSet<GatewayAddress> standbys = new LinkedHashSet<>();
+  private volatile @Nullable GatewayAddress answered;
+  // By the wall clock, which goes on during sleep.
+  private volatile long answeredAt;
+  private volatile int extraThirds;
+
+  HttpsDialer(Invitation invitation, Network network, Timeouts timeouts) {
+    this.invitation = invitation;
+    this.timeouts = timeouts;
+    this.exchanges = new Exchanges(invitation, network, timeouts.stall());
+  }
+
+  /** Connects only when it is used. Closing it ends its sockets and downloads. */
+  public static HttpsDialer of(Invitation invitation) {
+    return new HttpsDialer(invitation, Network.ofProcess(), Timeouts.DEFAULT);
+  }
+
+  @Override
+  public byte[] call(String name, byte[] request) throws IOException {
+    Route route = new Route.Call(name);
+    if (!route.isValid()) {
+      throw new IllegalArgumentException("call " + name + " (expected letters, digits and . _ -)");
+    }
+    if (request.length > PortLimits.REQUEST_BYTES) {
+      throw new IOException(
+          "the call %s has %d bytes (expected at most %d)"
+              .formatted(name, request.length, PortLimits.REQUEST_BYTES));
+    }
+    return whole(route, request);
+  }
+
+  @Override
+  public FileSource files() {
+    return new FileSource() {
+      @Override
+      public byte[] manifest() throws IOException {
+        return whole(new Route.Manifest(), NOTHING);
+      }
+
+      @Override
+      public InputStream open(String sha256, long from) throws IOException {
+        Route route = new Route.File(sha256, from);
+        if (!route.isValid()) {
+          throw new FileNotFoundException("expected a SHA-256 and an offset from 0 on");
+        }
+        return send(route, NOTHING);
+      }
+    };
+  }
+
+  private byte[] whole(Route route, byte[] request) throws IOException {
+    try (InputStream in = send(route, request)) {
+      byte[] answer = in.readNBytes(MAX_ANSWER_BYTES + 1);
+      if (answer.length > MAX_ANSWER_BYTES) {
+        throw new IOException(
+            "the gateway's answer is too long (expected at most " + MAX_ANSWER_BYTES + " bytes)");
+      }
+      return answer;
+    }
+  }
+
+  private InputStream send(Route route, byte[] body) throws IOException {
+    return dial(
+        (address, connect) -> exchanges.send(address, route, body, connect, timeouts.answer()));
+  }
+
+  @Override
+  public MessageSocket connect() throws IOException {
+    return dial(exchanges::connect);
+  }
+
+  private <T> T dial(Request<T> request) throws IOException {
+    List<GatewayAddress> all = addresses();
+    Map<GatewayAddress, DialException> failures = new HashMap<>();
+    Duration connect = timeouts.connect().multipliedBy(3 + extraThirds).dividedBy(3);
+    GatewayAddress address = Math.abs(now() - answeredAt) < TRUST_MILLIS ? answered : null;
+    while (true) {
+      if (address == null) {
+        address = choose(all, failures, connect);
+      }
+      if (address == null) {
+        throw failure(all, failures);
+      }
+      try {
+        T result = request.at(address, connect);
+        answered = address;
+        answeredAt = now();
+        extraThirds = 0;
+        return result;
+      } catch (DialException e) {
+        failures.put(address, e);
+        answeredAt = 0;
+        address = null;
+      }
+    }
+  }
+
+  private static long now() {
+    return System.currentTimeMillis();
+  }
+
+  /**
+   * Greets the addresses that have not failed, side by side. The request itself goes to one only,
+   * because several may lead to the same gateway.
+   *
+   * @return the first that answers; null if none does
+   */
+  private @Nullable GatewayAddress choose(
+      List<GatewayAddress> all, Map<GatewayAddress, DialException> failures, Duration connect)
+      throws IOException {
+    List<GatewayAddress> left = all.stream().filter(a -> !failures.containsKey(a)).toList();
+    if (left.size() == 1) {
+      return left.getFirst();
+    }
+    BlockingQueue<Greeting> greetings = new LinkedBlockingQueue<>();
+    List<Thread> threads = new ArrayList<>();
+    try {
+      for (GatewayAddress address : left) {
+        threads.add(Thread.startVirtualThread(() -> greetings.add(greet(address, connect))));
+      }
+      for (int i = 0; i < left.size(); i++) {
+        Greeting greeting = greetings.take();
+        if (greeting.failure() == null) {
+          return greeting.address();
+        }
+        failures.put(greeting.address(), greeting.failure());
+      }
+      return null;
+    } catch (InterruptedException e) {
+      throw Waits.interrupted();
+    } finally {
+      threads.forEach(Thread::interrupt);
+    }
+  }
+
+  private Greeting greet(GatewayAddress address, Duration connect) {
+    try {
+      Duration answer = connect.multipliedBy(4).dividedBy(3);
+      exchanges.send(address, new Route.Hello(), NOTHING, connect, answer).close();
+      return new Greeting(address, null);
+    } catch (DialException e) {
+      return new Greeting(address, e);
+    } catch (IOException | RuntimeException e) {
+      return new Greeting(address, DialException.other(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private IOException failure(
+      List<GatewayAddress> all, Map<GatewayAddress, DialException> failures) {
+    List<Kind> kinds = failures.values().stream().map(DialException::kind).toList();
+    if (kinds.contains(Kind.TIMEOUT)) {
+      extraThirds = Math.min(3, extraThirds + 1);
+    }
+    if (kinds.contains(Kind.NOT_INVITED)) {
+      failures.values().removeIf(e -> e.kind() != Kind.NOT_INVITED);
+      return new NotAdmittedException("the gateway refuses this node " + each(all, failures));
+    }
+    String message = "the gateway cannot be reached " + each(all, failures);
+    // A laptop that has moved to another network may meet a stranger at the same private address.
+    return answered == null && kinds.stream().allMatch(kind -> kind == Kind.OTHER_CERTIFICATE)
+        ? new NotAdmittedException(message)
+        : new IOException(message);
+  }
+
+  /** Names the addresses that failed in the same way together. */
+  private static String each(
+      List<GatewayAddress> all, Map<GatewayAddress, DialException> failures) {
+    Map<String, List<String>> byReason = new LinkedHashMap<>();
+    failures.entrySet().stream()
+        .sorted(Comparator.comparing(failure -> all.indexOf(failure.getKey())))
+        .forEach(failure ->
+            byReason
+                .computeIfAbsent(
+                    String.valueOf(failure.getValue().getMessage()), _ -> new ArrayList<>())
+                .add(failure.getKey().toString()));
+    return byReason.entrySet().stream()
+        .map(reason -> String.join(" and ", reason.getValue()) + ": " + reason.getKey())
+        .collect(Collectors.joining(". At ", "at ", ""));
+  }
+
+  private synchronized List<GatewayAddress> addresses() {
+    return Stream.concat(invitation.addresses().stream(), standbys.stream()).distinct().toList();
+  }
+
+  @Override
+  public String address() {
+    GatewayAddress last = answered;
+    return (last == null ? invitation.addresses().getFirst() : last).toString();
+  }
+
+  @Override
+  public synchronized void alsoTry(String host) {
+    // A forwarded port may have another number than the gateway's own.
+    List<Integer> ports =
+        invitation.addresses().stream().filter(a -> !a.proxy()).map(GatewayAddress::port).toList();
+    try {
+      for (int port : ports.isEmpty() ? List.of(GatewaySection.DEFAULT_PORT) : ports) {
+        standbys.addLast(GatewayAddress.of(host.replaceAll("[\\[\\]]", ""), port));
+      }
+    } catch (IllegalArgumentException e) {
+      LoggerFactory.getLogger(HttpsDialer.class)
+          .warn("the standby at {} cannot be dialed", DialException.printable(host));
+    }
+    while (standbys.size() > MAX_STANDBYS) {
+      standbys.removeFirst();
+    }
+  }
+
+  @Override
+  public void close() {
+    exchanges.close();
+  }
+}

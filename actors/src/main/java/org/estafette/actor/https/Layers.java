@@ -1,0 +1,134 @@
+package org.estafette.actor.https;
+
+import akka.NotUsed;
+import akka.actor.ActorSystem;
+import akka.event.NoLogging;
+import akka.http.javadsl.Http;
+import akka.http.javadsl.model.HttpRequest;
+import akka.http.javadsl.model.HttpResponse;
+import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.FlowShape;
+import akka.stream.KillSwitches;
+import akka.stream.TLSClosing;
+import akka.stream.TLSProtocol.SslTlsInbound;
+import akka.stream.TLSProtocol.SslTlsOutbound;
+import akka.stream.javadsl.BidiFlow;
+import akka.stream.javadsl.Broadcast;
+import akka.stream.javadsl.Flow;
+import akka.stream.javadsl.GraphDSL;
+import akka.stream.javadsl.Keep;
+import akka.stream.javadsl.Sink;
+import akka.stream.javadsl.TLS;
+import akka.util.ByteString;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+
+/**
+ * What lies between a TCP connection and its request. Akka would put TLS and HTTP together itself,
+ * but then a connection could be neither counted before its handshake nor ended from outside.
+ */
+final class Layers {
+  /** On top of Akka's defaults, so that a run's settings for the management change nothing here. */
+  private static final Config SETTINGS =
+      ConfigFactory.parseString(
+          """
+          akka.http.server {
+            server-header = ""
+            request-timeout = infinite
+            linger-timeout = infinite
+            parsing {
+              max-uri-length = 512
+              max-header-count = 48
+              max-header-value-length = 1k
+              max-content-length = %d
+              max-chunk-size = %<d
+              modeled-header-parsing = off
+              illegal-header-warnings = off
+              header-cache { default = 0, User-Agent = 0 }
+              error-handler = "%s"
+            }
+          }
+          """
+              .formatted(PortLimits.REQUEST_BYTES, Unauthorized.class.getName()));
+
+  private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> http;
+  private final Requests requests;
+
+  Layers(ActorSystem system, Requests requests) {
+    this.requests = requests;
+    ServerSettings settings = ServerSettings.create(SETTINGS.withFallback(defaults()));
+    // Akka would log what strangers send, and a line for every broken connection.
+    this.http = Http.get(system).serverLayer(settings, Optional.empty(), NoLogging.getInstance());
+  }
+
+  private static Config defaults() {
+    return ConfigFactory.defaultReference(Http.class.getClassLoader());
+  }
+
+  /** Answers the decrypted bytes of a connection. */
+  Flow<SslTlsInbound, SslTlsOutbound, NotUsed> http(Connection connection) {
+    return http.reversed()
+        .join(Flow.<HttpRequest>create().mapAsync(1, r -> requests.answer(connection, r)));
+  }
+
+  /** Answers the bytes of a TCP connection, and tells the connection when it has ended. */
+  Flow<ByteString, ByteString, NotUsed> tcp(Connection connection, SSLContext tls) {
+    // A silent connection gets neither an engine nor buffers.
+    Flow<ByteString, ByteString, ?> secured =
+        Flow.lazyFlow(() ->
+            TLS.create(() -> engine(tls), TLSClosing.eagerClose())
+                .reversed()
+                .join(http(connection)));
+    var counted =
+        Flow.<ByteString>create()
+            .map(bytes -> {
+              connection.received(bytes.size());
+              return bytes;
+            })
+            .viaMat(drained(), Keep.right())
+            .via(secured)
+            .map(bytes -> {
+              connection.sent();
+              return bytes;
+            })
+            .watchTermination((in, out) -> settled(in).thenCombine(settled(out), (_, _) -> true));
+    return BidiFlow.fromGraph(KillSwitches.<ByteString, ByteString>singleBidi())
+        .join(counted, Keep.both())
+        .mapMaterializedValue(parts -> {
+          var _ = connection.aborted().thenAccept(why -> parts.first().abort(new IOException(why)));
+          var _ = parts.second().thenAccept(connection.ended()::complete);
+          return NotUsed.getInstance();
+        });
+  }
+
+  private static CompletionStage<Boolean> settled(CompletionStage<?> direction) {
+    return direction.handle((_, _) -> true);
+  }
+
+  /**
+   * Goes on reading when TLS has finished, until the socket is really closed. Otherwise the stream
+   * would end, and with it the means to abort a connection whose last bytes nobody takes.
+   */
+  private static Flow<ByteString, ByteString, ? extends CompletionStage<?>> drained() {
+    return Flow.fromGraph(
+        GraphDSL.create(
+            Sink.<ByteString>ignore(),
+            (graph, ignore) -> {
+              var both = graph.add(Broadcast.<ByteString>create(2, false));
+              graph.from(both.out(1)).to(ignore);
+              return FlowShape.of(both.in(), both.out(0));
+            }));
+  }
+
+  private static SSLEngine engine(SSLContext tls) {
+    SSLEngine engine = tls.createSSLEngine();
+    engine.setUseClientMode(false);
+    engine.setEnabledProtocols(new String[] {"TLSv1.3"});
+    return engine;
+  }
+}

@@ -1,0 +1,46 @@
+package org.estafette.actor.https;
+
+import java.time.Duration;
+
+/**
+ * How much the port allows. A connection is waiting until its request has shown a valid invitation,
+ * and admitted from then on. SECURITY.md states the defaults.
+ *
+ * @param admitted connections with a valid invitation
+ * @param downloads how many of those may be downloads
+ * @param waiting connections that have not shown one yet; a further one displaces an old one
+ * @param waitingPerAddress how many of those may come from one address
+ * @param patience how long a connection may wait
+ * @param idle how long an admitted connection may move no byte
+ * @param failures connections from one address that send something, but no valid invitation
+ * @param requests requests with one invitation
+ */
+public record PortLimits(
+    int admitted,
+    int downloads,
+    int waiting,
+    int waitingPerAddress,
+    Duration patience,
+    Duration idle,
+    Rate failures,
+    Rate requests) {
+  public static final PortLimits DEFAULT =
+      new PortLimits(
+          2048,
+          512,
+          1024,
+          768,
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(60),
+          new Rate(10, 200),
+          new Rate(200, 4000));
+
+  /** The longest body of a call. */
+  public static final int REQUEST_BYTES = 64 << 10;
+
+  /** What a waiting connection may send, including the TLS handshake. */
+  static final int WAITING_BYTES = 2 * REQUEST_BYTES;
+
+  /** A sustained rate, and how many may come at once. */
+  public record Rate(double perSecond, int burst) {}
+}

@@ -1,0 +1,62 @@
+package org.estafette.format.hub;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** The proxies and authorities that the environment names, for other clients than the Hub's. */
+public final class Network {
+  private static final Network OF_PROCESS = new Network(HubSettings.ofProcess());
+
+  private final HubSettings settings;
+  private final Proxies proxies;
+
+  private Network(HubSettings settings) {
+    this.settings = settings;
+    this.proxies = new Proxies(settings);
+  }
+
+  public static Network ofProcess() {
+    return OF_PROCESS;
+  }
+
+  /** With these variables in place of the environment. */
+  public static Network of(Map<String, String> variables) {
+    return new Network(new HubSettings(variables::get));
+  }
+
+  /** For an HTTP client. Call {@link #proxy} before each request, which reports a bad variable. */
+  public ProxySelector proxies() {
+    HubHttp.allowProxyPassword(settings);
+    return proxies;
+  }
+
+  /** The proxy for an address, which may contain a password; null if there is none. */
+  public @Nullable URI proxy(URI target) throws IOException {
+    return proxies.of(target);
+  }
+
+  /** The value of Proxy-Authorization for a proxy; null if its address has no credentials. */
+  public static @Nullable String authorization(URI proxy) {
+    return Proxies.authorization(proxy);
+  }
+
+  /** Trusts Java's authorities, and those of {@code SSL_CERT_FILE} and its like. */
+  public X509ExtendedTrustManager trust() throws IOException {
+    return Certificates.trust(settings);
+  }
+
+  /**
+   * Makes the reads of a response's body fail if no byte comes in time.
+   *
+   * @param host for messages
+   */
+  public static InputStream timed(InputStream body, Duration timeout, String host) {
+    return new TimedInput(body, timeout, host);
+  }
+}
