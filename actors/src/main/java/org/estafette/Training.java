@@ -23,6 +23,7 @@ import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.run.WorkerChoice;
 import org.estafette.actor.server.RunResult;
+import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.JvmFlags;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
@@ -75,6 +76,11 @@ public final class Training implements AutoCloseable {
       parts.model().openBase();
       RunFolder folder = run.with(parts).begin();
       try {
+        InvitedRun invited = InvitedRun.prepare(parts.config(), folder).orElse(null);
+        if (invited != null) {
+          parts.listenAs(invited.config());
+          invited.plan().notes().forEach(config::report);
+        }
         Resumption resumed =
             config.resumes()
                 ? Resumption.read(

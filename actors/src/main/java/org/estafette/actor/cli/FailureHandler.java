@@ -11,6 +11,7 @@ import org.estafette.actor.cli.client.UnreachableException;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.process.ProcessFailure;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
@@ -29,7 +30,7 @@ final class FailureHandler implements CommandLine.IExecutionExceptionHandler {
       Exception thrown, CommandLine command, CommandLine.ParseResult parsed) {
     Throwable cause = cause(thrown);
     ExitStatus status = status(cause);
-    System.err.println(PREFIX + message(cause, status));
+    System.err.println(PREFIX + Invitation.redact(message(cause, status)));
     if (status == ExitStatus.UNEXPECTED) {
       LoggerFactory.getLogger(FailureHandler.class).error("unexpected", cause);
       if (Boolean.getBoolean("estafette.stacktraces")) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.record.RunFolder;
@@ -62,12 +63,20 @@ final class FolderChoice {
       throw new ConfigException(
           "--resume: there is no folder " + runs + "; select the run with --out DIR");
     }
+    return newestIn(runs)
+        .orElseThrow(() ->
+            new ConfigException("--resume: no run in " + runs + "; select one with --out DIR"));
+  }
+
+  /** The run below that folder which was started or resumed last. */
+  static Optional<Path> newestIn(Path runs) throws IOException {
+    if (!Files.isDirectory(runs)) {
+      return Optional.empty();
+    }
     try (Stream<Path> folders = Files.list(runs)) {
       return folders
           .filter(f -> Files.isRegularFile(f.resolve("config.conf")))
-          .max(Comparator.comparing((Path f) -> f.resolve("config.conf").toFile().lastModified()))
-          .orElseThrow(() ->
-              new ConfigException("--resume: no run in " + runs + "; select one with --out DIR"));
+          .max(Comparator.comparing((Path f) -> f.resolve("config.conf").toFile().lastModified()));
     }
   }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.estafette.actor.checkpoint.HeartbeatFile;
@@ -15,6 +16,7 @@ import org.estafette.actor.cluster.Node;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.channel.SharedDriver;
@@ -49,6 +51,11 @@ final class LauncherProcess {
     RunFolder folder = run.begin();
     int status = ExitStatus.UNEXPECTED.code();
     try {
+      Optional<InvitedRun> invited = InvitedRun.prepare(config, folder);
+      if (invited.isPresent()) {
+        config = invited.get().config();
+        JoinLines.of(invited.get(), folder).forEach(out::println);
+      }
       status = start(folder, config, standby, nodesOnly, program, plain, json, out);
       return status;
     } finally {

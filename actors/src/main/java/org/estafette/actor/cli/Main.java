@@ -40,6 +40,7 @@ public final class Main {
           EvaluateCommand.class,
           CheckpointCommand.class,
           DataCommand.class,
+          InviteCommand.class,
           KeysCommand.class,
           ReportCommand.class,
           RunsCommand.class,

@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -67,8 +68,8 @@ final class ProgressPrinter {
   }
 
   /** Prints where the run can be joined and watched. */
-  static void addresses(ProgressDisplay display, String address, @Nullable String management) {
-    display.message("  join      estafette node --join " + address);
+  static void addresses(ProgressDisplay display, List<String> join, @Nullable String management) {
+    join.forEach(display::message);
     if (management != null) {
       display.message("  dashboard " + management + "/estafette/");
     }

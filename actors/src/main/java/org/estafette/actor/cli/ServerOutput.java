@@ -10,6 +10,7 @@ import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,7 @@ final class ServerOutput {
             view.status().run(),
             url,
             ProcessHandle.current().pid(),
-            absolute(config.security().keys()),
+            KeyFolder.forManagement(config.security()).map(k -> k.path().toString()).orElse(null),
             config.management().user(),
             absolute(config.management().passwordFile()))
         .write(folder.path());

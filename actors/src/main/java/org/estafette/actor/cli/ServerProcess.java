@@ -15,11 +15,13 @@ import org.estafette.actor.cluster.Node;
 import org.estafette.actor.cluster.StandbyRole;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunResult;
+import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.algorithm.data.ReadProgress;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,10 @@ record ServerProcess(
     PrintStream out = json ? System.err : System.out;
     RunFolder folder = RunFolder.open(run);
     String hocon = Files.readString(folder.config());
-    RunConfig config = ConfigReader.recorded(folder.config(), overrides);
+    RunConfig recorded = ConfigReader.recorded(folder.config(), overrides);
+    // The launcher's processes listen where it does; `node --standby` sets its own address.
+    String host = HostPort.parse(join).map(HostPort::host).orElse(recorded.cluster().host());
+    RunConfig config = InvitedRun.at(recorded, folder, host);
     List<String> notices = new CopyOnWriteArrayList<>();
     try (TrainingParts parts = TrainingParts.open(config, ReadProgress.NONE, notices::add)) {
       parts.threads().divide(0);
@@ -129,12 +134,17 @@ record ServerProcess(
     ProgressDisplay display = takeover.display();
     String url = standby.manage(node, here, display::message);
     output.publish(url, here.view());
+    RunConfig config = parts.config();
+    // The launcher has printed the invitation.
+    boolean invited = config.gateway().enabled();
     if (here.epoch() == 1) {
       notices.forEach(line -> display.message("  " + line));
       ProgressPrinter.header(display, folder, parts.overview());
-      ProgressPrinter.addresses(display, join, url);
+      ProgressPrinter.addresses(display, invited ? List.of() : JoinLines.of(join, config), url);
+    } else if (invited) {
+      InvitedRun.moveHere(config, folder).map(JoinLines::of).ifPresent(display::message);
     } else if (join.isEmpty()) {
-      ProgressPrinter.addresses(display, node.address(), null);
+      ProgressPrinter.addresses(display, JoinLines.of(node.address(), config), null);
     }
     return ProgressPrinter.await(node.result(), display, here.monitor(), takeover.began());
   }

@@ -50,6 +50,9 @@ final class SimulateCommand implements Callable<Integer> {
         run.openParts(
             new ReadProgressPrinter(out, options.plain), line -> out.println("  " + line))) {
       ConfiguredMailbox.check(parts.config());
+      if (parts.config().gateway().enabled()) {
+        out.println("  caution   no effect in this run: gateway.* (needs `estafette train`)");
+      }
       parts.threads().divide(0); // The workers take turns.
       RunFolder folder = run.with(parts).begin();
       try {

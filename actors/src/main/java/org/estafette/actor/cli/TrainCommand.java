@@ -5,6 +5,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -12,7 +13,9 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.cluster.Coordinator;
 import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.GatewaySection;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
@@ -23,6 +26,8 @@ import org.estafette.actor.run.StepBudget;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunActor;
 import org.estafette.actor.server.RunResult;
+import org.estafette.actor.session.GatewayPlan;
+import org.estafette.actor.session.InvitedRun;
 import org.estafette.actor.session.OpenedRun;
 import org.estafette.actor.session.RecordedRun;
 import org.estafette.actor.session.Resumption;
@@ -48,6 +53,7 @@ import picocli.CommandLine.Option;
       "  estafette train --model Qwen/Qwen3-0.6B --data chats.jsonl --lora",
       "  estafette train conf/shakespeare.conf --set outer.rate=0.5",
       "  estafette train --processes --workers 4     one JVM per worker",
+      "  estafette train --invite                    other machines can join",
       "  estafette train --resume                    continue the newest run",
       "  estafette train --workers 2 -- python3 train.py    PyTorch",
     })
@@ -64,9 +70,17 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   boolean nodesOnly;
 
   @Option(
+      names = "--invite",
+      description = "Print an invitation, which is all that another machine needs to join.")
+  boolean invite;
+
+  @Option(
       names = "--port",
       paramLabel = "N",
-      description = "Port at which other nodes join. Default: a free one.")
+      description =
+          "Port at which other nodes join. Default: a free one; with --invite, "
+              + GatewaySection.DEFAULT_PORT
+              + ".")
   @Nullable Integer port;
 
   @Option(
@@ -78,7 +92,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(
       names = "--host",
       paramLabel = "H",
-      description = "Address at which other nodes reach this machine. Default: 127.0.0.1.")
+      description =
+          "Address at which other nodes reach this machine. Default: 127.0.0.1. With --invite, also"
+              + " HOST:PORT of a router or the https:// URL of a proxy; default: this machine's"
+              + " own.")
   @Nullable String host;
 
   @Option(
@@ -115,14 +132,22 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return program;
   }
 
-  @Override
-  public Integer call() throws Exception {
-    List<String> set = new ArrayList<>(options.set);
+  /**
+   * Opens the run with the settings that the options stand for.
+   *
+   * @param typed those of {@code --set}
+   * @param section {@code cluster} or {@code gateway}: whose address nodes are given
+   */
+  private MachineSetup setUp(List<String> typed, String section) throws IOException {
+    List<String> set = new ArrayList<>(typed);
+    if (invite) {
+      set.add("gateway.enabled=true");
+    }
     if (port != null) {
-      set.add("cluster.port=" + port);
+      set.add(section + ".port=" + port);
     }
     if (host != null) {
-      set.add("cluster.host=" + TrainingOptions.quoted(host));
+      set.add(section + ".host=" + TrainingOptions.quoted(host));
     }
     if (join != null) {
       set.add("cluster.join=" + TrainingOptions.quoted(join));
@@ -137,6 +162,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       set.add("model.init=" + TrainingOptions.nameOrPath(init));
     }
     options.set = set;
+    return new MachineSetup(options, !nodesOnly, processes, standby == null ? 0 : standby + 1);
+  }
+
+  @Override
+  public Integer call() throws Exception {
     if (program.given()) {
       if (options.model != null) {
         throw new ConfigException(
@@ -145,8 +175,11 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       options.defaults = TrainingProgram.settings();
     }
     PrintStream out = options.json ? System.err : System.out;
-    MachineSetup setup =
-        new MachineSetup(options, !nodesOnly, processes, standby == null ? 0 : standby + 1);
+    List<String> typed = options.set;
+    MachineSetup setup = setUp(typed, invite ? "gateway" : "cluster");
+    if (!invite && (host != null || port != null) && setup.run().config().gateway().enabled()) {
+      setup = setUp(typed, "gateway"); // The run's folder or a file has enabled it.
+    }
     if (!program.given()) {
       setup.use(TrainingProgram.withoutProgram(setup.run(), nodesOnly));
     }
@@ -161,8 +194,15 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + config.workers().count()
               + "; expected 1 … 1024 for a cluster (simulate allows more)");
     }
+    if (Invitation.looksLike(config.cluster().join())) {
+      throw new ConfigException(
+          "`train --join` with an invitation (expected `estafette node --join`, which adds this"
+              + " machine to that run)");
+    }
+    // Before the data is read, which can take minutes.
+    Optional<GatewayPlan> gateway = InvitedRun.plan(config, run.existing());
     if (dryRun) {
-      return explain(setup, out);
+      return explain(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
     }
     if (program.given() && standby == null) {
       return trainInProcesses(run, out);
@@ -184,7 +224,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
       parts.model().openBase();
       RunFolder folder = setup.run().begin();
       try {
-        return train(folder, parts.config(), parts, out);
+        return train(folder, parts, out);
       } catch (Exception e) {
         setup.run().rollBack(folder);
         throw e;
@@ -193,7 +233,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
   }
 
   /** Prints the first lines of the run, and what its memory is for. */
-  private int explain(MachineSetup setup, PrintStream out) throws IOException {
+  private int explain(MachineSetup setup, List<String> gateway, PrintStream out)
+      throws IOException {
     if (program.given() || options.json) {
       throw new ConfigException(
           program.given()
@@ -206,6 +247,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         ProgressDisplay display = ProgressDisplay.of(out, true, parts.config().tokens())) {
       ProgressPrinter.header(display, parts.overview());
       parts.memory().orElseThrow().lines().forEach(line -> display.message("  " + line));
+      gateway.forEach(display::message);
     }
     return ExitStatus.OK.code();
   }
@@ -248,7 +290,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               line -> out.println("  " + line),
               here ? trainers : null)) {
         parts.threads().divide(nodesOnly ? 0 : workers);
-        return train(folder, config, parts, out);
+        return train(folder, parts, out);
       }
     } catch (Exception e) {
       run.rollBack(folder);
@@ -278,8 +320,10 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     return TrainingProgram.fetchModel(trainers, config, folder);
   }
 
-  private int train(RunFolder folder, RunConfig config, TrainingParts parts, PrintStream out)
-      throws Exception {
+  private int train(RunFolder folder, TrainingParts parts, PrintStream out) throws Exception {
+    Optional<InvitedRun> invited = InvitedRun.prepare(parts.config(), folder);
+    invited.map(InvitedRun::config).ifPresent(parts::listenAs);
+    RunConfig config = parts.config();
     StateCheckpoints checkpoints = RecordedRun.checkpoints(folder, parts);
     Resumption resumed = options.resume ? resume(folder, checkpoints, parts.budget(), out) : null;
     long began = System.nanoTime();
@@ -316,7 +360,12 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         });
         CompletableFuture.anyOf(coordinator.begun(), coordinator.result()).get();
         output.publish(coordinator.management(), coordinator.view());
-        ProgressPrinter.addresses(display, coordinator.address(), coordinator.management());
+        ProgressPrinter.addresses(
+            display,
+            invited
+                .map(i -> JoinLines.of(i, folder))
+                .orElseGet(() -> JoinLines.of(coordinator.address(), config)),
+            coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));
         children.onNoneAble(() -> {
           if (coordinator.view().workers().stream().noneMatch(WorkerStatus::live)) {

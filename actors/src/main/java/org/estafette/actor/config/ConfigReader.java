@@ -26,6 +26,9 @@ public final class ConfigReader {
   /** Begins the origin of a value from the command line. */
   private static final String TYPED = "--set ";
 
+  /** The origin of a value that holds only for this start of a run. */
+  private static final String UNRECORDED = "chosen by --invite";
+
   /** Keys that describe a machine. They are not even sent, as older releases do not know them. */
   private static final List<String> MACHINE =
       List.of(
@@ -205,9 +208,33 @@ public final class ConfigReader {
     return of(settings(settings, RenamedKeys.ALL).withFallback(config.source()));
   }
 
+  /**
+   * Returns the configuration with text in place of some defaults, for this start of the run only:
+   * what is rendered has the defaults.
+   */
+  public static RunConfig withUnrecorded(RunConfig config, Map<String, String> texts) {
+    Config all = config.source();
+    for (Map.Entry<String, String> e : texts.entrySet()) {
+      all =
+          all.withValue(
+              ROOT + "." + e.getKey(), ConfigValueFactory.fromAnyRef(e.getValue(), UNRECORDED));
+    }
+    return RunConfig.read(all);
+  }
+
+  private static Config withoutUnrecorded(Config source) {
+    Config all = source;
+    for (Map.Entry<String, ConfigValue> e : source.entrySet()) {
+      if (e.getValue().origin().description().equals(UNRECORDED)) {
+        all = all.withValue(e.getKey(), reference().getValue(e.getKey()));
+      }
+    }
+    return all;
+  }
+
   /** The effective configuration as HOCON with comments. */
   public static String render(RunConfig config) {
-    return render(config.source());
+    return render(withoutUnrecorded(config.source()));
   }
 
   /**
@@ -215,7 +242,7 @@ public final class ConfigReader {
    * same defaults, so that an older node meets an unknown key only where its value matters.
    */
   public static String renderForNodes(RunConfig config) {
-    Config all = config.source();
+    Config all = withoutUnrecorded(config.source());
     Config defaults = Reference.defaults(all).withFallback(reference());
     Config sent = all.hasPath("akka") ? all.withOnlyPath("akka") : ConfigFactory.empty();
     for (Map.Entry<String, ConfigValue> e : all.withOnlyPath(ROOT).entrySet()) {

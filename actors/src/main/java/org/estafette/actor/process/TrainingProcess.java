@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.estafette.actor.invitation.GivenInvitation;
 
 /** A process that runs the user's training script. Its output goes to a file. */
 final class TrainingProcess {
@@ -32,6 +33,7 @@ final class TrainingProcess {
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
+    builder.environment().remove(GivenInvitation.VARIABLE); // Programs log their environment.
     builder.environment().putAll(environment);
     String name = String.join(" ", command);
     long outputOffset = output.toFile().length();

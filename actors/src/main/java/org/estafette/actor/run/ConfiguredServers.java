@@ -89,7 +89,7 @@ public final class ConfiguredServers {
 
   private long streamBytes() {
     // Only nodes on this machine can reach one that listens on the loopback interface.
-    boolean local = config.cluster().host().equals("127.0.0.1");
+    boolean local = config.cluster().host().equals("127.0.0.1") && !config.gateway().enabled();
     return local
         ? ChannelConfig.localStreamBytes(config.channel().term())
         : ChannelConfig.streamBytes(config.channel().term());

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * it needs.
  */
 public final class TrainingParts implements AutoCloseable {
-  private final RunConfig config;
+  private volatile RunConfig config;
 
   /** The configuration with this machine's own choices, which are not recorded. */
   private final RunConfig here;
@@ -305,6 +305,14 @@ public final class TrainingParts implements AutoCloseable {
 
   public RunConfig config() {
     return config;
+  }
+
+  /**
+   * Takes the same configuration with the node's own address and keys. No part depends on them, and
+   * keys in the run's folder exist only after the parts.
+   */
+  public void listenAs(RunConfig withAddress) {
+    config = withAddress;
   }
 
   /** The dataset, shared by all workers of the node. */

@@ -79,6 +79,10 @@ final class UnusedKeys {
               "inner.optimizer",
               "a gossip.method that has no optimizer of its own",
               c -> ConfiguredPeers.optimizer(c).isEmpty()),
+          new Rule("gateway.host", "--invite", c -> c.gateway().enabled()),
+          new Rule("gateway.port", "--invite", c -> c.gateway().enabled()),
+          new Rule("gateway.bind-host", "--invite", c -> c.gateway().enabled()),
+          new Rule("gateway.direct", "--invite", c -> c.gateway().enabled()),
           new Rule("strategy-options", "a custom strategy", c -> c.ownStrategy().named()),
           new Rule(
               "topology.",

@@ -77,7 +77,7 @@ public record ManagementFile(
   }
 
   /** The folder below {@code runs} with the newest file whose process is still running. */
-  static Optional<Path> newest(Path runs) throws IOException {
+  public static Optional<Path> newest(Path runs) throws IOException {
     if (!Files.isDirectory(runs)) {
       return Optional.empty();
     }

@@ -1,0 +1,60 @@
+package org.estafette.actor.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.InvitationFile;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.session.GatewayPlan;
+import org.estafette.actor.session.InvitedRun;
+
+/** The lines that tell how other machines join a run. They are for the terminal, never a log. */
+final class JoinLines {
+  private static final String JOIN = "  join      estafette node --join ";
+  private static final String MORE = " ".repeat(12);
+
+  private JoinLines() {}
+
+  /** For a run without a gateway, whose first node is at this address. */
+  static List<String> of(String address, RunConfig config) {
+    String options =
+        ChildJvm.clusterOptions(config).stream()
+            .map(word -> " " + quoted(word))
+            .collect(Collectors.joining());
+    return config.security().keys().isEmpty()
+        ? List.of(JOIN + address + options)
+        : List.of(
+            JOIN + address + options,
+            MORE
+                + "on another machine, --keys names its copy of a folder from `estafette keys"
+                + " add`");
+  }
+
+  static List<String> of(InvitedRun run, RunFolder folder) {
+    List<String> lines = new ArrayList<>(of(run.plan()));
+    Invitation invitation = run.invitation();
+    if (invitation == null) {
+      lines.add("  join      with an earlier invitation, or a new one from `estafette invite`");
+    } else {
+      lines.add(of(invitation));
+      lines.add(MORE + "keep it secret; it is also in " + InvitationFile.in(folder.path()));
+    }
+    return lines;
+  }
+
+  static List<String> of(GatewayPlan plan) {
+    List<String> lines = new ArrayList<>(List.of("  gateway   " + plan.describe()));
+    plan.notes().forEach(note -> lines.add(MORE + note));
+    return lines;
+  }
+
+  static String of(Invitation invitation) {
+    return JOIN + invitation.text();
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+}

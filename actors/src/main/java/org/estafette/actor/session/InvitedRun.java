@@ -1,0 +1,142 @@
+package org.estafette.actor.session;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.GatewaySection;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.invitation.GatewayAddress;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.InvitationFile;
+import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.invitation.MachineAddresses;
+import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.security.KeyFolderGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run with {@code gateway.enabled}, whose folder is ready for the gateway to open.
+ *
+ * @param config with the cluster's address and keys. They are not recorded, because the machine may
+ *     have another address when the run is resumed, and the folder another path.
+ * @param invitation that of {@code invitation.txt}; null if its owner has revoked or deleted it
+ */
+public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitation invitation) {
+  /**
+   * What {@link #prepare} would do now; this writes nothing.
+   *
+   * @param folder of a resumed run; null for a new one
+   * @return empty if the run has no gateway
+   */
+  public static Optional<GatewayPlan> plan(RunConfig config, @Nullable RunFolder folder)
+      throws IOException {
+    if (!config.gateway().enabled()) {
+      return Optional.empty();
+    }
+    int former =
+        folder == null ? 0 : Invitations.ofRun(folder.path()).map(Invitations::port).orElse(0);
+    return Optional.of(GatewayPlan.of(config, former, MachineAddresses.find()));
+  }
+
+  /**
+   * Makes what the folder lacks: the certificate, the invitation and the keys of the cluster.
+   *
+   * @return empty if the run has no gateway
+   */
+  public static Optional<InvitedRun> prepare(RunConfig config, RunFolder folder)
+      throws IOException {
+    GatewayPlan plan = plan(config, folder).orElse(null);
+    if (plan == null) {
+      return Optional.empty();
+    }
+    Invitations invitations = Invitations.open(Invitations.folderOf(folder.path()));
+    Invitation invitation = announce(folder, invitations, plan.port(), plan.addresses());
+    if (invitation == null && (invitations.all().isEmpty() || config.typed("gateway.enabled"))) {
+      invitation = invitations.issue(plan.addresses(), null, "");
+      InvitationFile.write(InvitationFile.in(folder.path()), invitation);
+    }
+    if (needsKeys(config, plan.clusterHost()) && !Files.exists(keys(folder))) {
+      KeyFolderGenerator.createForCluster(keys(folder));
+    }
+    return Optional.of(new InvitedRun(at(config, folder, plan.clusterHost()), plan, invitation));
+  }
+
+  /**
+   * The configuration for a server of a prepared run; that of any other run stays as it is.
+   *
+   * @param host the address of the server's machine in the cluster
+   */
+  public static RunConfig at(RunConfig config, RunFolder folder, String host) {
+    if (!config.gateway().enabled()) {
+      return config;
+    }
+    Map<String, String> settings = new HashMap<>();
+    if (GatewayPlan.choosesHost(config)) {
+      settings.put("cluster.host", host);
+    }
+    if (config.security().keys().isEmpty() && Files.exists(keys(folder))) {
+      settings.put("security.keys", keys(folder).toAbsolutePath().normalize().toString());
+    }
+    return ConfigReader.withUnrecorded(config, settings);
+  }
+
+  /**
+   * After a failover to another machine: adds its address to {@code invitation.txt}, and to the
+   * invitations that are made from here on. Addresses that the user has named stay as they are.
+   *
+   * @return the invitation, if it has changed
+   */
+  public static Optional<Invitation> moveHere(RunConfig config, RunFolder folder)
+      throws IOException {
+    Invitations invitations = Invitations.ofRun(folder.path()).orElse(null);
+    if (invitations == null
+        || !config.gateway().enabled()
+        || !config.gateway().hosts().isEmpty()
+        || config.cluster().host().equals(GatewayPlan.LOOPBACK)) {
+      return Optional.empty();
+    }
+    GatewayAddress here = GatewayAddress.parse(config.cluster().host(), invitations.port());
+    if (invitations.addresses().contains(here)) {
+      return Optional.empty();
+    }
+    List<GatewayAddress> all =
+        Stream.concat(Stream.of(here), invitations.addresses().stream())
+            .limit(Invitation.MAX_ADDRESSES)
+            .toList();
+    return Optional.ofNullable(announce(folder, invitations, invitations.port(), all));
+  }
+
+  /** Returns the invitation of {@code invitation.txt} with these addresses, if it is valid. */
+  private static @Nullable Invitation announce(
+      RunFolder folder, Invitations invitations, int port, List<GatewayAddress> addresses)
+      throws IOException {
+    invitations.announce(port, addresses);
+    Path file = InvitationFile.in(folder.path());
+    Invitation kept =
+        InvitationFile.read(file)
+            .filter(found -> invitations.admit(found.secret()).isPresent())
+            .map(found -> found.at(addresses))
+            .orElse(null);
+    if (kept != null) {
+      InvitationFile.write(file, kept);
+    }
+    return kept;
+  }
+
+  /** Without members from elsewhere, keys would only slow down this machine's own processes. */
+  private static boolean needsKeys(RunConfig config, String clusterHost) {
+    return config.security().keys().isEmpty()
+        && (config.gateway().direct() != GatewaySection.Direct.NEVER
+            || !clusterHost.equals(GatewayPlan.LOOPBACK));
+  }
+
+  private static Path keys(RunFolder folder) {
+    return Invitations.folderOf(folder.path()).resolve("keys");
+  }
+}
