@@ -1,9 +1,11 @@
 package org.estafette.actor.cli;
 
+import com.typesafe.config.Config;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.run.Placement;
@@ -25,6 +27,13 @@ final class MachineSetup {
    */
   private static final List<String> ALONE =
       List.of("exchange.codec=none", "exchange.overlap=false", "local-steps.share=0.03");
+
+  /** With an invitation, that holds only until a node joins. */
+  private static final String WHILE_ALONE = "local-steps.share-alone=0.03";
+
+  /** Takes {@link #ALONE} back. */
+  private static final List<String> REOPENED =
+      List.of("exchange.codec=auto", "exchange.overlap=auto", "local-steps.share=0.3", WHILE_ALONE);
 
   private final TrainingOptions options;
   private final List<String> typed;
@@ -54,6 +63,21 @@ final class MachineSetup {
     this.moreJvms = moreJvms;
     options.digestLater = true;
     this.run = FolderChoice.open(options, this::choose);
+    if (options.resume && run.config().gateway().enabled() && beganAlone(run.config())) {
+      options.set = Stream.concat(typed.stream(), REOPENED.stream()).toList();
+      this.run = FolderChoice.open(options);
+    }
+  }
+
+  /** Whether a resumed run has the settings of {@link #ALONE} from its start. */
+  private boolean beganAlone(RunConfig config) {
+    Config values = config.source().getConfig("estafette");
+    return ALONE.stream()
+        .map(setting -> setting.split("="))
+        .allMatch(s ->
+            !options.userSets(s[0])
+                && values.hasPath(s[0])
+                && values.getAnyRef(s[0]).toString().equals(s[1]));
   }
 
   OpenedRun run() {
@@ -79,21 +103,26 @@ final class MachineSetup {
         set.add("workers.count=" + workers);
       }
     }
-    if (local && workers == 1 && staysAlone(first)) {
-      set.addAll(ALONE);
+    if (local && workers == 1 && leavesExchangeOpen(first)) {
+      if (first.gateway().enabled()) {
+        set.add(WHILE_ALONE);
+      } else if (allUnset(first, "cluster.host", "cluster.join")) {
+        set.addAll(ALONE);
+      }
     }
     options.set = set;
   }
 
-  /** Whether no other machine can join, and the user has no say in the exchange. */
-  private static boolean staysAlone(RunConfig config) {
+  /** Whether the model is large, and the user has no say in its exchange. */
+  private static boolean leavesExchangeOpen(RunConfig config) {
     return config.tuned()
         && WorkerChoice.isLarge(config)
         && !WorkerChoice.isFixed(config)
-        && List.of(
-                "cluster.host", "cluster.join", "exchange", "local-steps", "outer", "inner.state")
-            .stream()
-            .allMatch(section -> ConfigReader.isUnset(config, section));
+        && allUnset(config, "exchange", "local-steps", "outer", "inner.state");
+  }
+
+  private static boolean allUnset(RunConfig config, String... sections) {
+    return Stream.of(sections).allMatch(section -> ConfigReader.isUnset(config, section));
   }
 
   /** As {@link #fit}, for a run that is going to train. */

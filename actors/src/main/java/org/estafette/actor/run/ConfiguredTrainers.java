@@ -68,6 +68,16 @@ public final class ConfiguredTrainers {
     return batches.shards();
   }
 
+  /**
+   * The step of its shard with which a worker begins in a run without a server. One that joins
+   * after all shards are taken shares one. It begins where the shard's owner would end, or the two
+   * would train on the same batches. A user's program finds its own data.
+   */
+  public long firstStepOfPeer(int slot) {
+    int shards = shards();
+    return config.model().external() ? 0 : (slot / shards) * Math.ceilDiv(budget.steps(), shards);
+  }
+
   /** A new trainer that belongs to no worker. */
   public DeviceTrainer newTrainer() {
     return newTrainer(0, null, false);

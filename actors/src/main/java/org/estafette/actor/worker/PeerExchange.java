@@ -303,7 +303,7 @@ final class PeerExchange implements WorkerExchange {
     return new TrainOrder(
         order.steps(),
         Math.floorMod(order.shard(), setup.trainers().shards()),
-        order.shardStep() + a.stepsBefore(),
+        order.shardStep() + a.stepsBefore() + setup.trainers().firstStepOfPeer(order.shard()),
         order.scheduleStep() + positionBefore(a),
         order.scheduleStride());
   }

@@ -171,7 +171,9 @@ final class ServerExchange implements WorkerExchange {
       local.roundOver(); // Answered, but no new round was assigned.
     }
     if (encoder != null && event instanceof Event.Received) {
-      encoder.link(setup.port().bytesPerSecond());
+      // Within a node, copying a vector costs less than compressing it, however long it took.
+      boolean sameNode = setup.port().endpoint().equals(serverEndpoint);
+      encoder.link(sameNode ? Double.POSITIVE_INFINITY : setup.port().bytesPerSecond());
     }
     if (event instanceof Event.TimerFired fired && fired.timer().equals(LocalSgdWorker.TIMEOUT)) {
       // Asking again while tensors are still in transit would fill a slow link with copies.

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.ExchangeSection;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.record.Summary;
 import org.estafette.actor.run.TinyRuns;
@@ -102,5 +103,32 @@ final class MachineSetupTest {
     assertThat(run("train --resume --dry-run --out @/run --threads 5"))
         .contains("  compute   1 worker with 5 threads\n");
     assertThat(dir.resolve("run/config.conf")).hasContent(before);
+
+    // Nodes on slow links need what a run without any did not.
+    assertOpenToNodes("train", "--resume", "--out", dir + "/run", "--set", "gateway.enabled=true");
+  }
+
+  @Test
+  void aRunThatInvitesNodesHasLongRoundsOnlyWhileItIsAlone() throws IOException {
+    assertOpenToNodes(
+        (DRY + " --set gateway.enabled=true").replace("@", dir.toString()).split(" "));
+  }
+
+  private static void assertOpenToNodes(String... command) throws IOException {
+    TrainingOptions options =
+        (TrainingOptions)
+            Main.commandLine()
+                .parseArgs(command)
+                .subcommand()
+                .commandSpec()
+                .mixins()
+                .get("options")
+                .userObject();
+    RunConfig config = new MachineSetup(options, true, false, 0).run().config();
+    assertThat(config.workers().count()).isOne();
+    assertThat(config.exchange().codec().name()).isEqualTo("auto");
+    assertThat(config.exchange().overlap()).isEqualTo(ExchangeSection.Overlap.AUTO);
+    assertThat(config.source().getDouble("estafette.local-steps.share")).isEqualTo(0.3);
+    assertThat(config.source().getDouble("estafette.local-steps.share-alone")).isEqualTo(0.03);
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -37,6 +38,15 @@ final class NeighbourPlansTest {
       notices.addAll(parts.overview().facts().values());
     }
     return notices;
+  }
+
+  @Test
+  void workersBeyondTheShardsBeginWhereTheOthersEnd() throws Exception {
+    // 400 steps on two shards.
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir), "strategy", "gossip")) {
+      assertThat(IntStream.range(0, 5).mapToLong(parts.trainers()::firstStepOfPeer))
+          .containsExactly(0L, 0L, 200L, 200L, 400L);
+    }
   }
 
   @ParameterizedTest

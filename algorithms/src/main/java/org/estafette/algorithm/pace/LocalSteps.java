@@ -1,6 +1,7 @@
 package org.estafette.algorithm.pace;
 
 import com.google.auto.service.AutoService;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.algorithm.method.MethodInfo;
 import org.estafette.algorithm.method.Option;
@@ -93,6 +94,14 @@ public interface LocalSteps {
    */
   default int updates() {
     return 0;
+  }
+
+  /**
+   * Whether a worker that is alone gets rounds so long that overlap would gain nothing, and only
+   * cost memory.
+   */
+  default boolean longRoundsAlone() {
+    return false;
   }
 
   /**
@@ -200,8 +209,9 @@ public interface LocalSteps {
    *
    * @param minSteps H if exchanges cost nothing
    * @param share of a round that an exchange may take
+   * @param shareAlone the same while there is only one worker, which has nobody to merge with
    */
-  record ByCost(int minSteps, double share) implements LocalSteps {
+  record ByCost(int minSteps, double share, double shareAlone) implements LocalSteps {
     private static final int MAX_STEPS = 1 << 12;
     private static final int MAX_PER_SLOWEST_STEP = 100;
     private static final double LATE = 0.3;
@@ -209,6 +219,16 @@ public interface LocalSteps {
     /** Checks the range. */
     public ByCost {
       check(minSteps);
+    }
+
+    /** With the same share for any number of workers. */
+    public ByCost(int minSteps, double share) {
+      this(minSteps, share, share);
+    }
+
+    @Override
+    public boolean longRoundsAlone() {
+      return shareAlone < share;
     }
 
     @Override
@@ -234,7 +254,12 @@ public interface LocalSteps {
         double during = Math.ceil(fastestSpeed / now.slowestAwaited() - Dynamic.ROUNDING);
         fastest = (int) Math.clamp(during, minSteps, MAX_PER_SLOWEST_STEP);
       }
-      while (now.exchange() * fastestSpeed > share * fastest && fastest < MAX_STEPS) {
+      boolean alone =
+          shareAlone != share
+              && Double.isNaN(now.slowestAwaited())
+              && now.share().get().equals(Share.WHOLE);
+      double allowed = alone ? shareAlone : share;
+      while (now.exchange() * fastestSpeed > allowed * fastest && fastest < MAX_STEPS) {
         fastest *= 2;
       }
       // Measured speeds are never exactly equal, so allow a step that ends slightly late.
@@ -253,17 +278,28 @@ public interface LocalSteps {
           Option.number(
               "share", 0.3, Range.within(0.001, 1), "Share of a round that an exchange may take.");
 
+      private static final Option<Optional<Double>> SHARE_ALONE =
+          Option.number(
+                  "share-alone",
+                  0.3,
+                  Range.within(0.001, 1),
+                  "That share while an asynchronous run has only one worker. If it is smaller, that"
+                      + " worker does not begin to overlap.")
+              .or("same");
+
       @Override
       public MethodInfo methodInfo() {
         return MethodInfo.of(
             "by-cost",
             "By speed like dylu, and more if exchanges are slow; count is the minimum.",
-            SHARE);
+            SHARE,
+            SHARE_ALONE);
       }
 
       @Override
       public LocalSteps create(int count, OptionValues options) {
-        return new ByCost(count, options.get(SHARE));
+        double share = options.get(SHARE);
+        return new ByCost(count, share, options.get(SHARE_ALONE).orElse(share));
       }
     }
   }

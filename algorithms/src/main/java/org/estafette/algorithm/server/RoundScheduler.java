@@ -145,9 +145,11 @@ final class RoundScheduler {
    * does, the hidden wait is no longer measured, so it never switches back.
    */
   private boolean shouldOverlap(KnownWorkers.Member member, int steps) {
-    return member.overlaps
-        || plan.overlapAbove() == 0
-        || member.overhead > plan.overlapAbove() * steps * member.secondsPerStep();
+    if (member.overlaps || plan.overlapAbove() == 0) {
+      return true;
+    }
+    return !(knownWorkers.live() == 1 && plan.localSteps().longRoundsAlone())
+        && member.overhead > plan.overlapAbove() * steps * member.secondsPerStep();
   }
 
   /**

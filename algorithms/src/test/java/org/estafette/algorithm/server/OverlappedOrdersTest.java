@@ -8,6 +8,8 @@ import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
+import org.estafette.algorithm.pace.GraceWindow;
+import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
 import org.estafette.memory.Precision;
@@ -73,6 +75,27 @@ class OverlappedOrdersTest {
       rig.now = 16;
       rig.give(rig.push(0, 4, 0.1));
       assertThat(of(rig, 0).overlapped()).as("the wait is hidden now").isEqualTo(order(10, 0, 40));
+    }
+  }
+
+  @Test
+  void aLoneWorkerShouldGetLongRoundsInsteadOfOverlapUntilASecondJoins() {
+    ServerPlan plan =
+        ServerRig.bySpeed(1000, new LocalSteps.ByCost(1, 0.3, 0.03), GraceWindow.NONE);
+    try (ServerRig rig =
+        new ServerRig(
+            new ParameterServer(
+                plan.withOverlap(0.1), Float64Vector.zeros(ServerRig.DIMENSION), outer()))) {
+      rig.start(1);
+      rig.now = 0.6; // A step takes 0.5 s, and an exchange 0.1 s.
+      rig.give(rig.push(0, 2, 0.1));
+      assertThat(of(rig, 0).order().steps()).isEqualTo(8);
+      assertThat(of(rig, 0).overlapped()).isNull();
+      rig.pull(1, 1);
+      rig.now += 4.1;
+      rig.give(rig.push(0, 3, 0.1));
+      assertThat(of(rig, 0).order().steps()).isEqualTo(1);
+      assertThat(of(rig, 0).overlapped()).isNotNull();
     }
   }
 
