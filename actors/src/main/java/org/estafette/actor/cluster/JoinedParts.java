@@ -3,6 +3,7 @@ package org.estafette.actor.cluster;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.files.FileSource;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.Placement;
@@ -11,6 +12,7 @@ import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.run.WorkerChoice;
 import org.estafette.algorithm.data.ReadProgress;
 import org.estafette.format.data.UnreadableDataException;
+import org.jspecify.annotations.Nullable;
 
 /** Opens the model and the data of a run on a node that joins it. */
 final class JoinedParts {
@@ -19,9 +21,11 @@ final class JoinedParts {
   /**
    * Uses the coordinator's configuration, with this node's own settings on top. This may take long.
    *
+   * @param source the run's files; null if its coordinator is of a release that serves none
    * @param ownDriver whether the node runs a media driver, which takes memory
    */
-  static TrainingParts open(RunDescription run, WorkerRole.Plan plan, boolean ownDriver) {
+  static TrainingParts open(
+      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
     return plan.joined().parts(run, () -> load(run, plan, ownDriver));
   }
 

@@ -30,7 +30,7 @@ record NodeResources(
       RunConfig own,
       TrainingThreads threads,
       Consumer<String> lost) {
-    TrainingParts parts = JoinedParts.open(run, plan, !run.server().onThisMachine());
+    TrainingParts parts = JoinedParts.open(run, plan, null, !run.server().onThisMachine());
     try {
       RunConfig config = parts.config();
       int workers = parts.threads().workers();

@@ -17,6 +17,7 @@ import org.estafette.actor.chaos.FaultInjection;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
+import org.estafette.actor.files.ServedFiles;
 import org.estafette.actor.mailbox.MailboxRegistry;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.manage.Management;
@@ -52,6 +53,7 @@ final class ServerRole extends Role {
   private static final Duration EPOCH_CHECK_INTERVAL = Duration.ofMillis(500);
 
   final TensorPort port;
+  final ServedFiles files;
   final @Nullable FaultInjection faults;
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
@@ -84,6 +86,7 @@ final class ServerRole extends Role {
     RunConfig config = parts.config();
     ConfiguredMailbox.check(config); // Akka would only log an error in a user's class.
     Management.check(config.management(), config.security());
+    this.files = ServedFiles.of(parts, checkpoints.folder().toAbsolutePath().resolveSibling(""));
     this.faults = FaultInjection.of(config);
     this.port =
         new TensorPort(
@@ -238,6 +241,7 @@ final class ServerRole extends Role {
 
   @Override
   void release() {
+    files.close();
     port.close();
   }
 }

@@ -32,7 +32,12 @@ public final class ConfigReader {
   /** Keys that describe a machine. They are not even sent, as older releases do not know them. */
   private static final List<String> MACHINE =
       List.of(
-          "compute.threads", "compute.memory", "gateway.host", "gateway.port", "gateway.bind-host");
+          "compute.threads",
+          "compute.memory",
+          "files.cache-size",
+          "gateway.host",
+          "gateway.port",
+          "gateway.bind-host");
 
   /** Keys that concern one node only, such as its addresses; other nodes have their own values. */
   private static final List<String> NODE_LOCAL =

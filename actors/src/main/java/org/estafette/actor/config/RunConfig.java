@@ -37,6 +37,7 @@ public record RunConfig(
     ScheduleSection schedule,
     ModelSection model,
     DataSection data,
+    FilesSection files,
     MailboxSection mailbox,
     EvaluationSection evaluation,
     CheckpointSection checkpoint,
@@ -99,6 +100,7 @@ public record RunConfig(
           .include(ScheduleSection.KEYS)
           .include(ModelSection.KEYS)
           .include(DataSection.KEYS)
+          .include(FilesSection.KEYS)
           .include(MailboxSection.KEYS)
           .include(EvaluationSection.KEYS)
           .include(CheckpointSection.KEYS)
@@ -153,6 +155,7 @@ public record RunConfig(
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
         DataSection.read(v, strategy),
+        FilesSection.read(v),
         MailboxSection.read(v),
         EvaluationSection.read(v),
         CheckpointSection.read(v),

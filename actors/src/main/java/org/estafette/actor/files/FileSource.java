@@ -17,4 +17,12 @@ public interface FileSource {
    * @throws FileNotFoundException if the run serves no such file
    */
   InputStream open(String sha256, long from) throws IOException;
+
+  /**
+   * Lines by which a node on the same disk recognises the very same files, without their digests.
+   * Empty if the source does not say.
+   */
+  default String stamps() throws IOException {
+    return "";
+  }
 }

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfiguredBatches {
   private final RunConfig config;
   private final Dataset dataset;
+  private final boolean own;
 
   /** Null if the dataset draws its batches in its own way. */
   private final @Nullable CountedEpochs counted;
@@ -32,6 +33,14 @@ final class ConfiguredBatches {
    * @throws ConfigException if the dataset would ignore the order
    */
   ConfiguredBatches(RunConfig config, Dataset dataset) {
+    this(config, dataset, false);
+  }
+
+  /**
+   * @param own whether the data is this node's own, with a shard for each of its workers
+   */
+  ConfiguredBatches(RunConfig config, Dataset dataset, boolean own) {
+    this.own = own;
     this.config = config;
     this.dataset = dataset;
     DataOrder order = order(config);
@@ -46,8 +55,8 @@ final class ConfiguredBatches {
       throw ignored("data.transform", "which your program reads itself (expected none)");
     }
     transform(); // A transform that does not suit the data is refused before anything is started.
-    if (dataset instanceof CountedEpochs own) {
-      this.counted = own;
+    if (dataset instanceof CountedEpochs epochs) {
+      this.counted = epochs;
     } else if (dataset instanceof IndexedDataset indexed && (arranged || shared())) {
       this.counted = new OrderedBatches(indexed, order, config.seed());
     } else {
@@ -105,9 +114,15 @@ final class ConfiguredBatches {
     return shared() && config.withoutServer() ? config.workers().count() : dataset.shards();
   }
 
-  /** Makes a trainer train on these batches. */
-  void feed(DeviceTrainer trainer) {
+  /**
+   * Makes a trainer train on these batches.
+   *
+   * @param index of its worker at this node
+   */
+  void feed(DeviceTrainer trainer, int index) {
     BatchSource source = counted != null ? counted : dataset::fill;
-    trainer.trainOn(shared() ? source.dealtTo(shards()) : source, transform(), config.seed());
+    BatchSource local = (batch, _, step) -> source.fill(batch, index % dataset.shards(), step);
+    trainer.trainOn(
+        shared() ? source.dealtTo(shards()) : own ? local : source, transform(), config.seed());
   }
 }

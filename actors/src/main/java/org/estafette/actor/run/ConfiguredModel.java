@@ -133,6 +133,11 @@ public final class ConfiguredModel {
     return baseLayout.parameters();
   }
 
+  /** Whether the loss may ask a worker for the model that the run began with. */
+  public boolean needsReference() {
+    return loss.describe().isPresent();
+  }
+
   ConfiguredLoss loss() {
     return loss;
   }

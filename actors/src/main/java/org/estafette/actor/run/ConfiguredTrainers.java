@@ -202,7 +202,7 @@ public final class ConfiguredTrainers {
    */
   public DeviceTrainer newTrainer(int index, @Nullable PushEncoder encoder) {
     DeviceTrainer trainer = newTrainer(index, encoder, copiesDuringSteps(devices.of(index)));
-    batches.feed(trainer);
+    batches.feed(trainer, index);
     return trainer;
   }
 

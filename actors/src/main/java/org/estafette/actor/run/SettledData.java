@@ -19,8 +19,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A run's data, and its configuration with the settings that follow from the data. They are settled
  * once and recorded, so that nodes and a resumed run only read them.
+ *
+ * @param own whether a node has brought other data than the run's
  */
-record SettledData(RunConfig config, Dataset dataset) {
+record SettledData(RunConfig config, Dataset dataset, boolean own) {
+  SettledData(RunConfig config, Dataset dataset) {
+    this(config, dataset, false);
+  }
+
   /** Opens the data of a configuration. */
   @FunctionalInterface
   interface Opener {
@@ -38,6 +44,26 @@ record SettledData(RunConfig config, Dataset dataset) {
   static SettledData recorded(RunConfig config, Opener opener, Consumer<String> notices)
       throws UnreadableDataException {
     Dataset dataset = opener.open(config, null);
+    checkEpochs(config, dataset, "", notices);
+    return new SettledData(config, dataset);
+  }
+
+  /**
+   * The data that a node has brought.
+   *
+   * @throws ConfigException if the run hands out the steps of other examples
+   */
+  static SettledData own(RunConfig config, Dataset dataset, Consumer<String> notices) {
+    checkEpochs(
+        config,
+        dataset,
+        "; leave out --data, or start the run with --tokens N for nodes with data of their own",
+        notices);
+    return new SettledData(config, dataset, true);
+  }
+
+  private static void checkEpochs(
+      RunConfig config, Dataset dataset, String remedy, Consumer<String> notices) {
     long size = ConfiguredBatches.size(config, dataset);
     if (EpochRules.apply(config) && size != config.data().size()) {
       String difference =
@@ -48,11 +74,10 @@ record SettledData(RunConfig config, Dataset dataset) {
               size,
               config.data().size());
       if (dataset instanceof ExampleDataset) {
-        throw new ConfigException(difference);
+        throw new ConfigException(difference + remedy);
       }
-      notices.accept("caution   " + difference);
+      notices.accept("caution   " + difference + remedy);
     }
-    return new SettledData(config, dataset);
   }
 
   /**

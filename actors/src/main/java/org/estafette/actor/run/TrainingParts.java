@@ -51,16 +51,20 @@ public final class TrainingParts implements AutoCloseable {
   private final ConfiguredBatches batches;
   private final Consumer<String> notices;
   private final AtomicInteger users = new AtomicInteger(1);
+  private final boolean ownData;
   private volatile @Nullable MemoryEstimate memory;
+  private volatile Runnable afterClose = () -> {};
 
   private TrainingParts(
       RunConfig config,
       Dataset dataset,
       WorkerDevices devices,
       Consumer<String> notices,
-      @Nullable Processes processes) {
+      @Nullable Processes processes,
+      boolean ownData) {
     this.config = config;
     this.here = config;
+    this.ownData = ownData;
     this.dataset = dataset;
     this.devices = devices;
     this.processes = processes;
@@ -69,7 +73,7 @@ public final class TrainingParts implements AutoCloseable {
     ProcessUsage usage = new ProcessUsage(processes != null, devices::uses);
     this.model = new ConfiguredModel(config, dataset, devices.of(0), this.notices);
     ConfiguredMethods.checkGradients(config, model::inspect);
-    this.batches = new ConfiguredBatches(config, dataset);
+    this.batches = new ConfiguredBatches(config, dataset, ownData);
     this.budget = new StepBudget(config, dataset, batches);
     this.privacy = new PrivacyBudget(config, budget::steps);
     this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
@@ -90,6 +94,7 @@ public final class TrainingParts implements AutoCloseable {
       TrainingParts from, RunConfig config, RunConfig here, Consumer<String> notices) {
     this.config = config;
     this.here = here;
+    this.ownData = from.ownData;
     this.dataset = from.dataset;
     this.devices = from.devices;
     this.processes = from.processes;
@@ -174,6 +179,27 @@ public final class TrainingParts implements AutoCloseable {
   }
 
   /**
+   * Opens the parts on a node that has other data than the run. Its workers divide all of that
+   * among themselves, whichever shards the run gives them.
+   *
+   * @param workers of this node
+   */
+  public static TrainingParts openOwnData(
+      RunConfig config, int workers, Consumer<String> notices, @Nullable Processes processes)
+      throws UnreadableDataException {
+    EpochRules.check(config);
+    return open(
+        config,
+        notices,
+        processes,
+        () -> {
+          int shards = EpochRules.apply(config) ? 1 : workers;
+          return SettledData.own(
+              config, dataset(config, shards, null, false, ReadProgress.NONE, notices), notices);
+        });
+  }
+
+  /**
    * Opens the parts of a new run. Their {@link #config} has the settings that follow from the data,
    * and is the one to record.
    */
@@ -241,7 +267,8 @@ public final class TrainingParts implements AutoCloseable {
     try {
       SettledData data = reader.read();
       UnusedKeys.report(config, data.dataset(), notices);
-      return new TrainingParts(data.config(), data.dataset(), devices, notices, processes);
+      return new TrainingParts(
+          data.config(), data.dataset(), devices, notices, processes, data.own());
     } catch (IllegalArgumentException e) {
       devices.close();
       throw new ConfigException(String.valueOf(e.getMessage()));
@@ -253,6 +280,18 @@ public final class TrainingParts implements AutoCloseable {
 
   private static Dataset dataset(
       RunConfig config,
+      @Nullable ExampleDataset read,
+      boolean validationOnly,
+      ReadProgress progress,
+      Consumer<String> notices)
+      throws UnreadableDataException {
+    int shards = EpochRules.apply(config) ? 1 : config.shards().count();
+    return dataset(config, shards, read, validationOnly, progress, notices);
+  }
+
+  private static Dataset dataset(
+      RunConfig config,
+      int shards,
       @Nullable ExampleDataset read,
       boolean validationOnly,
       ReadProgress progress,
@@ -272,7 +311,7 @@ public final class TrainingParts implements AutoCloseable {
                   read,
                   new DatasetRequest(
                       options,
-                      EpochRules.apply(config) ? 1 : config.shards().count(),
+                      shards,
                       config.model().context(),
                       config.seed(),
                       ConfiguredMethods.partition(config),
@@ -318,6 +357,16 @@ public final class TrainingParts implements AutoCloseable {
   /** The dataset, shared by all workers of the node. */
   public Dataset dataset() {
     return dataset;
+  }
+
+  /** Whether this node trains on data of its own, and not on the run's. */
+  public boolean ownData() {
+    return ownData;
+  }
+
+  /** Has {@link #close} also give up the files that these parts read. */
+  public void afterClose(Runnable release) {
+    afterClose = release;
   }
 
   /** The model's tensors and initial values. */
@@ -496,5 +545,6 @@ public final class TrainingParts implements AutoCloseable {
     }
     model.close();
     devices.close();
+    afterClose.run();
   }
 }

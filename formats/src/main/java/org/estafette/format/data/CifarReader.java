@@ -62,6 +62,13 @@ public final class CifarReader {
     }
   }
 
+  /** The names of the files that are read. */
+  static List<String> names(Path folder) throws UnreadableDataException {
+    return Stream.concat(
+            trainingFiles(folder).stream().map(CorpusReader::fileName), Stream.of(TEST))
+        .toList();
+  }
+
   private static List<Path> trainingFiles(Path folder) throws UnreadableDataException {
     try (Stream<Path> files = Files.list(folder)) {
       return files

@@ -40,9 +40,6 @@ public final class TextProvider implements DatasetProvider {
   /** A corpus with byte tokens stays in memory up to this size. */
   private static final long IN_MEMORY = 1 << 26;
 
-  /** Bytes of the JDK's sources that are read by default. */
-  private static final long JDK_DEFAULT_BYTES = 1 << 25;
-
   /**
    * The rules of new runs. Increase the number when the same data yields different tokens: a run
    * keeps the rules that it began with, and they are part of the key of its cached tokens.
@@ -187,6 +184,29 @@ public final class TextProvider implements DatasetProvider {
     return Optional.empty();
   }
 
+  /**
+   * See {@link DataFiles}.
+   *
+   * @param validation whether the folder is data.validation, not data.path
+   */
+  static List<String> files(DatasetRequest request, Path folder, boolean validation)
+      throws IOException {
+    if (request.get(RULES) == 1) {
+      return DataFiles.names(FolderScanner.of(folder, false, Set.of()).candidates());
+    }
+    Path heldOut = validationPath(request);
+    SplitFiles.Use use = validation ? SplitFiles.Use.MEASURING : use(request, heldOut);
+    TokenSplits tokens = tokenFiles(request, folder, validation ? null : heldOut, use);
+    if (!tokens.all().isEmpty() && !request.get(TOKENIZER).isEmpty()) {
+      return tokens.all().stream().map(CorpusReader::fileName).toList();
+    }
+    String data = request.text("path", "");
+    Path other = !validation ? heldOut : data.isEmpty() ? null : Path.of(data);
+    TextFiles.Options options = fileOptions(request);
+    return DataFiles.used(
+        folder, other == null ? options : TextSources.without(other, options), use);
+  }
+
   private static Tokenizer tokenizer(String path, int rules) {
     if (path.isEmpty()) {
       return new ByteTokenizer();
@@ -206,12 +226,17 @@ public final class TextProvider implements DatasetProvider {
   }
 
   /** The path in data.validation; null if it is a share, or if all data is for validation. */
-  private static @Nullable Path validationPath(DatasetRequest request, Path data) {
+  static @Nullable Path validationPath(DatasetRequest request) {
     String given = request.get(VALIDATION);
-    if (request.measuring() || SHARE.read(given) != null) {
+    return request.measuring() || SHARE.read(given) != null ? null : Path.of(given);
+  }
+
+  /** The same, checked against the path of the data. */
+  private static @Nullable Path validationPath(DatasetRequest request, Path data) {
+    Path path = validationPath(request);
+    if (path == null) {
       return null;
     }
-    Path path = Path.of(given);
     String expected =
         !Files.exists(path)
             ? "a share such as 0.1, or a file or folder that exists"
@@ -220,7 +245,7 @@ public final class TextProvider implements DatasetProvider {
                 : request.get(RULES) == 1 ? "a share, because data.rules = 1" : null;
     if (expected != null) {
       throw new IllegalArgumentException(
-          "data.validation = " + given + " (expected " + expected + ")");
+          "data.validation = " + request.get(VALIDATION) + " (expected " + expected + ")");
     }
     return path;
   }
@@ -257,10 +282,12 @@ public final class TextProvider implements DatasetProvider {
 
   private static TextSources texts(DatasetRequest request, Path path, @Nullable Path heldOut)
       throws UnreadableDataException {
-    TextFiles.Options options =
-        new TextFiles.Options(
-            request.get(FIELD), request.get(ENCODING), outputFolders(request), byNames(request));
-    return TextSources.open(path, heldOut, options, use(request, heldOut));
+    return TextSources.open(path, heldOut, fileOptions(request), use(request, heldOut));
+  }
+
+  private static TextFiles.Options fileOptions(DatasetRequest request) {
+    return new TextFiles.Options(
+        request.get(FIELD), request.get(ENCODING), outputFolders(request), byNames(request));
   }
 
   private static Path absolute(Path path) {
@@ -284,7 +311,7 @@ public final class TextProvider implements DatasetProvider {
   private static long byteLimit(DatasetRequest request) {
     return request
         .get(MAX_BYTES)
-        .orElse(isDemonstration(request) ? JDK_DEFAULT_BYTES : Long.MAX_VALUE);
+        .orElse(isDemonstration(request) ? DataFiles.JDK_DEFAULT_BYTES : Long.MAX_VALUE);
   }
 
   private static boolean isDemonstration(DatasetRequest request) {

@@ -50,7 +50,7 @@ final class TextSources implements AutoCloseable {
     }
   }
 
-  private static TextFiles.Options without(Path path, TextFiles.Options options) {
+  static TextFiles.Options without(Path path, TextFiles.Options options) {
     Set<Path> excluded = new HashSet<>(options.excluded());
     excluded.add(path.toAbsolutePath().normalize());
     return new TextFiles.Options(options.field(), options.encoding(), excluded, options.byNames());

@@ -32,7 +32,11 @@ final class CachedRepository {
   }
 
   Path blob(RemoteFile file) {
-    return folder.resolve("blobs").resolve(file.tag());
+    return blob(folder, file.tag());
+  }
+
+  static Path blob(Path repository, String tag) {
+    return repository.resolve("blobs").resolve(tag);
   }
 
   /** Where a blob grows until its hash is checked. */

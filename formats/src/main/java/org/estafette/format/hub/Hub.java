@@ -3,11 +3,13 @@ package org.estafette.format.hub;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.estafette.format.ModelFileException;
 import org.estafette.format.hub.HubApi.Listing;
 import org.estafette.format.hub.Snapshot.NotCachedException;
@@ -65,6 +67,29 @@ public final class Hub {
    */
   public static void allowProxyPassword() {
     HubHttp.allowProxyPassword(HubSettings.ofProcess());
+  }
+
+  /** The folder that the cache has for a name, without asking the Hub; null if it has none. */
+  public static @Nullable Path cachedFolder(HubName name) throws IOException {
+    CachedRepository cache = new CachedRepository(HubSettings.ofProcess().cache(), name);
+    String commit = cache.commit(name);
+    return commit == null ? null : cache.snapshot(commit);
+  }
+
+  /**
+   * The file that the cache has under a SHA-256, for any model; null if it has none. Only large
+   * files are kept under that digest.
+   */
+  public static @Nullable Path cachedFile(String sha256) {
+    try (Stream<Path> models = Files.list(HubSettings.ofProcess().cache())) {
+      return models
+          .map(model -> CachedRepository.blob(model, sha256))
+          .filter(Files::isRegularFile)
+          .findAny()
+          .orElse(null);
+    } catch (IOException noCache) {
+      return null;
+    }
   }
 
   /**

@@ -2,111 +2,160 @@ package org.estafette.format.model;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.security.MessageDigest;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
  * Computes the SHA-256 of files, and remembers it until they change: several processes and commands
  * check the same gigabytes, but read them only once.
  */
-final class KnownDigests {
+public final class KnownDigests {
   /** The digests of smaller files are not worth keeping beyond the process. */
-  static final long LARGE = 1 << 24;
+  public static final long LARGE = 1 << 24;
 
   /** Reading a file of this size takes long enough to say so. */
   private static final long SLOW = 1_000_000_000;
 
   private static final long PROGRESS_NANOS = 5_000_000_000L;
 
-  /** A file that changed more recently could change again without getting another time. */
-  private static final Duration SETTLED = Duration.ofSeconds(2);
-
   private static final Map<String, String> IN_PROCESS = new ConcurrentHashMap<>();
 
   private KnownDigests() {}
 
   static String of(Path file) throws IOException {
-    Map<String, Object> state = state(file);
-    String version = UserCache.key(List.of(file.toRealPath().toString(), state.toString()));
-    String digest = IN_PROCESS.get(version);
+    return of(
+        file,
+        () -> {
+          // Like a download, this may happen in any command, whose output must stay clean.
+          Consumer<String> progress =
+              Files.size(file) < SLOW ? _ -> {} : line -> System.err.println("  " + line);
+          return compute(file, progress, System::nanoTime);
+        });
+  }
+
+  /**
+   * The digest of a file, as 64 hexadecimal digits.
+   *
+   * @param progress is told of bytes that are done, whether or not they had to be read
+   * @throws InterruptedIOException if the thread is interrupted
+   */
+  public static String of(Path file, LongConsumer progress) throws IOException {
+    AtomicLong left = new AtomicLong(Files.size(file));
+    LongConsumer counted = progress.andThen(bytes -> left.addAndGet(-bytes));
+    String digest = of(file, () -> read(file, counted));
+    progress.accept(left.get());
+    return digest;
+  }
+
+  @FunctionalInterface
+  private interface Reading {
+    String digest() throws IOException;
+  }
+
+  private static String of(Path file, Reading reading) throws IOException {
+    FileVersion version = FileVersion.of(file);
+    String key = key(file, version);
+    String digest = IN_PROCESS.get(key);
     if (digest == null) {
-      boolean keep = Files.size(file) >= LARGE && isSettled(state);
-      Path note = UserCache.folder().resolve("digests").resolve(version);
-      digest = keep ? recall(note) : "";
+      boolean keep = version.size() >= LARGE && version.isSettled();
+      digest = keep ? recall(key) : "";
       if (digest.isEmpty()) {
-        // Like a download, this may happen in any command, whose output must stay clean.
-        Consumer<String> progress =
-            Files.size(file) < SLOW ? _ -> {} : line -> System.err.println("  " + line);
-        digest = compute(file, progress, System::nanoTime);
+        digest = reading.digest();
         if (keep) {
-          remember(note, digest);
+          remember(key, digest);
         }
       }
-      IN_PROCESS.put(version, digest);
+      IN_PROCESS.put(key, digest);
     }
     return digest;
   }
 
-  /** Unlike the time of modification, ctime cannot be set back. */
-  private static Map<String, Object> state(Path file) throws IOException {
-    boolean unix = file.getFileSystem().supportedFileAttributeViews().contains("unix");
-    return new TreeMap<>(
-        Files.readAttributes(
-            file, unix ? "unix:size,lastModifiedTime,ctime,ino" : "size,lastModifiedTime"));
+  /** Records the digest of a file that the caller has written and checked. */
+  public static void set(Path file, String digest) throws IOException {
+    FileVersion version = FileVersion.of(file);
+    IN_PROCESS.put(key(file, version), digest);
+    if (version.size() >= LARGE) {
+      remember(key(file, version), digest);
+    }
   }
 
-  private static boolean isSettled(Map<String, Object> state) {
-    Instant limit = Instant.now().minus(SETTLED);
-    return state.get("lastModifiedTime") instanceof FileTime t && t.toInstant().isBefore(limit);
+  private static String key(Path file, FileVersion version) throws IOException {
+    return UserCache.key(List.of(file.toRealPath().toString(), version.toString()));
   }
 
-  /** Empty unless the note is there and complete. */
-  private static String recall(Path note) {
+  /** The digest of a text. */
+  public static String ofLines(List<String> lines) {
+    MessageDigest sha = UserCache.sha256();
+    lines.forEach(line -> sha.update((line + "\n").getBytes(StandardCharsets.UTF_8)));
+    return HexFormat.of().formatHex(sha.digest());
+  }
+
+  /** What was {@link #remember remembered}; empty unless the note is there and complete. */
+  public static String recall(String key) {
     try {
-      String digest = Files.readString(note);
+      String digest = Files.readString(note(key));
       return digest.matches("[0-9a-f]{64}") ? digest : "";
     } catch (IOException e) {
       return "";
     }
   }
 
-  private static void remember(Path note, String digest) {
+  /**
+   * Keeps a digest for other processes, if the cache can be written.
+   *
+   * @param key hexadecimal digits that change whenever the content may have
+   */
+  public static void remember(String key, String digest) {
     try {
-      Files.createDirectories(note.resolveSibling(""));
-      Files.writeString(note, digest);
+      Files.createDirectories(note(key).resolveSibling(""));
+      Files.writeString(note(key), digest);
     } catch (IOException e) {
       // The next process reads the file again.
     }
+  }
+
+  private static Path note(String key) {
+    return UserCache.folder().resolve("digests").resolve(key);
   }
 
   static String compute(Path file, Consumer<String> progress, LongSupplier clock)
       throws IOException {
     long size = Files.size(file);
     progress.accept("digest    reading " + file + ", " + BaseCache.size(size) + ", once");
+    AtomicLong done = new AtomicLong();
+    AtomicLong reported = new AtomicLong(clock.getAsLong());
+    return read(
+        file,
+        bytes -> {
+          long now = clock.getAsLong();
+          if (done.addAndGet(bytes) < size && now - reported.get() >= PROGRESS_NANOS) {
+            reported.set(now);
+            progress.accept("digest    " + 100 * done.get() / size + " % of " + file.getFileName());
+          }
+        });
+  }
+
+  private static String read(Path file, LongConsumer progress) throws IOException {
     MessageDigest sha = UserCache.sha256();
     byte[] buffer = new byte[1 << 16];
-    long done = 0;
-    long reported = clock.getAsLong();
     try (InputStream in = Files.newInputStream(file)) {
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-        sha.update(buffer, 0, n);
-        done += n;
-        long now = clock.getAsLong();
-        if (now - reported >= PROGRESS_NANOS && done < size) {
-          reported = now;
-          progress.accept("digest    " + 100 * done / size + " % of " + file.getFileName());
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException("interrupted while reading " + file);
         }
+        sha.update(buffer, 0, n);
+        progress.accept(n);
       }
     }
     return HexFormat.of().formatHex(sha.digest());

@@ -61,6 +61,18 @@ public record ModelFolder(
     return Files.isRegularFile(path.resolve(AdapterConfig.NAME));
   }
 
+  /** The names of the files that are read of a model or an adapter, apart from its tokenizer. */
+  public static List<String> files(Path path) throws IOException {
+    List<String> names = new ArrayList<>(List.of(hasAdapters(path) ? AdapterConfig.NAME : CONFIG));
+    if (hasAdapters(path) && Files.exists(path.resolve(FileDigests.NAME))) {
+      names.add(FileDigests.NAME);
+    }
+    try (WeightFiles weights = WeightFiles.open(path)) {
+      names.addAll(weights.fileNames());
+    }
+    return names;
+  }
+
   /** Opens a model, or an adapter whose base model is where it says. */
   public static ModelFolder open(Path path) throws IOException {
     return open(path, null);

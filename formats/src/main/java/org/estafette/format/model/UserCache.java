@@ -10,14 +10,15 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The folder for what is derived from models, and can be made again. */
-final class UserCache {
+/** The folder for what is derived from models or fetched from runs, and can be made again. */
+public final class UserCache {
   /** The environment variable that names it; a system property of the same name wins. */
-  static final String VARIABLE = "ESTAFETTE_CACHE";
+  public static final String VARIABLE = "ESTAFETTE_CACHE";
 
   private UserCache() {}
 
-  static Path folder() {
+  /** It need not exist yet. */
+  public static Path folder() {
     if (!variable(VARIABLE).isEmpty()) {
       return Path.of(variable(VARIABLE)).toAbsolutePath();
     }
@@ -39,7 +40,8 @@ final class UserCache {
     return HexFormat.of().formatHex(sha256().digest(text), 0, 16);
   }
 
-  static MessageDigest sha256() {
+  /** A new digest of the kind that names the entries. */
+  public static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
@@ -48,7 +50,7 @@ final class UserCache {
   }
 
   /** Why it cannot be used, without a path. */
-  static String reason(IOException e) {
+  public static String reason(IOException e) {
     return switch (e) {
       case AccessDeniedException _ -> "permission denied";
       case FileSystemException f -> f.getReason() == null ? "it is no folder" : f.getReason();

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.estafette.algorithm.tokenizer.Tokenizer;
 import org.estafette.algorithm.tokenizer.TokenizerProvider;
 import org.estafette.algorithm.tokenizer.Tokenizers;
@@ -71,6 +72,13 @@ public final class TokenizerFolder {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
     }
+  }
+
+  /** The names of the files in a folder that decide what its tokenizer does. */
+  public static List<String> files(Path folder) {
+    return Stream.concat(FILES.stream(), Stream.of(MODEL))
+        .filter(name -> Files.isRegularFile(folder.resolve(name)))
+        .toList();
   }
 
   private static JsonNode modelConfig(Path folder) throws IOException {

@@ -1,0 +1,35 @@
+package org.estafette.actor.config;
+
+import java.util.Optional;
+import org.estafette.algorithm.method.Option;
+
+/**
+ * {@code estafette.files}, with "auto" resolved.
+ *
+ * @param serveData whether nodes may fetch the run's data from its coordinator
+ * @param cacheSize the most bytes that a node keeps of what it has fetched
+ */
+public record FilesSection(boolean serveData, long cacheSize) {
+  private static final Option<Optional<Boolean>> SERVE_DATA =
+      Option.flag(
+              "files.serve-data",
+              true,
+              "Let nodes fetch the run's data. \"auto\": unless the run has differential privacy"
+                  + " or secure aggregation.")
+          .or("auto");
+  private static final Option<Long> CACHE_SIZE =
+      Option.bytes(
+          "files.cache-size", "50GB", "Limit on the fetched files that this node keeps. [bytes]");
+
+  static final Keys KEYS =
+      new Keys()
+          .section("files", "How nodes get the model and the data (docs/files.md).")
+          .add(SERVE_DATA, CACHE_SIZE);
+
+  static FilesSection read(SectionReader v) {
+    PrivacySection privacy = PrivacySection.read(v);
+    return new FilesSection(
+        v.get(SERVE_DATA).orElse(!privacy.differentiallyPrivate() && !privacy.masked()),
+        v.get(CACHE_SIZE));
+  }
+}

@@ -1,0 +1,117 @@
+package org.estafette.actor.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.estafette.actor.config.MethodKind;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.data.DatasetProvider;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.estafette.algorithm.data.Partition;
+import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.data.CorpusReader;
+import org.estafette.format.data.DataFiles;
+import org.estafette.format.data.TextProvider;
+import org.estafette.format.hub.Hub;
+import org.estafette.format.hub.HubName;
+import org.estafette.format.model.ModelFolder;
+import org.estafette.format.tokenizer.TokenizerFolder;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the parts of a configuration on this disk. It never uses the network. */
+final class ConfiguredFiles {
+  /** The kinds of data that ignore {@code data.path}. */
+  private static final Set<String> WITHOUT_FILES =
+      Set.of("images", "logistic", "mixture", "process");
+
+  private final RunConfig config;
+
+  ConfiguredFiles(RunConfig config) {
+    this.config = config;
+  }
+
+  /** The path or name that the configuration gives. */
+  String value(Part part) {
+    return config.source().getString("estafette." + part.key);
+  }
+
+  /**
+   * Whether workers read a part. Without adapters they get all weights from the server.
+   *
+   * @param reference whether the loss needs the model that the run began with
+   */
+  boolean isRead(Part part, boolean reference) {
+    boolean lora = config.model().lora().isPresent();
+    boolean named = !value(part).isEmpty();
+    return switch (part) {
+      case MODEL -> named && (lora || reference);
+      case ADAPTER -> named && (reference || (lora && config.model().loraConfig().isEmpty()));
+      case TOKENIZER -> named;
+      case VALIDATION -> DataFiles.validation(provider(), request()) != null;
+      case DATA -> named ? !WITHOUT_FILES.contains(config.data().kind().name()) : isText();
+    };
+  }
+
+  boolean isText() {
+    return provider() instanceof TextProvider;
+  }
+
+  /** Where a part would be; null if the Hub's cache lacks its name, or the JDK its sources. */
+  @Nullable Path location(Part part) {
+    try {
+      if (part == Part.DATA && value(part).isEmpty()) {
+        return CorpusReader.jdkSources();
+      }
+      Path path = Path.of(value(part));
+      HubName name = part.isData() ? null : HubName.of(path);
+      return name == null ? path : Hub.cachedFolder(name);
+    } catch (IOException | IllegalArgumentException e) {
+      return null;
+    }
+  }
+
+  /** The files that are read of a part. */
+  LocalFiles list(Part part) throws IOException {
+    Path root = location(part);
+    if (root == null) {
+      throw new NoSuchFileException(value(part));
+    }
+    if (!Files.isDirectory(root)) {
+      return LocalFiles.of(root, List.of(""));
+    }
+    try {
+      return LocalFiles.of(
+          root,
+          switch (part) {
+            case MODEL, ADAPTER -> ModelFolder.files(root);
+            case TOKENIZER -> TokenizerFolder.files(root);
+            case VALIDATION -> DataFiles.ofValidation(request(), root);
+            case DATA -> DataFiles.ofTraining(provider(), request(), root);
+          });
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private DatasetProvider provider() {
+    return MethodKind.DATA.provider(config.data().kind());
+  }
+
+  private DatasetRequest request() {
+    return new DatasetRequest(
+        Map.of("path", config.data().path()),
+        1,
+        config.model().context(),
+        config.seed(),
+        new Partition.Iid(),
+        MethodKind.DATA.values(config.data().kind(), provider()),
+        ReadProgress.NONE,
+        _ -> {},
+        false,
+        config.runFolder());
+  }
+}

@@ -1,0 +1,97 @@
+package org.estafette.format.data;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.estafette.algorithm.data.DatasetProvider;
+import org.estafette.algorithm.data.DatasetRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says which files of a folder a run reads. A copy of the folder with only these gives the same
+ * data. Their names are paths below the folder, with slashes.
+ */
+public final class DataFiles {
+  /** What a run without {@code data.path} reads of the JDK's sources, unless it says otherwise. */
+  public static final long JDK_DEFAULT_BYTES = 1 << 25;
+
+  private DataFiles() {}
+
+  /** The files in the folder {@code data.path}. For a user's own kind of data, these are all. */
+  public static List<String> ofTraining(
+      DatasetProvider provider, DatasetRequest request, Path folder) throws IOException {
+    return switch (provider) {
+      case TextProvider _ -> TextProvider.files(request, folder, false);
+      case CifarProvider _ -> CifarReader.names(folder);
+      default -> {
+        Set<Path> output = Set.of(Path.of(request.folder()).toAbsolutePath().normalize());
+        yield names(FolderScanner.of(folder, true, output).candidates());
+      }
+    };
+  }
+
+  /** The files in the folder {@code data.validation}. */
+  public static List<String> ofValidation(DatasetRequest request, Path folder) throws IOException {
+    return TextProvider.files(request, folder, true);
+  }
+
+  /** The path in {@code data.validation}; null if that is a share, or the data is no text. */
+  public static @Nullable Path validation(DatasetProvider provider, DatasetRequest request) {
+    return provider instanceof TextProvider ? TextProvider.validationPath(request) : null;
+  }
+
+  static List<String> names(List<DocumentCandidate> files) {
+    return files.stream().map(DocumentCandidate::name).toList();
+  }
+
+  /**
+   * The files of the splits in use. Whether a folder is a data set depends on all that is in it, so
+   * the others stay if these would be read differently without them.
+   */
+  static List<String> used(Path folder, TextFiles.Options options, SplitFiles.Use use)
+      throws UnreadableDataException {
+    List<DocumentCandidate> all = FolderScanner.of(folder, true, options.excluded()).candidates();
+    if (!options.byNames()) {
+      return names(all);
+    }
+    FolderLayout whole = layout(all, options);
+    Set<String> used = inUse(whole, use);
+    if (used.size() == all.size()) {
+      return names(all);
+    }
+    List<DocumentCandidate> some = all.stream().filter(f -> used.contains(f.name())).toList();
+    FolderLayout part = layout(some, options);
+    SplitFiles before = whole.splits().usedFor(use);
+    SplitFiles after = part.splits().usedFor(use);
+    // A folder with nothing but plain text for training is read by another reader.
+    boolean plain =
+        after.training().size() == some.size()
+            && some.stream().allMatch(file -> part.format(file) == DataFile.TEXT);
+    boolean same =
+        !plain
+            && before.training().equals(after.training())
+            && before.validation().equals(after.validation())
+            && some.stream().allMatch(file -> whole.format(file) == part.format(file))
+            && sources(all, some) == sources(some, some);
+    return names(same ? some : all);
+  }
+
+  private static FolderLayout layout(List<DocumentCandidate> files, TextFiles.Options options) {
+    return new FolderLayout(files, options.field(), TextDecoder.charset(options.encoding()));
+  }
+
+  private static Set<String> inUse(FolderLayout layout, SplitFiles.Use use) {
+    SplitFiles splits = layout.splits().usedFor(use);
+    return new HashSet<>(
+        Stream.concat(splits.training().stream(), splits.validation().stream()).toList());
+  }
+
+  /** Into how many sources some files of a folder fall. */
+  private static long sources(List<DocumentCandidate> folder, List<DocumentCandidate> some) {
+    SourceNames sources = SourceNames.of("", folder);
+    return some.stream().map(file -> sources.of(file.name())).distinct().count();
+  }
+}
