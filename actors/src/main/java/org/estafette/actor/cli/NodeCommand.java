@@ -1,8 +1,6 @@
 package org.estafette.actor.cli;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +11,8 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.estafette.actor.cli.progress.NodeDisplay;
+import org.estafette.actor.cluster.LocalFacts;
 import org.estafette.actor.cluster.Node;
 import org.estafette.actor.cluster.RejoinLoop;
 import org.estafette.actor.cluster.WorkerRole;
@@ -22,6 +22,7 @@ import org.estafette.actor.config.Processors;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
+import org.estafette.actor.worker.WorkerListener;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -142,6 +143,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " with the coordinator's machine.")
   @Nullable Path standby;
 
+  @Option(names = "--plain", description = "Plain lines instead of a progress line.")
+  boolean plain;
+
   @Option(names = "--index", hidden = true)
   int index;
 
@@ -194,24 +198,34 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (standby != null) {
       return StandbyLoop.run(standby, where, host, port, overrides);
     }
-    String name = key != null ? key : hostName() + "-" + ProcessHandle.current().pid();
+    String name =
+        key != null
+            ? key
+            : LocalFacts.hostName().replaceAll("[^A-Za-z0-9]", "-")
+                + "-"
+                + ProcessHandle.current().pid();
     Path log = logTo(name);
-    WorkerRole.Plan plan =
-        new WorkerRole.Plan(
-            where,
-            host,
-            port,
-            name,
-            workers(),
-            index,
-            overrides,
-            System.out::println,
-            program.given() ? run -> processes(name, log, run, overrides) : run -> null);
-    System.out.println("  joining   " + where + " as " + name);
-    if (log != null) {
-      System.out.println("  log       " + log);
+    try (NodeDisplay display = NodeDisplay.start(plain)) {
+      WorkerRole.Plan plan =
+          new WorkerRole.Plan(
+              where,
+              host,
+              port,
+              name,
+              workers(),
+              index,
+              overrides,
+              display::message,
+              program.given() ? run -> processes(name, log, run, overrides) : run -> null,
+              // A launcher shows the progress of its children itself, and quotes their last lines
+              // if they fail.
+              parent == null ? display : WorkerListener.NONE);
+      System.out.println("  joining   " + where + " as " + name);
+      if (log != null) {
+        System.out.println("  log       " + log);
+      }
+      return stay ? stay(plan) : joinOnce(plan);
     }
-    return stay ? stay(plan) : joinOnce(plan);
   }
 
   /** 0 if the run is to decide, which knows nothing about the needs of a program. */
@@ -242,14 +256,14 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     try (Node node = WorkerRole.start(plan)) {
       InterruptHandler.onFirst(() -> {
         stopRequested.set(true);
-        System.out.println(LEAVING);
+        plan.notices().accept(LEAVING);
         node.stop("interrupted");
       });
       if (stopRequested.get()) {
         node.stop("interrupted");
       }
       node.result().get();
-      System.out.println(stopRequested.get() ? "  left the run" : "  the run is over");
+      plan.notices().accept(stopRequested.get() ? "  left the run" : "  the run is over");
       return stopRequested.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
     } catch (JoinException | InterruptedException e) {
       if (stopRequested.get()) {
@@ -267,7 +281,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   private static int stay(WorkerRole.Plan plan) throws InterruptedException {
     try (RejoinLoop node = new RejoinLoop(plan)) {
       InterruptHandler.onFirst(() -> {
-        System.out.println(LEAVING);
+        plan.notices().accept(LEAVING);
         node.leave();
       });
       node.run();
@@ -300,14 +314,6 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               + e
               + "); choose another file with ESTAFETTE_OPTS=-Destafette.log=FILE");
       return null;
-    }
-  }
-
-  private static String hostName() {
-    try {
-      return InetAddress.getLocalHost().getHostName().replaceAll("[^A-Za-z0-9]", "-");
-    } catch (UnknownHostException e) {
-      return "node";
     }
   }
 

@@ -10,6 +10,7 @@ import org.estafette.actor.cli.progress.ProgressDisplay;
 import org.estafette.actor.monitor.RunMonitor;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.RunFolder;
+import org.estafette.actor.record.WorkerMachine;
 import org.estafette.actor.run.TrainingOverview;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +33,43 @@ final class ProgressPrinter {
 
   static void show(ProgressDisplay display, Metric metric) {
     showSimulated(display, metric);
-    if (metric instanceof Metric.WorkerEvent e && e.kind() != Metric.Kind.JOINED) {
-      display.message("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
+    if (metric instanceof Metric.WorkerEvent e) {
+      show(display, e);
+    } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.NOT_JOINED)) {
+      display.event("  " + e.text());
     } else if (metric instanceof Metric.RunEvent e && isWorthShowing(e.kind())) {
       display.message("  run " + e.kind().json() + ": " + e.text());
     } else if (metric instanceof Metric.RunEvent e && e.text().startsWith(Metric.INTERRUPTED)) {
       display.message("  " + e.text());
     }
+  }
+
+  /** The coordinator's own workers are expected, so it is no news that they join. */
+  private static void show(ProgressDisplay display, Metric.WorkerEvent e) {
+    WorkerMachine machine = e.machine();
+    if (machine == null || machine.local()) {
+      if (e.kind() != Metric.Kind.JOINED) {
+        display.event("  " + e.worker() + " " + e.kind().json() + ": " + e.reason());
+      }
+      return;
+    }
+    String what =
+        switch (e.kind()) {
+          case JOINED -> "joined: " + describe(machine);
+          case RESTARTED -> "rejoined: " + describe(machine);
+          default -> e.kind().json() + ": " + e.reason();
+        };
+    display.event("  " + e.worker() + " (" + machine.host() + ") " + what);
+  }
+
+  private static String describe(WorkerMachine machine) {
+    if (machine.hardware() == null) {
+      return "its release does not describe the machine";
+    }
+    return machine.hardware()
+        + "; over "
+        + machine.route()
+        + (Boolean.TRUE.equals(machine.ownData()) ? "; its own data" : "; the run's data");
   }
 
   private static boolean isWorthShowing(Metric.RunKind kind) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
     name = "workers",
     description =
         "Shows statistics of each worker of a running cluster: speed, pushes, staleness,"
-            + " contribution, restarts.",
+            + " contribution, restarts, machine and link.",
     mixinStandardHelpOptions = true,
     footer = {"", "Examples:", "  estafette workers", "  estafette workers --json"})
 final class WorkersCommand extends ManagementCommand {

@@ -309,7 +309,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   /** Tells the run too, which would otherwise never hear of this node. */
   private Behavior<NodeMessage> cannotTakePart(Throwable cause) {
     if (server != null) {
-      server.tell(LocalFacts.failure(cause));
+      server.tell(LocalFacts.failure(plan.key(), cause));
     }
     return fail(cause);
   }

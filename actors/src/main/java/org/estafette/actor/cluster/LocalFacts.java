@@ -31,12 +31,17 @@ public final class LocalFacts {
     return new NodeFacts(hostName(), hardware(parts.trainers().gpus()), route, ownData);
   }
 
-  /** Tells the run why this node cannot take part. */
+  /** Tells the run why this guest cannot take part. */
   static ServerMessage.NodeFailed failure(Throwable cause) {
+    return failure("", cause);
+  }
+
+  /** The same for a member, whose key lets the run recognize it when it leaves the cluster. */
+  static ServerMessage.NodeFailed failure(String key, Throwable cause) {
     Throwable why =
         cause instanceof CompletionException && cause.getCause() != null ? cause.getCause() : cause;
     return new ServerMessage.NodeFailed(
-        hostName(), Objects.requireNonNullElse(why.getMessage(), why.toString()));
+        key, hostName(), Objects.requireNonNullElse(why.getMessage(), why.toString()));
   }
 
   /** How tensors travel from a member to the server. */

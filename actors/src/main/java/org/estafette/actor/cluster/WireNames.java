@@ -48,7 +48,10 @@ final class WireNames {
           entry("estafette.OutOfData", ServerMessage.OutOfData.class),
           entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
           entry("estafette.NodeFailed", ServerMessage.NodeFailed.class),
+          entry("estafette.LinkReport", ServerMessage.LinkReport.class),
           // To a worker.
+          entry("estafette.RunNamed", WorkerMessage.RunNamed.class),
+          entry("estafette.Ping", WorkerMessage.Ping.class),
           entry("estafette.ModelPromised", WorkerMessage.ModelPromised.class),
           entry("estafette.SetPace", WorkerMessage.SetPace.class),
           entry(

@@ -15,4 +15,9 @@ import org.estafette.channel.Endpoint;
  * @param endpoint receives its tensors
  */
 public record RegisteredWorker(
-    PeerId id, String key, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {}
+    PeerId id, String key, int incarnation, ActorRef<WorkerMessage> actor, Endpoint endpoint) {
+  /** Whether it is reached through the gateway. */
+  public boolean guest() {
+    return endpoint.guest() != 0;
+  }
+}

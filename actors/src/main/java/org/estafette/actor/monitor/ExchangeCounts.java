@@ -58,4 +58,8 @@ final class ExchangeCounts {
   @Nullable Exchanges exchanges() {
     return withoutServer ? new Exchanges(fresh, held, superseded, epoch, repairs, consensus) : null;
   }
+
+  void forget(PeerId worker) {
+    neighbours.remove(worker);
+  }
 }

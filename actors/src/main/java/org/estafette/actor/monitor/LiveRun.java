@@ -11,6 +11,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PreviousRun;
+import org.estafette.actor.record.WorkerLink;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,11 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private final RingBuffer<Metric> lines = new RingBuffer<>(LINES);
   private final TreeMap<Long, FaultStatus> faults = new TreeMap<>();
   private final RecentPushes recent = new RecentPushes();
+  private final Newest<String> departed = new Newest<>(Newest.DEPARTED, this::forget);
+
+  /** Σ weight·steps of the workers that are forgotten. */
+  private double forgottenSteps;
+
   private String config;
   private String server = "";
   private long epoch;
@@ -124,6 +130,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   public synchronized void replay(Consumer<Consumer<Metric>> past) {
     past.accept(this::store);
     statistics.values().forEach(WorkerStatistics::resetAfterResume);
+    List.copyOf(statistics.keySet()).forEach(this::listed);
     rate = 0;
     recent.clear();
     checkpointFailed = "";
@@ -153,6 +160,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       case Metric.WorkerEvent e -> {
         lines.add(e);
         statistics(e.worker()).add(e);
+        listed(e.worker());
       }
       case Metric.RunEvent e -> {
         lines.add(e);
@@ -179,6 +187,21 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     }
   }
 
+  /** A worker that is not live is kept only until too many others have gone. */
+  private void listed(String worker) {
+    if (statistics(worker).live()) {
+      departed.remove(worker);
+    } else {
+      departed.add(worker);
+    }
+  }
+
+  private void forget(String worker) {
+    WorkerStatistics gone = statistics.remove(worker);
+    forgottenSteps += gone == null ? 0 : gone.weightedSteps();
+    neighbours.remove(worker);
+  }
+
   private WorkerStatistics statistics(String worker) {
     return statistics.computeIfAbsent(worker, WorkerStatistics::new);
   }
@@ -186,6 +209,15 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   /** A worker has registered. */
   public synchronized void registered(String worker, String key, String node, int incarnation) {
     statistics(worker).registered(key, node, incarnation);
+    listed(worker);
+  }
+
+  /** Sets what is known of a registered worker's link. */
+  public synchronized void link(String worker, WorkerLink link) {
+    WorkerStatistics known = statistics.get(worker);
+    if (known != null) {
+      known.link(link);
+    }
   }
 
   /** Sets a worker's neighbours in the graph of that epoch. */
@@ -288,9 +320,19 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       case ENDED -> ended;
       case STOPPING -> stopping;
       case PAUSED -> paused;
-      case WAITING -> s.workers() + " of " + identity.workers() + " workers have joined";
-      case TRAINING -> s.workers() + " of " + identity.workers() + " workers are active";
+      case WAITING -> counted(s.workers(), "has joined", "have joined");
+      case TRAINING -> counted(s.workers(), "is active", "are active");
     };
+  }
+
+  /**
+   * More workers than are configured may join, so that number matters only while some are missing.
+   */
+  private String counted(int workers, String one, String many) {
+    if (workers < identity.workers()) {
+      return workers + " of " + identity.workers() + " workers " + many;
+    }
+    return workers == 1 ? "1 worker " + one : workers + " workers " + many;
   }
 
   private List<String> warnings(RunState state) {
@@ -319,7 +361,7 @@ public final class LiveRun implements RunView, Consumer<Metric> {
           warnings.add(
               worker
                   + " on "
-                  + statistics.node()
+                  + statistics.place()
                   + " is overdue: no push for "
                   + Math.round(silent)
                   + " s");
@@ -331,7 +373,9 @@ public final class LiveRun implements RunView, Consumer<Metric> {
 
   @Override
   public synchronized List<WorkerStatus> workers() {
-    double all = statistics.values().stream().mapToDouble(WorkerStatistics::weightedSteps).sum();
+    double all =
+        forgottenSteps
+            + statistics.values().stream().mapToDouble(WorkerStatistics::weightedSteps).sum();
     return statistics.values().stream().map(l -> l.status(all)).toList();
   }
 

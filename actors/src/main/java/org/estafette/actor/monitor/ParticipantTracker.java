@@ -78,6 +78,13 @@ final class ParticipantTracker {
         l.stepsLost());
   }
 
+  /** Should this worker ever return, it counts as new. */
+  void forget(PeerId worker) {
+    seen.remove(worker);
+    departures.remove(worker);
+    excused.remove(worker);
+  }
+
   /** Number of live workers. */
   int live() {
     return live.size();

@@ -55,6 +55,8 @@ public final class RunMonitor {
   private final ParticipantTracker participants = new ParticipantTracker();
   private final TelemetryCollector telemetry = new TelemetryCollector();
   private final OpenRounds openRounds = new OpenRounds();
+  private final WorkerMachines machines = new WorkerMachines();
+  private final Newest<PeerId> departed = new Newest<>(Newest.DEPARTED, this::forget);
   private long budgetTokens;
   private boolean budgetEstimated;
   private double loss = Double.NaN;
@@ -293,6 +295,7 @@ public final class RunMonitor {
    */
   public void departs(PeerId worker, String cause, boolean orderly) {
     participants.departs(worker, cause, orderly);
+    departed.add(worker); // One that never asked for a round is not reported.
   }
 
   /** A worker that is about to leave may join again without that counting as a restart. */
@@ -329,13 +332,17 @@ public final class RunMonitor {
         }
         write(DecisionMetrics.of(at, r));
       }
-      case Decision.Joined j -> write(participants.joined(at, j));
+      case Decision.Joined j -> {
+        departed.remove(j.worker());
+        write(participants.joined(at, j).on(machines.machine(j.worker())));
+      }
       case Decision.Left l -> {
         telemetry.left(l.worker());
-        Metric left = participants.left(at, l);
+        Metric.WorkerEvent left = participants.left(at, l);
         if (left != null) {
-          write(left);
+          write(left.on(machines.machine(l.worker())));
         }
+        departed.add(l.worker());
       }
       case Decision.Finished f -> {
         budgetTokens = budgetEstimated ? f.tokens() : budgetTokens;
@@ -359,6 +366,16 @@ public final class RunMonitor {
       case Decision.RoundClosed r -> {}
     }
     snapshot = takeSnapshot(at);
+  }
+
+  private void forget(PeerId worker) {
+    participants.forget(worker);
+    machines.forget(worker);
+    exchanges.forget(worker);
+    diverged.remove(worker);
+    synchronized (losses) {
+      losses.remove(worker.toString());
+    }
   }
 
   private void applied(double at, Decision.Applied a) {
@@ -540,6 +557,11 @@ public final class RunMonitor {
   /** What a fine-tune has achieved so far; null for other runs, and before a validation. */
   public @Nullable FineTuneResult fineTune() {
     return fineTune;
+  }
+
+  /** The workers' machines and links. */
+  public WorkerMachines machines() {
+    return machines;
   }
 
   /** What the run does besides training. */

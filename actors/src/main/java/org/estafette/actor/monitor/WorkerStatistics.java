@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Pushes;
+import org.estafette.actor.record.WorkerLink;
+import org.estafette.actor.record.WorkerMachine;
 import org.jspecify.annotations.Nullable;
 
 /** Adds up one worker's work, its pushes' outcomes and its restarts. */
@@ -29,6 +31,8 @@ final class WorkerStatistics {
   private @Nullable Double stepsPerSecond;
   private @Nullable Double loss;
   private @Nullable Double lastPushAt;
+  private @Nullable WorkerMachine machine;
+  private @Nullable WorkerLink link;
 
   WorkerStatistics(String worker) {
     this.worker = worker;
@@ -38,6 +42,10 @@ final class WorkerStatistics {
     key = newKey;
     node = newNode;
     incarnation = newIncarnation;
+  }
+
+  void link(WorkerLink newest) {
+    link = newest;
   }
 
   void add(Metric.PushRecord push) {
@@ -79,6 +87,7 @@ final class WorkerStatistics {
   }
 
   void add(Metric.WorkerEvent event) {
+    machine = event.machine() == null ? machine : event.machine();
     switch (event.kind()) {
       case JOINED, RESTARTED -> {
         live = true;
@@ -140,6 +149,11 @@ final class WorkerStatistics {
     return node;
   }
 
+  /** Its host's name if it has told it, else its node. */
+  String place() {
+    return machine == null || machine.hardware() == null ? node : machine.host();
+  }
+
   /** Σ weight·steps of its applied pushes. */
   double weightedSteps() {
     return weightedSteps;
@@ -176,6 +190,8 @@ final class WorkerStatistics {
         lastPushAt,
         List.copyOf(restarts),
         !quarantine().isEmpty(),
-        outlier().isEmpty() ? null : outlier());
+        outlier().isEmpty() ? null : outlier(),
+        machine,
+        link);
   }
 }

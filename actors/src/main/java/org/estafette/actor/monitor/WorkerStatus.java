@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Map;
 import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.WorkerLink;
+import org.estafette.actor.record.WorkerMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * @param restarts one entry for each earlier incarnation
  * @param quarantined whether its pushes are refused, whatever they contain
  * @param outlier how its pushes deviate from the others', as text; null if they do not
+ * @param machine on which it runs or last ran; null if unknown
+ * @param link its round trip, bytes and codec; null if it has not reported them
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record WorkerStatus(
@@ -50,7 +54,53 @@ public record WorkerStatus(
     @Nullable Double lastSeconds,
     List<Restart> restarts,
     boolean quarantined,
-    @Nullable String outlier) {
+    @Nullable String outlier,
+    @Nullable WorkerMachine machine,
+    @Nullable WorkerLink link) {
+  /** Without machine and link. */
+  public WorkerStatus(
+      String worker,
+      String key,
+      String node,
+      boolean live,
+      int incarnation,
+      @Nullable Double stepsPerSecond,
+      long rounds,
+      long localSteps,
+      long tokens,
+      long accepted,
+      long merged,
+      Map<String, Long> refused,
+      Staleness staleness,
+      double contribution,
+      @Nullable Double loss,
+      @Nullable Double lastSeconds,
+      List<Restart> restarts,
+      boolean quarantined,
+      @Nullable String outlier) {
+    this(
+        worker,
+        key,
+        node,
+        live,
+        incarnation,
+        stepsPerSecond,
+        rounds,
+        localSteps,
+        tokens,
+        accepted,
+        merged,
+        refused,
+        staleness,
+        contribution,
+        loss,
+        lastSeconds,
+        restarts,
+        quarantined,
+        outlier,
+        null,
+        null);
+  }
 
   /**
    * The loss of an incarnation and the restart that followed.

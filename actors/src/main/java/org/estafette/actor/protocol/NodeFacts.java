@@ -12,10 +12,8 @@ import org.estafette.actor.record.PlainText;
  * @param ownData whether it trains on data of its own, and not on the run's
  */
 public record NodeFacts(String host, String hardware, String route, boolean ownData) {
-  static final int HOST_LENGTH = 64;
-
   public NodeFacts {
-    host = PlainText.line(host, HOST_LENGTH);
+    host = PlainText.line(host, PlainText.NAME);
     hardware = PlainText.line(hardware, 100);
     route = PlainText.line(route, 60);
   }

@@ -63,14 +63,44 @@ public sealed interface ServerMessage {
   /**
    * A node gives up before any of its workers has registered, for example for lack of memory.
    *
+   * @param key of the node, or of the worker that failed; empty if unknown
    * @param host the machine's name
    */
-  record NodeFailed(String host, String reason) implements ServerMessage, ControlMessage {
+  record NodeFailed(String key, String host, String reason)
+      implements ServerMessage, ControlMessage {
     public NodeFailed {
-      host = PlainText.line(host, NodeFacts.HOST_LENGTH);
+      key = PlainText.line(key, PlainText.NAME);
+      host = PlainText.line(host, PlainText.NAME);
       reason = PlainText.line(reason, PlainText.REASON);
     }
   }
+
+  /**
+   * What a worker has sent and received since it registered, for display only.
+   *
+   * @param ping the stamp of the {@link WorkerMessage.Ping} that this answers; null for none
+   * @param codec of the last tensor that it sent; null before the first
+   */
+  record LinkReport(
+      int slot,
+      int incarnation,
+      @Nullable Long ping,
+      long sentBytes,
+      long receivedBytes,
+      @Nullable String codec)
+      implements ServerMessage, ControlMessage {
+    /** A petabyte: far from what a sum of many could overflow with. */
+    private static final long MAX_BYTES = 1L << 50;
+
+    public LinkReport {
+      sentBytes = Math.clamp(sentBytes, 0, MAX_BYTES);
+      receivedBytes = Math.clamp(receivedBytes, 0, MAX_BYTES);
+      codec = codec == null ? null : PlainText.line(codec, PlainText.NAME);
+    }
+  }
+
+  /** It is time to ping the workers. */
+  record PingDue() implements ServerMessage {}
 
   /** Concerns the ends of the loops in users' scripts. */
   sealed interface OfScripts extends ServerMessage {}
@@ -128,7 +158,11 @@ public sealed interface ServerMessage {
    * @param failure why it cannot continue; null if it leaves on purpose
    */
   record Deregister(int slot, int incarnation, @Nullable String failure)
-      implements ServerMessage, ControlMessage {}
+      implements ServerMessage, ControlMessage {
+    public Deregister {
+      failure = failure == null ? null : PlainText.line(failure, PlainText.REASON);
+    }
+  }
 
   /**
    * A worker has paused and takes no local step. Repeated until it is resumed, so that a worker
@@ -172,7 +206,11 @@ public sealed interface ServerMessage {
       long round,
       Refusal reason,
       String detail)
-      implements ServerMessage, ControlMessage {}
+      implements ServerMessage, ControlMessage {
+    public NeighbourRefused {
+      detail = PlainText.line(detail, PlainText.REASON);
+    }
+  }
 
   /** {@link org.estafette.algorithm.Decision.Rewired}. */
   record Rewired(int slot, int incarnation, long epoch, List<Integer> neighbours)
@@ -244,7 +282,11 @@ public sealed interface ServerMessage {
 
   /** {@link org.estafette.algorithm.Decision.Wasted}. */
   record Wasted(int slot, int incarnation, long round, int steps, long tokens, String reason)
-      implements ServerMessage, ControlMessage {}
+      implements ServerMessage, ControlMessage {
+    public Wasted {
+      reason = PlainText.line(reason, PlainText.REASON);
+    }
+  }
 
   /** A fault has begun, taken effect or ended, and is to be recorded. Within this JVM only. */
   record FaultOccurred(FaultEvent event) implements ServerMessage {}

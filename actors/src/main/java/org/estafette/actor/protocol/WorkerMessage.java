@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.estafette.actor.mailbox.UpdateEnvelope;
+import org.estafette.actor.record.PlainText;
 import org.estafette.algorithm.Header;
 import org.estafette.algorithm.Refusal;
 import org.estafette.algorithm.Update;
@@ -208,6 +209,20 @@ public sealed interface WorkerMessage {
 
   /** The model that was sent under that number has reached the training thread. */
   record ModelReceived(long id) implements WorkerMessage {}
+
+  /** The name of the run, before its answer to a registration; older releases do not send it. */
+  record RunNamed(String name) implements WorkerMessage, ControlMessage {
+    public RunNamed {
+      name = PlainText.line(name, PlainText.NAME);
+    }
+  }
+
+  /**
+   * Asks for a {@link ServerMessage.LinkReport}; older releases do not.
+   *
+   * @param stamp to be sent back
+   */
+  record Ping(long stamp) implements WorkerMessage, ControlMessage {}
 
   /** The run has ended. */
   record RunOver(String reason) implements WorkerMessage, ControlMessage {}

@@ -27,6 +27,9 @@ public sealed interface Metric {
   /** How the note begins that says what a run does after Ctrl+C. */
   String INTERRUPTED = "interrupted: ";
 
+  /** How the event begins that says why a node has gone without starting a worker. */
+  String NOT_JOINED = "failed to join: ";
+
   /** Seconds since the run began. */
   double seconds();
 
@@ -238,6 +241,7 @@ public sealed interface Metric {
    * @param reason as text
    * @param incarnation of the worker; null if unknown
    * @param stepsLost local steps that were lost or discarded; null if there were none
+   * @param machine of a worker that comes or goes; null for other events, and in simulations
    */
   record WorkerEvent(
       double seconds,
@@ -245,11 +249,28 @@ public sealed interface Metric {
       Kind kind,
       String reason,
       @Nullable Integer incarnation,
-      @Nullable Integer stepsLost)
+      @Nullable Integer stepsLost,
+      @Nullable WorkerMachine machine)
       implements Metric {
+    /** Without a machine. */
+    public WorkerEvent(
+        double seconds,
+        String worker,
+        Kind kind,
+        String reason,
+        @Nullable Integer incarnation,
+        @Nullable Integer stepsLost) {
+      this(seconds, worker, kind, reason, incarnation, stepsLost, null);
+    }
+
     /** An event without further details. */
     public WorkerEvent(double seconds, String worker, Kind kind, String reason) {
       this(seconds, worker, kind, reason, null, null);
+    }
+
+    /** A copy that names the worker's machine. */
+    public WorkerEvent on(@Nullable WorkerMachine where) {
+      return new WorkerEvent(seconds, worker, kind, reason, incarnation, stepsLost, where);
     }
   }
 

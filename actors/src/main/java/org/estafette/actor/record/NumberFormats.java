@@ -16,6 +16,10 @@ public final class NumberFormats {
     if (size < 99_999.5) {
       return String.format(Locale.ROOT, "%,.0f", value);
     }
+    return scaled(value);
+  }
+
+  private static String scaled(double value) {
     String[] units = {"k", "M", "G", "T", "P"};
     double scaled = value / 1e3;
     int unit = 0;
@@ -68,6 +72,16 @@ public final class NumberFormats {
       return String.format(Locale.ROOT, "%d h %02d min", rounded / 3600, rounded / 60 % 60);
     }
     return String.format(Locale.ROOT, "%d d %d h", rounded / 86_400, rounded / 3600 % 24);
+  }
+
+  /** For example 0.3 ms, 48 ms, 1,250 ms. */
+  public static String milliseconds(double seconds) {
+    return String.format(Locale.ROOT, seconds < 0.00995 ? "%.1f ms" : "%,.0f ms", 1e3 * seconds);
+  }
+
+  /** For example 950 B, 12.3 kB, 6.00 MB. */
+  public static String bytes(long bytes) {
+    return bytes < 1000 ? bytes + " B" : scaled((double) bytes) + "B";
   }
 
   /** Bytes in GiB. */

@@ -5,6 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes text from another machine safe to print: one short line that a terminal only shows. */
 public final class PlainText {
+  /** The length of a name, such as a host's. */
+  public static final int NAME = 80;
+
   /** The length of a reason that another machine gives. */
   public static final int REASON = 400;
 

@@ -274,6 +274,7 @@ public final class Report {
       page.raw("<p>Staleness is mean / max; tokens/s counts training time only.</p>");
       page.table(ReportWorkers.heads(), ReportWorkers.rows(statistics)).raw("</section>");
     }
+    ReportWorkers.machines(page, run);
     Pushes pushes = new ReportTiles(run).pushes();
     page.raw("<section class=card><h2>Pushes</h2><p>Each push is applied at most once; ");
     page.raw("refused pushes are counted by reason.</p>");

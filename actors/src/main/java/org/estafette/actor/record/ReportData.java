@@ -44,6 +44,9 @@ record ReportData(
 
   private static final int MAX_BINS = 40;
 
+  /** The share of the pushes whose staleness decides the scale of the histogram. */
+  private static final double USUAL = 0.97;
+
   /**
    * The curves of a run. The columns have equal length; missing values are null.
    *
@@ -75,8 +78,12 @@ record ReportData(
       List<@Nullable Double> gpuMemory,
       List<@Nullable Double> gpuBusy) {}
 
-  /** Number of pushes with a staleness of {@code from} to {@code to}. */
-  record Bin(long from, long to, long count) {}
+  /**
+   * Number of pushes with a staleness of {@code from} to {@code to}.
+   *
+   * @param rest whether it is a last, wider bin for the few that are far staler than the others
+   */
+  record Bin(long from, long to, long count, boolean rest) {}
 
   /**
    * The data of one run with its timeline, or only the curves of several runs.
@@ -231,15 +238,24 @@ record ReportData(
     if (values.length == 0) {
       return List.of();
     }
-    long max = Arrays.stream(values).max().orElse(0);
-    long width = max / MAX_BINS + 1;
-    long[] counts = new long[(int) (max / width) + 1];
+    Arrays.sort(values);
+    long max = values[values.length - 1];
+    // A push that comes very late would press all others into one bin, so it gets the last one.
+    long usual = values[(int) (USUAL * (values.length - 1))];
+    long limit = Math.min(max, 2 * usual + 8);
+    long shown = Arrays.stream(values).filter(value -> value <= limit).max().orElse(0);
+    long width = shown / MAX_BINS + 1;
+    int regular = (int) (shown / width) + 1;
+    long[] counts = new long[regular + 1];
     for (long value : values) {
-      counts[(int) (Math.max(0, value) / width)]++;
+      counts[(int) Math.min(regular, Math.max(0, value) / width)]++;
     }
     List<Bin> bins = new ArrayList<>();
-    for (int i = 0; i < counts.length; i++) {
-      bins.add(new Bin(i * width, (i + 1) * width - 1, counts[i]));
+    for (int i = 0; i < regular; i++) {
+      bins.add(new Bin(i * width, (i + 1) * width - 1, counts[i], false));
+    }
+    if (counts[regular] > 0) {
+      bins.add(new Bin(regular * width, max, counts[regular], true));
     }
     return bins;
   }

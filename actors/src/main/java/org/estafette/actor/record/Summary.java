@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  *     machine; null if there was no estimate
  * @param peakMemoryBytes the most that was resident in the coordinator's process, without processes
  *     that it started; null if unknown
+ * @param links of the workers at the end, by worker; null if none has reported
  */
 public record Summary(
     String strategy,
@@ -68,7 +69,8 @@ public record Summary(
     MachineInfo machine,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FineTuneResult fineTune,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long estimatedMemoryBytes,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long peakMemoryBytes) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long peakMemoryBytes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, WorkerLink> links) {
   /** For a run from scratch. */
   public Summary(
       String strategy,
@@ -118,6 +120,7 @@ public record Summary(
         versions,
         jdk,
         machine,
+        null,
         null,
         null,
         null);

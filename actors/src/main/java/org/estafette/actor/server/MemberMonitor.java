@@ -3,6 +3,7 @@ package org.estafette.actor.server;
 import akka.actor.Address;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.cluster.ClusterEvent;
+import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import akka.util.Version;
@@ -14,8 +15,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.monitor.Newest;
+import org.estafette.actor.protocol.NodeFacts;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.PlainText;
+import org.estafette.actor.record.WorkerMachine;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,11 +39,24 @@ final class MemberMonitor {
    */
   private static final int MAX_NODES_FOR_QUICK = 10;
 
+  private static final int REMEMBERED = 1024;
+
+  /** How the role begins that holds the key of a node with workers. */
+  private static final String KEY_ROLE = "key-";
+
   private final boolean quick;
   private final Set<Address> others = new HashSet<>();
   private final Map<String, String> standbyWarnings = new TreeMap<>();
-  private final Set<Address> leaving = new HashSet<>();
-  private final Set<Address> unreachable = new HashSet<>();
+
+  // These two outlast a node's membership, because its workers' ends are noticed after that.
+  private final Newest<Address> leaving = new Newest<>(REMEMBERED, node -> {});
+  private final Newest<Address> unreachable = new Newest<>(REMEMBERED, node -> {});
+
+  /** Members that have registered a worker. */
+  private final Set<Address> working = new HashSet<>();
+
+  /** The keys of the nodes and workers that have said why they failed. */
+  private final Newest<String> failed = new Newest<>(REMEMBERED, key -> {});
 
   /** Why a worker is gone; {@code orderly} if it left by itself. */
   record Cause(String text, boolean orderly) {
@@ -50,10 +69,12 @@ final class MemberMonitor {
       return new Cause("its process died (status " + status + ")", false);
     }
 
-    /** The cause that the worker itself has reported. */
-    static Cause reported(ServerMessage.Deregister m) {
+    /** The cause that the worker itself has reported, or the gateway for a guest. */
+    static Cause reported(ServerMessage.Deregister m, boolean guest) {
       String failure = m.failure();
-      return failure == null ? LEFT : new Cause("its actor failed: " + failure, false);
+      return failure == null
+          ? LEFT
+          : new Cause(guest ? failure : "its actor failed: " + failure, false);
     }
   }
 
@@ -142,9 +163,56 @@ final class MemberMonitor {
             "node "
                 + node
                 + (leaving.contains(m.node()) ? " has left" : " was removed as unreachable"));
+        if (!working.remove(m.node())) {
+          goneWithoutWorker(m.member(), node);
+        }
       }
       case OTHER -> {}
     }
+  }
+
+  /** A node that is killed cannot say why it failed, and one of an older release does not. */
+  private void goneWithoutWorker(Member member, String node) {
+    for (String role : member.getRoles()) {
+      String key = role.startsWith(KEY_ROLE) ? role.substring(KEY_ROLE.length()) : "";
+      if (!key.isEmpty() && !failed.remove(key) && !WorkerRegistry.startedByRun(key)) {
+        String how = leaving.contains(member.address()) ? "it left" : "it became unreachable";
+        notJoined(
+            PlainText.line(key, PlainText.NAME) + " at " + node,
+            how + " before it had started a worker");
+      }
+    }
+  }
+
+  /** The coordinator reports the failures of its own workers in more detail. */
+  void on(ServerMessage.NodeFailed m) {
+    failed.add(m.key());
+    if (!WorkerRegistry.startedByRun(m.key())) {
+      notJoined(m.host(), m.reason());
+    }
+  }
+
+  private void notJoined(String who, String why) {
+    LOG.info("{} failed to join: {}", who, why);
+    log.event(Metric.RunKind.MEMBER, Metric.NOT_JOINED + who + ": " + why);
+  }
+
+  /**
+   * Notes that a worker has registered, and returns its machine.
+   *
+   * @param facts null from older releases
+   */
+  WorkerMachine registered(RegisteredWorker worker, @Nullable NodeFacts facts) {
+    Address node = worker.actor().path().address();
+    if (node.hasGlobalScope()) {
+      working.add(node);
+    }
+    boolean local = !worker.guest() && WorkerRegistry.startedByRun(worker.key());
+    if (facts == null) {
+      return new WorkerMachine(node(worker), null, null, null, local);
+    }
+    String host = facts.host().isEmpty() ? node(worker) : facts.host();
+    return new WorkerMachine(host, facts.hardware(), facts.route(), facts.ownData(), local);
   }
 
   private void publishWarnings() {
@@ -178,8 +246,11 @@ final class MemberMonitor {
         : new Cause("its actor ended; the log of its node says why", false);
   }
 
-  /** {@code host:port} of a worker's node, which may be this one. */
+  /** {@code host:port} of a worker's node, which may be this one; a guest has only a number. */
   String node(RegisteredWorker worker) {
+    if (worker.guest()) {
+      return "guest-" + worker.endpoint().guest(); // Its actor is a stand-in at this node.
+    }
     Address node = worker.actor().path().address();
     return text(node.hasGlobalScope() ? node : self);
   }

@@ -31,6 +31,7 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.record.PlainText;
 import org.estafette.actor.run.ConfiguredModel;
 import org.estafette.actor.run.ConfiguredServers;
 import org.estafette.actor.run.ConfiguredTrainers;
@@ -119,6 +120,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private final PauseController pauses;
   private final WorkerRegistry workers;
   private final MemberMonitor nodes;
+  private final LinkMonitor links;
   private final ModelSource model;
   private final @Nullable WorkerEvaluator workerEvaluator;
   private final ValidationScheduler validations;
@@ -170,6 +172,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
             // No other node takes over a run without a server: the checkpoint has all incarnations.
             withoutServer ? 1 : setup.epoch());
     this.nodes = new MemberMonitor(context, log, setup.config().cluster().quickDetection());
+    this.links = new LinkMonitor(monitor.machines(), setup.live(), System::nanoTime);
+    timers.startTimerWithFixedDelay(new ServerMessage.PingDue(), LinkMonitor.INTERVAL);
     this.model =
         withoutServer
             ? new MeanModel(context, timers, pausable, setup, workers)
@@ -263,8 +267,10 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
         model.on(m);
       }
       case ServerMessage.Gone m -> gone(m.worker(), m.incarnation(), null);
-      case ServerMessage.Deregister m ->
-          gone(PeerId.worker(m.slot()), m.incarnation(), MemberMonitor.Cause.reported(m));
+      case ServerMessage.Deregister m -> deregister(m);
+      case ServerMessage.NodeFailed m -> nodes.on(m);
+      case ServerMessage.PingDue m -> links.pingAll();
+      case ServerMessage.LinkReport m -> links.on(m);
       case ServerMessage.Died m ->
           gone(workers.find(m.key()), MemberMonitor.Cause.died(m.status()));
       case ServerMessage.Evaluated m -> {
@@ -353,6 +359,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return;
     }
     CrashInjection.reached(CrashInjection.HELLO);
+    if (m.facts() != null) { // Older releases, which send none, do not know the message.
+      m.worker().tell(new WorkerMessage.RunNamed(setup.origin().name()));
+    }
     RegisteredWorker known = workers.find(m.worker());
     if (known != null) {
       model.welcome(known); // The reply was lost, or is still in flight.
@@ -367,12 +376,21 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     getContext().unwatch(m.worker()); // It may have waited as an earlier incarnation.
     getContext().watchWith(m.worker(), new ServerMessage.Gone(worker.id(), worker.incarnation()));
     setup.faults().joined(worker);
-    setup
-        .live()
-        .registered(worker.id().toString(), worker.key(), nodes.node(worker), worker.incarnation());
+    String key = PlainText.line(worker.key(), PlainText.REASON);
+    setup.live().registered(worker.id().toString(), key, nodes.node(worker), worker.incarnation());
+    monitor.machines().registered(worker.id(), nodes.registered(worker, m.facts()));
     model.welcome(worker);
     pauses.tell(worker);
     model.joined(worker);
+    if (m.facts() != null) {
+      links.joined(worker);
+    }
+  }
+
+  private void deregister(ServerMessage.Deregister m) {
+    PeerId id = PeerId.worker(m.slot());
+    boolean guest = workers.present().stream().anyMatch(w -> w.id().equals(id) && w.guest());
+    gone(id, m.incarnation(), MemberMonitor.Cause.reported(m, guest));
   }
 
   private void gone(@Nullable RegisteredWorker worker, MemberMonitor.Cause cause) {
@@ -398,6 +416,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     MemberMonitor.Cause cause = reported == null ? nodes.cause(worker) : reported;
     boolean trained = workers.remove(id, incarnation) != null;
     scripts.gone(worker, cause.orderly());
+    links.left(worker);
     if (workers.present().stream().noneMatch(w -> w.endpoint().equals(worker.endpoint()))) {
       setup.port().forget(worker.endpoint());
     }
@@ -540,6 +559,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     pauses.over();
     setup.faults().ending();
     log.stopping(reason);
+    links.pingAll(); // For the summary; the answers come while the last checkpoint is written.
     model.end(reason);
   }
 

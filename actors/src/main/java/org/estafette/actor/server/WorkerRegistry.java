@@ -1,6 +1,7 @@
 package org.estafette.actor.server;
 
 import akka.actor.typed.ActorRef;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,6 +28,7 @@ final class WorkerRegistry {
   private static final Pattern STARTED = Pattern.compile("(?:local|process)-(\\d{1,5})");
 
   private final Map<String, Integer> slots = new HashMap<>();
+  private final BitSet taken = new BitSet();
   private final Map<Integer, Integer> incarnations = new HashMap<>();
   private final TreeMap<Integer, RegisteredWorker> live = new TreeMap<>();
   private final WaitingWorkers waiting = new WaitingWorkers();
@@ -51,7 +53,7 @@ final class WorkerRegistry {
    * free slot.
    */
   RegisteredWorker register(String key, ActorRef<WorkerMessage> actor, Endpoint endpoint) {
-    int slot = slots.computeIfAbsent(key, this::freeSlot);
+    int slot = slots.computeIfAbsent(key, this::takeSlot);
     int incarnation = incarnations.merge(slot, incarnationOffset + 1, (last, first) -> last + 1);
     RegisteredWorker worker =
         new RegisteredWorker(PeerId.worker(slot), key, incarnation, actor, endpoint);
@@ -61,15 +63,16 @@ final class WorkerRegistry {
     return worker;
   }
 
-  private int freeSlot(String key) {
+  /** Whether the key is one that the run gives to the workers that it starts itself. */
+  static boolean startedByRun(String key) {
+    return STARTED.matcher(key).matches();
+  }
+
+  private int takeSlot(String key) {
     Matcher started = STARTED.matcher(key);
-    if (started.matches() && !slots.containsValue(Integer.valueOf(started.group(1)))) {
-      return Integer.parseInt(started.group(1));
-    }
-    int slot = 0;
-    while (slots.containsValue(slot)) {
-      slot++;
-    }
+    int wanted = started.matches() ? Integer.parseInt(started.group(1)) : 0;
+    int slot = taken.get(wanted) ? taken.nextClearBit(0) : wanted;
+    taken.set(slot);
     return slot;
   }
 

@@ -198,7 +198,8 @@ public final class RecordedRun implements AutoCloseable {
             MachineInfo.here(),
             fineTune,
             estimate,
-            estimate != null && peak.isPresent() ? (Long) peak.getAsLong() : null);
+            estimate != null && peak.isPresent() ? (Long) peak.getAsLong() : null,
+            monitor.machines().links());
     folder.writeSummary(summary);
     Report.write(folder);
     return summary;

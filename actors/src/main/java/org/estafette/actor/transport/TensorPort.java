@@ -63,6 +63,7 @@ public final class TensorPort implements AutoCloseable {
   private final boolean handsOver;
   private final Listener listener;
   private final Map<Long, Consumer<Update>> sinks = new ConcurrentHashMap<>();
+  private final Traffic traffic = new Traffic();
   private final AtomicLong unreadable = new AtomicLong();
   private final AtomicLong pushBytes = new AtomicLong();
   private final AtomicLong answerBytes = new AtomicLong();
@@ -201,6 +202,11 @@ public final class TensorPort implements AutoCloseable {
     return history;
   }
 
+  /** The bytes of the workers at this port. */
+  public Traffic traffic() {
+    return traffic;
+  }
+
   /** The push encodings that this node can decode. */
   public List<String> readable() {
     return payloads.readable();
@@ -251,6 +257,7 @@ public final class TensorPort implements AutoCloseable {
         new FrameHeader(run, h.sender().slot(), h.incarnation(), h.sequence(), destination.slot());
     byte[] head = UpdateCodec.write(update);
     history.sent(destination, update);
+    traffic.sent(update);
     long bytes = Payloads.packedBytes(update);
     boolean plain = EncodedVector.payload(UpdateCodec.payload(update)) == null;
     Lease payload = Payloads.pack(update);
@@ -479,6 +486,7 @@ public final class TensorPort implements AutoCloseable {
           pushBytes.addAndGet(payloadBytes);
         }
         history.received(header.destination(), update);
+        traffic.received((int) header.destination() & ~EVALUATOR_OFFSET, payloadBytes);
         sink.accept(update);
       } catch (UnreadableUpdateException | IllegalStateException e) {
         payload.close();

@@ -28,6 +28,7 @@ final class LocalEffects implements Effects, AutoCloseable {
   private final PausableTimers<WorkerMessage> timers;
   private final StagedVectors staged;
   private boolean roundUnderWay;
+  private boolean training;
 
   LocalEffects(
       ActorContext<WorkerMessage> context,
@@ -53,6 +54,16 @@ final class LocalEffects implements Effects, AutoCloseable {
   /** No answer to a round is due any more, and no other round has been started. */
   void roundOver() {
     roundUnderWay = false;
+  }
+
+  /** Whether the training thread has steps to take. */
+  boolean training() {
+    return training;
+  }
+
+  /** The training thread has finished a round, and has begun the next one or not. */
+  void roundDone(boolean overlaps) {
+    training = overlaps;
   }
 
   /** Drops a message for which the exchange has no address. */
@@ -90,6 +101,7 @@ final class LocalEffects implements Effects, AutoCloseable {
 
   private void begin(long round, TrainOrder order, @Nullable TrainOrder overlapped) {
     roundUnderWay = true;
+    training = true;
     thread.train(
         slot.registration(),
         round,
@@ -102,11 +114,13 @@ final class LocalEffects implements Effects, AutoCloseable {
   @Override
   public void endOverlap(long round, @Nullable TrainOrder overlapped) {
     roundUnderWay = true;
+    training = true;
     thread.endOverlap(slot.registration(), round, overlapped, staged.takeParameters("endOverlap"));
   }
 
   @Override
   public void giveUp(String why) {
+    training = false;
     thread.giveUp(why);
   }
 

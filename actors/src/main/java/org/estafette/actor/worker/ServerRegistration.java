@@ -86,6 +86,16 @@ final class ServerRegistration {
     timers.cancel(REGISTER);
   }
 
+  /** Whether the model is loaded. */
+  boolean loaded() {
+    return ready;
+  }
+
+  /** Whether the run's actor can be reached and has confirmed the last registration. */
+  boolean registered() {
+    return ready && server != null && !timers.isTimerActive(REGISTER);
+  }
+
   /** Sets whether the run's actor understands telemetry; older releases do not. */
   void understandsTelemetry(boolean understood) {
     telemetry = understood;

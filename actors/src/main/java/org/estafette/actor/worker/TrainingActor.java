@@ -53,6 +53,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   private final WorkerSlot slot;
   private final LocalEffects local;
   private final WorkerExchange exchange;
+  private final ProgressReporter progress;
 
   /**
    * Messages that arrived while a fault froze this worker. Not a {@code StashBuffer}, which sends
@@ -99,6 +100,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
             ? new PeerExchange(context, setup, server, slot, local, faults, inbox, clock)
             : new ServerExchange(
                 context, setup, server, slot, local, faults, inbox, clock, encoder);
+    this.progress = new ProgressReporter(setup, server, slot, local);
   }
 
   @Override
@@ -134,6 +136,12 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
   }
 
   private Behavior<WorkerMessage> handle(WorkerMessage message) {
+    Behavior<WorkerMessage> next = dispatch(message);
+    progress.update(pausable.paused());
+    return next;
+  }
+
+  private Behavior<WorkerMessage> dispatch(WorkerMessage message) {
     switch (message) {
       case WorkerMessage.Waiting m -> {
         return onWaiting();
@@ -153,6 +161,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Kill m -> onKill(m);
       case WorkerMessage.Unfreeze m -> {}
       case WorkerMessage.ModelPromised m -> modelPromised = true;
+      case WorkerMessage.RunNamed m -> progress.runNamed(m.name());
+      case WorkerMessage.Ping m -> progress.pinged(m.stamp());
       default -> exchange.onMessage(message);
     }
     return this;
@@ -188,6 +198,8 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         if (!current(m.registration())) {
           m.delta().close();
         } else {
+          local.roundDone(m.overlaps());
+          progress.trained(m.round(), m.result(), true);
           exchange.onEvent(
               new Event.RoundTrained(
                   m.round(), m.result(), m.seconds(), m.delta(), m.overlaps(), now()));
@@ -199,6 +211,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       case WorkerMessage.Stepped m -> {
         if (current(m.registration())) {
           TrainedRound r = m.soFar();
+          progress.trained(m.round(), r, false);
           tellTelemetry(
               r, new ServerMessage.OpenRound(m.round(), r.steps(), r.tokens(), r.meanLoss()));
         }
@@ -355,7 +368,10 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
       errors.delete();
     }
     if (self != null) {
+      progress.leaving();
       server.tell(new ServerMessage.Deregister(self.slot(), slot.incarnation(), failure));
+    } else if (failure != null) {
+      progress.failedEarly(failure);
     }
   }
 
@@ -363,6 +379,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     if (leaving) {
       deregister(null); // The node stopped waiting for the last answer.
     }
+    progress.close();
     exchange.close();
     slot.close();
     for (WorkerMessage m : deferred) {

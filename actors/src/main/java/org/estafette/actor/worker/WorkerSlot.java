@@ -1,8 +1,11 @@
 package org.estafette.actor.worker;
 
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.estafette.actor.protocol.ModelPurpose;
 import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.transport.Traffic;
 import org.estafette.algorithm.GlobalModel;
 import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.Update;
@@ -17,6 +20,7 @@ final class WorkerSlot implements AutoCloseable {
   private final TrainingThread thread;
   private final WorkerFaults faults;
   private final Consumer<Update> evaluations = this::forProcess;
+  private final AtomicReference<Traffic.Count> traffic = new AtomicReference<>(Traffic.Count.NONE);
   private @Nullable PeerId id;
   private int incarnation;
   private int registration;
@@ -34,6 +38,8 @@ final class WorkerSlot implements AutoCloseable {
     incarnation = assignedIncarnation;
     registration++;
     faults.self(assigned);
+    traffic.set(Traffic.Count.NONE);
+    setup.port().traffic().register(assigned, traffic);
     thread.speed(setup.config().workers().speed(assigned.slot()));
     if (setup.trainers().trainsInProcesses()) {
       setup.port().register(TensorPort.evaluatorOf(assigned), evaluations);
@@ -58,6 +64,11 @@ final class WorkerSlot implements AutoCloseable {
     return registration;
   }
 
+  /** What the worker has sent and received since it last registered. */
+  Traffic.Count traffic() {
+    return Objects.requireNonNull(traffic.get());
+  }
+
   /** Receives a model for the training process; called on the channel's thread. */
   private void forProcess(Update update) {
     if (!(update instanceof GlobalModel model)) {
@@ -77,6 +88,7 @@ final class WorkerSlot implements AutoCloseable {
   public void close() {
     if (id != null) {
       setup.port().unregister(TensorPort.evaluatorOf(id), evaluations);
+      setup.port().traffic().unregister(id, traffic);
     }
   }
 }

@@ -6,19 +6,29 @@
   const font = '12px ' + getComputedStyle(document.body).fontFamily;
 
   // Formats ------------------------------------------------------------------------------------
-  const count = (v) => {
+  const count = (v, more = 0) => {
     if (v == null) return '–';
     const a = Math.abs(v);
     const [d, s] = a >= 1e12 ? [1e12, ' T'] : a >= 1e9 ? [1e9, ' G'] : a >= 1e6 ? [1e6, ' M'] : a >= 1e4 ? [1e3, ' k'] : [1, ''];
-    return (+(v / d).toPrecision(4)).toString() + s;
+    return (+(v / d).toPrecision(4 + more)).toString() + s;
   };
   const loss = (v) => (v == null ? '–' : Math.abs(v) >= 100 ? v.toPrecision(3) : v.toFixed(3));
-  const tick = (v) => (+v.toPrecision(4)).toString();
-  const clock = (v) => {
+  const tick = (v, more = 0) => (+v.toPrecision(4 + more)).toString();
+  const clock = (v, more = 0) => {
     if (v == null) return '–';
-    if (v < 100) return +v.toFixed(v < 10 ? 1 : 0) + ' s';
-    const s = Math.round(v), h = Math.floor(s / 3600), m = Math.floor(s / 60) % 60, pad = (n) => String(n).padStart(2, '0');
-    return h > 0 ? h + ':' + pad(m) + ':' + pad(s % 60) : m + ':' + pad(s % 60);
+    if (v < 100) return +v.toFixed((v < 10 ? 1 : 0) + more) + ' s';
+    const [whole, decimals] = v.toFixed(more).split('.');
+    const s = Number(whole), h = Math.floor(s / 3600), m = Math.floor(s / 60) % 60, pad = (n) => String(n).padStart(2, '0');
+    return (h > 0 ? h + ':' + pad(m) : m) + ':' + pad(s % 60) + (decimals ? '.' + decimals : '');
+  };
+  // The labels of an axis, with as many digits as it takes to tell them apart.
+  const labels = (values, format) => {
+    let texts = [];
+    for (let more = 0; more <= 4; more++) {
+      texts = values.map((v) => (v == null ? '' : format(v, more)));
+      if (texts.every((text, i) => text === '' || text !== texts[i - 1])) return texts;
+    }
+    return texts.map((text, i) => (text === texts[i - 1] ? '' : text));
   };
   const moment = (v) => (v < 100 ? v.toFixed(2) + ' s' : clock(v));
   // Clock-like steps of the time axis.
@@ -31,9 +41,9 @@
     ticks: { stroke: css('--line'), width: 1, size: 5 }, ...extra,
   });
   const xAxis = (kind) => kind === 'seconds'
-    ? axis({ values: (u, vs) => vs.map(clock), incrs: clockSteps, space: 70, size: 32 })
-    : axis({ values: (u, vs) => vs.map(count), space: 60, size: 32 });
-  const yAxis = (format) => axis({ values: (u, vs) => vs.map((v) => (v == null ? '' : format(v))), size: 58 });
+    ? axis({ values: (u, vs) => labels(vs, clock), incrs: clockSteps, space: 70, size: 32 })
+    : axis({ values: (u, vs) => labels(vs, count), space: 60, size: 32 });
+  const yAxis = (format) => axis({ values: (u, vs) => labels(vs, format), size: 58 });
 
   // Ticks of a logarithmic axis that spans less than a few decades: evenly spaced and short.
   const logTicks = (u, i, lo, hi) => [...new Set(Array.from({ length: 8 }, (_, k) => +(lo * (hi / lo) ** (k / 7)).toPrecision(2)))]
@@ -112,7 +122,7 @@
     }, joined('seconds', ['smoothRate']));
   };
 
-  const digits = (v) => (v == null ? '–' : v !== 0 && Math.abs(v) < 0.001 ? (+v.toPrecision(3)).toExponential() : (+v.toPrecision(3)).toString());
+  const digits = (v, more = 0) => (v == null ? '–' : v !== 0 && Math.abs(v) < 0.001 ? (+v.toPrecision(3 + more)).toExponential() : (+v.toPrecision(3 + more)).toString());
 
   // One number of each run against time.
   const curve = (name, label) => (host) => {
@@ -129,7 +139,7 @@
 
   const stalenessChart = (host) => {
     const bins = data.staleness;
-    const label = (i) => (bins[i] == null ? '' : bins[i].from === bins[i].to ? '' + bins[i].from : bins[i].from + '–' + bins[i].to);
+    const label = (i) => (bins[i] == null ? '' : bins[i].rest ? bins[i].from + '+' : bins[i].from === bins[i].to ? '' + bins[i].from : bins[i].from + '–' + bins[i].to);
     make(host, 180, {
       series: [
         { label: 'staleness', value: (u, v) => (v == null ? 'all' : label(v)) },
@@ -137,7 +147,7 @@
           paths: uPlot.paths.bars({ size: [0.82, 64], radius: 0.12 }), value: (u, v, s, i) => count(i == null ? u.data[1].reduce((a, b) => a + b, 0) : v) },
       ],
       axes: [
-        axis({ splits: () => bins.map((b, i) => i), values: (u, vs) => { const every = Math.ceil(vs.length / (label(0).length > 1 ? 8 : 16)); return vs.map((v, i) => (i % every ? '' : label(v))); }, grid: { show: false }, size: 32 }),
+        axis({ splits: () => bins.map((b, i) => i), values: (u, vs) => { const every = Math.ceil(vs.length / (label(0).length > 1 ? 8 : 16)); const labelled = bins.at(-1)?.rest ? vs.length - 1 : 0; return vs.map((v, i) => ((i - labelled) % every ? '' : label(v))); }, grid: { show: false }, size: 32 }),
         yAxis(count),
       ],
       scales: { x: { time: false, range: [-0.6, bins.length - 0.4] }, y: { range: (u, lo, hi) => [0, Math.max(1, hi * 1.06)] } },

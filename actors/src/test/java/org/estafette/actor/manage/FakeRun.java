@@ -22,6 +22,8 @@ import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.Telemetry;
+import org.estafette.actor.record.WorkerLink;
+import org.estafette.actor.record.WorkerMachine;
 
 /** A run of two workers that only records the commands it receives. */
 public final class FakeRun implements RunView, RunControl {
@@ -168,7 +170,9 @@ public final class FakeRun implements RunView, RunControl {
         3.0,
         restarts,
         false,
-        name.equals("worker-1") ? "100.0 times the usual length (expected below 5)" : null);
+        name.equals("worker-1") ? "100.0 times the usual length (expected below 5)" : null,
+        new WorkerMachine("laptop", "8 cores, 32 GB", "TLS", true, false),
+        name.equals("worker-1") ? new WorkerLink(0.048, 12_300_000, 950, "8-bit") : null);
   }
 
   @Override

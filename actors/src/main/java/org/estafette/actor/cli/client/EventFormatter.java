@@ -65,7 +65,15 @@ public final class EventFormatter implements Consumer<String> {
                   NumberFormats.duration(p.roundSeconds()),
                   p.staleness(),
                   NumberFormats.loss(p.loss()));
-          case Metric.WorkerEvent e -> e.worker() + "  " + e.kind().json() + ": " + e.reason();
+          case Metric.WorkerEvent e ->
+              e.worker()
+                  + (e.machine() == null || e.machine().local()
+                      ? ""
+                      : " (" + e.machine().host() + ")")
+                  + "  "
+                  + e.kind().json()
+                  + ": "
+                  + e.reason();
           case Metric.RunEvent e -> "run  " + e.kind().json() + ": " + e.text();
           case Metric.FaultRecord e ->
               "fault " + e.id() + "  " + e.kind() + " " + e.phase() + ": " + e.reason();

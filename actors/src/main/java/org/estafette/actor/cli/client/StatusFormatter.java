@@ -117,8 +117,7 @@ public final class StatusFormatter {
 
   private static String workers(RunStatus s) {
     return s.workers()
-        + " of "
-        + s.workersExpected()
+        + (s.workers() < s.workersExpected() ? " of " + s.workersExpected() : "")
         + (s.restarts() == 0
             ? ""
             : ", " + s.restarts() + (s.restarts() == 1 ? " restart" : " restarts"));

@@ -6,10 +6,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.record.MachineColumns;
 import org.estafette.actor.record.NumberFormats;
 import org.jspecify.annotations.Nullable;
 
-/** Formats the workers' statistics as text: a table, followed by problems. */
+/** Formats the workers' statistics as text: their work, their machines, and then problems. */
 public final class WorkersFormatter {
   private static final List<String> HEAD =
       List.of(
@@ -35,6 +36,7 @@ public final class WorkersFormatter {
     rows.add(HEAD);
     workers.forEach(w -> rows.add(row(w)));
     List<String> lines = new ArrayList<>(TextTable.aligned(rows, 3));
+    lines.addAll(machines(workers));
     for (WorkerStatus w : workers) {
       if (w.outlier() != null) {
         lines.add("  " + w.worker() + " is an outlier: " + w.outlier());
@@ -44,6 +46,22 @@ public final class WorkersFormatter {
       }
       w.restarts().forEach(r -> lines.add("  " + w.worker() + " " + restart(r)));
     }
+    return lines;
+  }
+
+  /** A second table, after an empty line; nothing from a release that knows no machines. */
+  private static List<String> machines(List<WorkerStatus> workers) {
+    List<List<String>> rows = new ArrayList<>(List.of(MachineColumns.HEADS));
+    for (WorkerStatus w : workers) {
+      if (w.machine() != null) {
+        rows.add(MachineColumns.row(w.worker(), w.machine(), w.link()));
+      }
+    }
+    if (rows.size() == 1) {
+      return List.of();
+    }
+    List<String> lines = new ArrayList<>(List.of(""));
+    lines.addAll(TextTable.aligned(rows, MachineColumns.TEXTS));
     return lines;
   }
 

@@ -12,6 +12,7 @@ final class PlainProgress implements ProgressDisplay {
   private final PrintStream out;
   private final ProgressState state;
   private final LongSupplier nanos;
+  private final EventLimit events;
   private @Nullable ProgressView pending;
   private String activity = "";
   private Metric.@Nullable ProgressPoint printed;
@@ -21,10 +22,12 @@ final class PlainProgress implements ProgressDisplay {
     this.out = out;
     this.state = new ProgressState(targetTokens);
     this.nanos = nanos;
+    this.events = new EventLimit(this::message, nanos);
   }
 
   @Override
   public synchronized void update(Metric.ProgressPoint point) {
+    events.tick();
     ProgressView view = state.next(point);
     if (point.version() == 0 && point.localSteps() == 0) {
       return; // There is no progress to log yet, but the untrained model's loss is kept.
@@ -65,7 +68,13 @@ final class PlainProgress implements ProgressDisplay {
   }
 
   @Override
+  public synchronized void event(String line) {
+    events.event(line);
+  }
+
+  @Override
   public synchronized void close() {
+    events.flush();
     if (pending != null) {
       print(pending, nanos.getAsLong());
     }

@@ -17,8 +17,13 @@ public interface ProgressDisplay extends AutoCloseable {
   /** Shows what the run does besides training, such as "validating"; nothing if it is empty. */
   void activity(String word);
 
-  /** Prints a separate line, for example about a lost worker. */
+  /** Prints a separate line, for example about a checkpoint that failed. */
   void message(String line);
+
+  /** Prints a line about a worker, unless there have been too many of late: those are counted. */
+  default void event(String line) {
+    message(line);
+  }
 
   /** Shows the last point and leaves the cursor at the beginning of a line. */
   @Override

@@ -1,9 +1,11 @@
 package org.estafette.actor.cli.progress;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import org.estafette.actor.record.BytesPerToken;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Metric;
@@ -31,7 +33,7 @@ final class ProgressLine {
   record Style(boolean unicode, boolean colour) {}
 
   /** A piece of the line; pieces with the lowest rank are omitted first. */
-  private record Piece(String text, int rank, String colour) {
+  record Piece(String text, int rank, String colour) {
     int width() {
       return text.codePointCount(0, text.length());
     }
@@ -56,10 +58,20 @@ final class ProgressLine {
     if (bar && free >= SHORTEST_BAR) {
       line.append(drawBar(view.fraction(), free, style)).append(GAP);
     }
-    for (int i = 0; i < pieces.size(); i++) {
-      line.append(i == 0 ? "" : GAP).append(coloured(pieces.get(i), style));
+    return line.append(joined(pieces, style.colour())).toString();
+  }
+
+  /** The most important pieces that fit into that many columns; at least one. */
+  static String fitted(List<Piece> all, int columns, boolean colour) {
+    List<Piece> pieces = new ArrayList<>(all);
+    while (pieces.size() > 1 && width(pieces) > columns) {
+      pieces.remove(Collections.min(pieces, Comparator.comparingInt(Piece::rank)));
     }
-    return line.toString();
+    return joined(pieces, colour);
+  }
+
+  private static String joined(List<Piece> pieces, boolean colour) {
+    return pieces.stream().map(piece -> coloured(piece, colour)).collect(Collectors.joining(GAP));
   }
 
   /** The line for a log: complete, labels before numbers, columns of nearly constant width. */
@@ -195,8 +207,8 @@ final class ProgressLine {
     return style.colour() ? "\u001b[34m" + bar + "\u001b[0m" : bar.toString();
   }
 
-  private static String coloured(Piece piece, Style style) {
-    return style.colour() && !piece.colour().isEmpty()
+  private static String coloured(Piece piece, boolean colour) {
+    return colour && !piece.colour().isEmpty()
         ? "\u001b[" + piece.colour() + "m" + piece.text() + "\u001b[0m"
         : piece.text();
   }

@@ -9,20 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** One line that is updated in place. Messages are printed above it. */
 final class TerminalProgress implements ProgressDisplay {
   private static final long DRAW_NANOS = 100_000_000;
-  private static final long MEASURE_NANOS = 5_000_000_000L;
-  private static final String CLEAR = "\r\u001b[2K";
 
-  private final PrintStream out;
+  private final LiveLine line;
   private final ProgressState state;
-  private final IntSupplier terminalColumns;
   private final LongSupplier nanos;
   private final ProgressLine.Style style;
+  private final EventLimit events;
   private @Nullable ProgressView view;
   private String activity = "";
-  private boolean drawn;
   private long drawnAt;
-  private int columns;
-  private long measuredAt;
   private boolean closed;
 
   TerminalProgress(
@@ -31,25 +26,19 @@ final class TerminalProgress implements ProgressDisplay {
       IntSupplier columns,
       LongSupplier nanos,
       ProgressLine.Style style) {
-    this.out = out;
+    this.line = new LiveLine(out, columns, nanos);
     this.state = new ProgressState(targetTokens);
-    this.terminalColumns = columns;
     this.nanos = nanos;
     this.style = style;
-    this.columns = columns.getAsInt();
-    this.measuredAt = nanos.getAsLong();
+    this.events = new EventLimit(line::message, nanos);
   }
 
   @Override
   public synchronized void update(Metric.ProgressPoint point) {
+    events.tick();
     view = state.next(point);
-    long now = nanos.getAsLong();
-    if (!closed && (!drawn || now - drawnAt >= DRAW_NANOS)) {
-      if (now - measuredAt >= MEASURE_NANOS) {
-        columns = terminalColumns.getAsInt();
-        measuredAt = now;
-      }
-      draw(now);
+    if (!closed && (!line.drawn() || nanos.getAsLong() - drawnAt >= DRAW_NANOS)) {
+      draw();
     }
   }
 
@@ -61,38 +50,37 @@ final class TerminalProgress implements ProgressDisplay {
   @Override
   public synchronized void activity(String word) {
     activity = word;
-    if (drawn && !closed) {
-      draw(nanos.getAsLong());
+    if (line.drawn()) {
+      draw();
     }
   }
 
   @Override
-  public synchronized void message(String line) {
-    out.print((drawn && !closed ? CLEAR : "") + line + System.lineSeparator());
-    if (drawn && !closed) {
-      draw(nanos.getAsLong());
-    }
-    out.flush();
+  public synchronized void message(String text) {
+    line.message(text);
+  }
+
+  @Override
+  public synchronized void event(String text) {
+    events.event(text);
   }
 
   @Override
   public synchronized void close() {
-    if (!closed && drawn) {
-      draw(nanos.getAsLong());
-      out.println();
-      out.flush();
+    events.flush();
+    if (line.drawn()) {
+      draw();
+      line.keep();
     }
     closed = true;
   }
 
-  private void draw(long now) {
-    if (view != null) {
-      // One column stays free: some terminals wrap as soon as the last one is written.
+  private void draw() {
+    ProgressView shown = view;
+    if (shown != null) {
       String note = activity.isEmpty() ? "" : "  " + activity;
-      out.print(CLEAR + ProgressLine.terminal(view, columns - 1 - note.length(), style) + note);
-      out.flush();
-      drawn = true;
-      drawnAt = now;
+      line.draw(columns -> ProgressLine.terminal(shown, columns - note.length(), style) + note);
+      drawnAt = nanos.getAsLong();
     }
   }
 }

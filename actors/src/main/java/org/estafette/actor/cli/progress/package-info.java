@@ -1,8 +1,9 @@
 /**
- * The display of a run's progress: one line that is updated in a terminal, plain lines elsewhere.
+ * The display of a run's or a node's progress: one line that is updated in a terminal, plain lines
+ * elsewhere.
  *
- * <p>Allowed here: progress points, streams and clocks that are passed in. Not allowed: Akka,
- * configuration, anything that decides how a run goes.
+ * <p>Allowed here: progress points, what workers report, streams and clocks that are passed in. Not
+ * allowed: Akka, configuration, anything that decides how a run goes.
  */
 @NullMarked
 package org.estafette.actor.cli.progress;

@@ -1,7 +1,7 @@
 // Curves and the histogram, drawn by uPlot.
 
 import { $ } from './dom.js';
-import { clock, count, duration, loss, number, small, tick } from './format.js';
+import { clock, count, duration, labels, loss, number, small, tick } from './format.js';
 
 const { uPlot } = window;
 
@@ -16,9 +16,9 @@ export const axis = (extra) => ({
   ticks: { stroke: css('--line'), width: 1, size: 5 }, ...extra,
 });
 
-export const timeAxis = () => axis({ values: (u, vs) => vs.map(clock), incrs: CLOCK_STEPS, space: 70, size: 32 });
-const tokenAxis = () => axis({ values: (u, vs) => vs.map(tick), space: 64, size: 32 });
-const valueAxis = (format) => axis({ values: (u, vs) => vs.map((v) => (v == null ? '' : format(v))), size: 56 });
+export const timeAxis = () => axis({ values: (u, vs) => labels(vs, clock), incrs: CLOCK_STEPS, space: 70, size: 32 });
+const tokenAxis = () => axis({ values: (u, vs) => labels(vs, tick), space: 64, size: 32 });
+const valueAxis = (format) => axis({ values: (u, vs) => labels(vs, format), size: 56 });
 
 // Ticks of a logarithmic axis that spans less than a few decades: evenly spaced and short.
 const logTicks = (u, i, lo, hi) => [...new Set(Array.from({ length: 8 }, (_, k) => +(lo * (hi / lo) ** (k / 7)).toPrecision(2)))].filter((v) => v >= lo && v <= hi);
@@ -177,21 +177,29 @@ export const curves = (store, view) => [
 
 const MOST_BINS = 32;
 
-/** Bins of equal width over the staleness of the pushes that were applied. */
+// The share of the pushes whose staleness decides the scale.
+const USUAL = 0.97;
+
+/**
+ * Bins of equal width over the staleness of the pushes that were applied. A push that comes very
+ * late would press all others into one bin, so such pushes share a last one: the `rest`.
+ */
 export function bins(pushes) {
-  const applied = pushes.filter((p) => p.outcome !== 'refused').map((p) => p.staleness);
+  const applied = pushes.filter((p) => p.outcome !== 'refused').map((p) => p.staleness).sort((a, b) => a - b);
   if (applied.length === 0) return [];
-  const most = Math.max(...applied);
+  const limit = 2 * applied[Math.floor(USUAL * (applied.length - 1))] + 8;
+  const most = applied.findLast((v) => v <= limit);
   const width = Math.ceil((most + 1) / MOST_BINS);
   const result = Array.from({ length: Math.floor(most / width) + 1 }, (_, i) => ({ from: i * width, to: (i + 1) * width - 1, count: 0 }));
-  for (const v of applied) result[Math.floor(v / width)].count++;
-  return result;
+  const rest = { from: result.length * width, to: applied.at(-1), count: 0, rest: true };
+  for (const v of applied) (result[Math.floor(v / width)] ?? rest).count++;
+  return rest.count > 0 ? [...result, rest] : result;
 }
 
 /** The staleness histogram. */
 export function stalenessChart(store) {
   let shown = [];
-  const label = (i) => (shown[i] == null ? '' : shown[i].from === shown[i].to ? String(shown[i].from) : shown[i].from + '–' + shown[i].to);
+  const label = (i) => (shown[i] == null ? '' : shown[i].rest ? shown[i].from + '+' : shown[i].from === shown[i].to ? String(shown[i].from) : shown[i].from + '–' + shown[i].to);
   return new Chart(
     'chart-staleness',
     () => ({
@@ -202,7 +210,11 @@ export function stalenessChart(store) {
       ],
       axes: [
         axis({ splits: () => shown.map((b, i) => i), grid: { show: false }, size: 32,
-          values: (u, vs) => { const every = Math.ceil((vs.length * (label(vs.length - 1).length * 8 + 12)) / Math.max(100, u.width - 80)); return vs.map((v, i) => (i % every ? '' : label(v))); } }),
+          values: (u, vs) => {
+            const every = Math.ceil((vs.length * (Math.max(...vs.map((v) => label(v).length)) * 8 + 12)) / Math.max(100, u.width - 80));
+            const labelled = shown.at(-1)?.rest ? vs.length - 1 : 0;
+            return vs.map((v, i) => ((i - labelled) % every ? '' : label(v)));
+          } }),
         { ...valueAxis(tick), incrs: [1, 2, 5].flatMap((v) => [0, 1, 2, 3, 4, 5, 6].map((e) => v * 10 ** e)).sort((a, b) => a - b) },
       ],
       scales: { x: { time: false, range: () => [-0.6, shown.length - 0.4] }, y: { range: (u, lo, hi) => [0, Math.max(1, hi * 1.06)] } },

@@ -63,7 +63,7 @@ function showTiles(status, store) {
   if (store.withoutServer) tile('Rounds', count(applied), count(e.held) + ' of ' + count(e.fresh + e.held) + ' messages late');
   else tile('Version', count(status.version), count(applied) + ' applied, ' + count(refused) + ' refused');
   tile('Throughput', count(status.tokens_per_second), 'tokens per second');
-  tile('Workers', status.workers + ' / ' + status.workers_expected, status.restarts === 1 ? '1 restart' : count(status.restarts) + ' restarts');
+  tile('Workers', status.workers + (status.workers < status.workers_expected ? ' of ' + status.workers_expected : ''), status.restarts === 1 ? '1 restart' : count(status.restarts) + ' restarts');
   tile('Memory', t.memory_bytes == null ? '–' : number(t.memory_bytes / 2 ** 30) + ' GiB', number(t.processors) + ' processors busy');
   if (t.gpu_memory_bytes != null) tile('GPU memory', number(t.gpu_memory_bytes / 2 ** 30) + ' GiB', t.gpu_busy == null ? 'in use' : percent(t.gpu_busy, 0) + ' busy');
   if (store.withoutServer) tile('Consensus', number(e.consensus), 'epoch ' + e.epoch + ', ' + e.repairs + (e.repairs === 1 ? ' repair' : ' repairs'));

@@ -1,27 +1,64 @@
 // Tables of workers, pushes and events.
 
 import { $, el, none, say, table } from './dom.js';
-import { clock, count, duration, loss, naturally, number, percent } from './format.js';
+import { bytes, clock, count, duration, loss, milliseconds, naturally, number, percent } from './format.js';
 
 const sum = (map) => Object.values(map ?? {}).reduce((a, b) => a + b, 0);
 
 const reasons = (map) => Object.entries(map ?? {}).map(([reason, n]) => n + ' ' + reason).join(', ');
 
 const COLUMNS = [
-  { head: 'worker' },
-  { head: 'node' },
+  { head: 'host' },
+  { head: 'hardware' },
+  { head: 'route', title: 'how its tensors travel' },
+  { head: 'round trip', number: true, title: 'of a control message, the shortest of the last five' },
+  { head: 'bytes', number: true, title: 'of the tensors that it has sent and received' },
+  { head: 'codec', title: 'of the last tensor that it sent' },
   { head: 'steps/s', number: true, title: 'local steps per second of its newest round' },
-  { head: 'rounds', number: true },
-  { head: 'steps', number: true },
   { head: 'tokens', number: true },
-  { head: 'accepted', number: true },
-  { head: 'merged', number: true },
-  { head: 'refused', number: true },
+  { head: 'rounds', number: true },
   { head: 'staleness', number: true, title: 'mean / max' },
   { head: 'share', number: true, title: 'of all that was applied' },
   { head: 'loss', number: true, title: 'of its newest round' },
   { head: 'last push', number: true },
 ];
+
+/** A cell with a second line. */
+const two = (first, second, title = null) => el('div', { title }, el('div', {}, first), el('div', { class: 'second' }, second));
+
+const host = (w) => w.machine?.host ?? w.node;
+
+function who(w) {
+  const mark = (shown, title, text) => (shown ? el('small', { title }, ' ' + text) : '');
+  return el('div', { class: 'who' },
+    el('i', { class: 'node ' + (w.live ? 'up' : 'down') }),
+    two(el('b', {}, host(w)), el('span', {}, w.worker,
+      el('span', { class: 'hidden' }, w.live ? ' up' : ' down'),
+      mark(w.quarantined, 'all its pushes are refused', 'in quarantine'),
+      mark(w.outlier, w.outlier, 'outlier'),
+      mark(w.incarnation > 1, 'incarnation', '#' + w.incarnation)), host(w) + ', ' + w.node));
+}
+
+function workerRow(w, now) {
+  const { machine = {}, link } = w;
+  const refused = sum(w.refused);
+  return [
+    who(w),
+    two(machine.hardware ?? '–', machine.own_data == null ? '' : machine.own_data ? el('b', {}, 'its own data') : 'the run’s data'),
+    machine.route ?? '–',
+    milliseconds(link?.round_trip_seconds),
+    link ? el('div', {}, el('div', {}, bytes(link.sent_bytes) + ' sent'), el('div', {}, bytes(link.received_bytes) + ' received')) : '–',
+    link?.codec ?? '–',
+    number(w.steps_per_second),
+    two(count(w.tokens), count(w.local_steps) + ' steps'),
+    two(count(w.rounds), refused > 0 ? count(refused) + ' refused' : '',
+      count(w.accepted) + ' accepted, ' + count(w.merged) + ' merged' + (refused > 0 ? '; refused: ' + reasons(w.refused) : '')),
+    w.accepted + w.merged > 0 ? w.staleness.mean.toFixed(2) + ' / ' + w.staleness.max : '–',
+    two(percent(w.contribution), el('meter', { min: 0, max: 1, value: w.contribution, 'aria-hidden': 'true' })),
+    loss(w.loss),
+    w.last_seconds == null ? '–' : duration(Math.max(0, now - w.last_seconds)) + ' ago',
+  ];
+}
 
 /** @param now seconds of the run */
 export function showWorkers(workers, now) {
@@ -29,19 +66,8 @@ export function showWorkers(workers, now) {
     $('workers').replaceChildren(none('No worker has joined yet.'));
     return;
   }
-  const rows = [...workers].sort((a, b) => naturally(a.worker, b.worker)).map((w) => [
-    el('span', { class: 'who' }, el('i', { class: 'node ' + (w.live ? 'up' : 'down') }), w.worker,
-      el('span', { class: 'hidden' }, w.live ? ' up' : ' down'), w.quarantined ? el('small', { title: 'all its pushes are refused' }, ' in quarantine') : '', w.outlier ? el('small', { title: w.outlier }, ' outlier') : '', w.incarnation > 1 ? el('small', { title: 'incarnation' }, ' #' + w.incarnation) : ''),
-    el('code', {}, w.node),
-    number(w.steps_per_second),
-    count(w.rounds), count(w.local_steps), count(w.tokens), count(w.accepted), count(w.merged),
-    el('span', { title: reasons(w.refused) || null }, count(sum(w.refused))),
-    w.accepted + w.merged > 0 ? w.staleness.mean.toFixed(2) + ' / ' + w.staleness.max : '–',
-    el('span', { class: 'share' }, el('meter', { min: 0, max: 1, value: w.contribution, 'aria-hidden': 'true' }), percent(w.contribution)),
-    loss(w.loss),
-    w.last_seconds == null ? '–' : duration(Math.max(0, now - w.last_seconds)) + ' ago',
-  ]);
-  $('workers').replaceChildren(table('Workers', COLUMNS, rows));
+  const sorted = [...workers].sort((a, b) => b.live - a.live || naturally(host(a), host(b)) || naturally(a.worker, b.worker));
+  $('workers').replaceChildren(table('Workers', COLUMNS, sorted.map((w) => workerRow(w, now))));
 }
 
 export function showPushes(pushes, withoutServer) {
@@ -79,7 +105,7 @@ const MOST_EVENTS = 100;
 /** A fault is labelled with its kind and phase; its target is in its text. */
 const title = (e) => (e.type === 'fault'
   ? 'fault: ' + e.kind.replaceAll('-', ' ') + ' ' + e.phase.replaceAll('-', ' ')
-  : (e.worker ? e.worker + ' ' : '') + e.kind.replaceAll('-', ' '));
+  : (e.worker ? e.worker + ' ' : '') + (e.machine && !e.machine.local ? '(' + e.machine.host + ') ' : '') + e.kind.replaceAll('-', ' '));
 
 export function showEvents(events) {
   const newest = events.slice(-MOST_EVENTS).reverse();

@@ -100,13 +100,13 @@ class DashboardTest {
     assertThat(browser.number("document.querySelectorAll('#graph .edge').length")).isEqualTo(4);
     assertThat(browser.number("document.querySelectorAll('#workers tbody tr').length"))
         .isEqualTo(4);
-    assertThat(browser.text("#workers")).contains("worker-1", "#2", "127.0.0.1:");
+    assertThat(browser.text("#workers")).contains("worker-1", "#2");
     assertThat(browser.text("#workers"))
         .containsPattern("worker-3\\s+up\\s+outlier")
         .doesNotContainPattern("worker-0\\s+up\\s+outlier");
     assertThat(browser.text("#refused")).contains("accepted", "merged with others", "refused: ");
     assertThat(browser.text("#restarts")).contains("worker-1 #1", "no heartbeat for 2 s", "12");
-    assertThat(browser.text("#events")).contains("worker-1 lost", "checkpoint");
+    assertThat(browser.text("#events")).contains("worker-1 (attic) lost", "checkpoint");
     assertThat(browser.text("#checks")).contains("joined", "AVX2");
     assertThat(browser.text("#files"))
         .contains("checkpoints/version-" + run.status().version(), "logs/estafette.log");
@@ -115,6 +115,47 @@ class DashboardTest {
     assertThat(browser.requests())
         .hasSizeGreaterThan(15)
         .allSatisfy(url -> assertThat(url).startsWith(server.url()));
+  }
+
+  @Test
+  void shouldShowTheWorkersRightAfterTheLossByHostName() {
+    open();
+    assertThat(browser.evaluate("document.querySelector('#card-sample + section h2').textContent"))
+        .isEqualTo("Workers");
+    assertThat(
+            browser.evaluate(
+                "[...document.querySelectorAll('#workers .who b')].map((b) => b.textContent)"))
+        .isEqualTo(List.of("<img src=x>", "attic", "laptop", "tower"));
+    assertThat(browser.text("#workers tbody tr:nth-child(3)"))
+        .contains(
+            "4 cores, 17 GB", "its own data", "TLS", "44 ms", "MB sent", "MB received", "8-bit");
+    assertThat(browser.number("document.getElementById('workers').scrollWidth"))
+        .isEqualTo(browser.number("document.getElementById('workers').clientWidth"));
+  }
+
+  @Test
+  void shouldNeverRepeatALabelOfAnAxis() {
+    open();
+    assertThat(
+            browser.module(
+                "format.js",
+                "[module.labels([12, 12.5, 13], module.clock), module.labels([119.5, 120, 120.5],"
+                    + " module.clock), module.labels([2.3001, 2.3002], module.tick),"
+                    + " module.labels([0, 5e5, 1e6], module.tick)].join(' | ')",
+                ""))
+        .isEqualTo("12 s,12.5 s,13 s | 1:59.5,2:00.0,2:00.5 | 2.3001,2.3002 | 0,500 k,1 M");
+  }
+
+  @Test
+  void shouldKeepTheHistogramWhenOnePushIsVeryLate() {
+    open();
+    assertThat(
+            browser.module(
+                "charts.js",
+                "module.bins([0, 1, 1, 2, 900].map((staleness) => ({ staleness }))).map((b) =>"
+                    + " b.from + '-' + b.to + ':' + b.count).join(' ')",
+                ""))
+        .isEqualTo("0-0:1 1-1:2 2-2:1 3-900:1");
   }
 
   @Test

@@ -22,6 +22,8 @@ import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
 import org.estafette.actor.record.Telemetry;
+import org.estafette.actor.record.WorkerLink;
+import org.estafette.actor.record.WorkerMachine;
 import org.estafette.algorithm.random.CounterRandom;
 
 /**
@@ -32,6 +34,13 @@ public final class ScriptedRun implements RunView {
   static final long BUDGET = 6_000_000;
   private static final int TOKENS_PER_STEP = 2048;
   private static final double[] SECONDS_PER_STEP = {0.033, 0.043, 0.087, 0.19};
+  private static final List<WorkerMachine> MACHINES =
+      List.of(
+          new WorkerMachine(
+              "tower", "16 cores, 67 GB, NVIDIA GeForce RTX 3060", "shared memory", false, true),
+          new WorkerMachine("attic", "8 cores, 34 GB", "UDP, packets of 1408 bytes", false, false),
+          new WorkerMachine("laptop", "4 cores, 17 GB", "TLS", true, false),
+          new WorkerMachine("<img src=x>", "2 cores, 4.1 GB", "TLS", false, false));
   private static final int LOST_AT_PUSH = 60;
   private static final int BACK_AT_PUSH = 75;
   private static final int VICTIM = 1;
@@ -61,6 +70,7 @@ public final class ScriptedRun implements RunView {
   private static final class Worker {
     final String name;
     final double secondsPerStep;
+    final WorkerMachine machine;
     boolean live = true;
     int incarnation = 1;
     long round;
@@ -81,6 +91,7 @@ public final class ScriptedRun implements RunView {
 
     Worker(int slot) {
       name = "worker-" + slot;
+      machine = MACHINES.get(slot % MACHINES.size());
       secondsPerStep = SECONDS_PER_STEP[slot % SECONDS_PER_STEP.length];
     }
   }
@@ -96,7 +107,7 @@ public final class ScriptedRun implements RunView {
     this.seed = run.hashCode();
     this.workers = IntStream.range(0, count).mapToObj(Worker::new).toArray(Worker[]::new);
     for (Worker w : workers) {
-      tell(new Metric.WorkerEvent(0, w.name, Metric.Kind.JOINED, "incarnation 1"));
+      tell(new Metric.WorkerEvent(0, w.name, Metric.Kind.JOINED, "incarnation 1").on(w.machine));
       begin(w, 0);
     }
   }
@@ -151,7 +162,8 @@ public final class ScriptedRun implements RunView {
     w.lostAt = now;
     tell(
         new Metric.WorkerEvent(
-            now, w.name, Metric.Kind.LOST, "no heartbeat for 2 s; local steps lost: 12"));
+                now, w.name, Metric.Kind.LOST, "no heartbeat for 2 s; local steps lost: 12")
+            .on(w.machine));
     w.restarts.add(new WorkerStatus.Restart(now, w.incarnation, "no heartbeat for 2 s", 12, null));
   }
 
@@ -407,7 +419,13 @@ public final class ScriptedRun implements RunView {
                 server && w.name.equals("worker-3")
                     ? "cosine -0.71 with the sum of the 3 others, whose mean pairwise cosine is"
                         + " 0.42 (expected above -0.23)"
-                    : null))
+                    : null,
+                w.machine,
+                new WorkerLink(
+                    w.machine.local() ? 0.0002 : w.secondsPerStep / 2,
+                    w.round * 3_300_000,
+                    (w.round + 1) * 3_300_000,
+                    w.machine.local() ? "none" : "8-bit")))
         .toList();
   }
 

@@ -1,0 +1,89 @@
+package org.estafette.actor.server;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import org.estafette.actor.control.RegisteredWorker;
+import org.estafette.actor.monitor.LiveRun;
+import org.estafette.actor.monitor.WorkerMachines;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.WorkerLink;
+import org.estafette.algorithm.PeerId;
+
+/**
+ * Measures the round trip to each worker with control messages, which members and guests get alike,
+ * and adds up the bytes that the workers report.
+ */
+final class LinkMonitor {
+  static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /**
+   * A message may wait while an actor is busy, at either end. That only ever adds time, so the
+   * shortest of a few round trips is that of the link.
+   */
+  private static final int SAMPLES = 5;
+
+  private final WorkerMachines machines;
+  private final LiveRun live;
+  private final LongSupplier nanos;
+  private final Map<PeerId, Link> links = new HashMap<>();
+
+  /**
+   * @param before what the earlier incarnations have sent and received
+   */
+  private record Link(RegisteredWorker worker, WorkerLink before, Deque<Double> roundTrips) {}
+
+  LinkMonitor(WorkerMachines machines, LiveRun live, LongSupplier nanos) {
+    this.machines = machines;
+    this.live = live;
+    this.nanos = nanos;
+  }
+
+  /** Begins to follow a worker, whose release must understand {@link WorkerMessage.Ping}. */
+  void joined(RegisteredWorker worker) {
+    WorkerLink known = machines.link(worker.id());
+    WorkerLink before = known == null ? new WorkerLink(null, 0, 0, null) : known;
+    links.put(worker.id(), new Link(worker, before, new ArrayDeque<>()));
+    ping(worker);
+  }
+
+  void left(RegisteredWorker worker) {
+    links.computeIfPresent(worker.id(), (id, link) -> link.worker().equals(worker) ? null : link);
+  }
+
+  void pingAll() {
+    links.values().forEach(link -> ping(link.worker()));
+  }
+
+  private void ping(RegisteredWorker worker) {
+    worker.actor().tell(new WorkerMessage.Ping(nanos.getAsLong()));
+  }
+
+  void on(ServerMessage.LinkReport m) {
+    Link link = m.slot() < 0 ? null : links.get(PeerId.worker(m.slot()));
+    if (link == null || link.worker().incarnation() != m.incarnation()) {
+      return;
+    }
+    Deque<Double> roundTrips = link.roundTrips();
+    Long ping = m.ping();
+    if (ping != null) {
+      roundTrips.addLast(Math.max(0, nanos.getAsLong() - ping) / 1e9);
+      if (roundTrips.size() > SAMPLES) {
+        roundTrips.removeFirst();
+      }
+    }
+    WorkerLink now =
+        new WorkerLink(
+            roundTrips.isEmpty() ? null : Collections.min(roundTrips),
+            link.before().sentBytes() + m.sentBytes(),
+            link.before().receivedBytes() + m.receivedBytes(),
+            m.codec() == null ? link.before().codec() : m.codec());
+    machines.measured(link.worker().id(), now);
+    live.link(link.worker().id().toString(), now);
+  }
+}

@@ -1,0 +1,143 @@
+package org.estafette.actor.worker;
+
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.transport.Traffic;
+import org.estafette.actor.worker.WorkerListener.Phase;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.train.TrainedRound;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the node's {@link WorkerListener} what the worker does, and the run's actor how much it has
+ * sent and received. Used by the worker's actor.
+ */
+final class ProgressReporter implements AutoCloseable {
+  private final WorkerSetup setup;
+  private final WorkerListener listener;
+  private final ServerRegistration server;
+  private final WorkerSlot slot;
+  private final LocalEffects local;
+  private String run;
+  private Phase phase = Phase.LOADING;
+  private int registration;
+  private boolean hadRound;
+  private boolean pinged;
+  private Traffic.Count told = Traffic.Count.NONE;
+
+  /** The unfinished round, and how much of it the listener knows. */
+  private long round = -1;
+
+  private int steps;
+  private long tokens;
+
+  ProgressReporter(
+      WorkerSetup setup, ServerRegistration server, WorkerSlot slot, LocalEffects local) {
+    this.setup = setup;
+    this.listener = setup.listener();
+    this.server = server;
+    this.slot = slot;
+    this.local = local;
+    this.run = Long.toHexString(setup.run());
+    listener.phase(setup.key(), phase);
+  }
+
+  void runNamed(String name) {
+    run = name;
+  }
+
+  /** Call this after each message: it finds out what has changed. */
+  void update(boolean paused) {
+    PeerId self = slot.id();
+    if (self != null && registration != slot.registration()) {
+      registration = slot.registration();
+      hadRound = false;
+      round = -1;
+      told = Traffic.Count.NONE;
+      listener.joined(setup.key(), run, self, setup.facts().route());
+    }
+    hadRound |= local.training();
+    tellTraffic();
+    enter(!server.loaded() ? Phase.LOADING : paused ? Phase.PAUSED : phaseInRun());
+  }
+
+  private Phase phaseInRun() {
+    if (!server.registered()) {
+      return Phase.CONNECTING;
+    } else if (local.training()) {
+      return Phase.TRAINING;
+    } else if (!hadRound) {
+      return Phase.AWAITING_MODEL;
+    } else if (setup.config().withoutServer()) {
+      return Phase.AWAITING_NEIGHBOURS;
+    }
+    return local.roundUnderWay() ? Phase.AWAITING_SERVER : Phase.IDLE;
+  }
+
+  private void enter(Phase next) {
+    if (next != phase) {
+      phase = next;
+      listener.phase(setup.key(), next);
+    }
+  }
+
+  private void tellTraffic() {
+    Traffic.Count now = slot.traffic();
+    if (!now.equals(told)) {
+      listener.exchanged(now.sent() - told.sent(), now.received() - told.received());
+      told = now;
+    }
+  }
+
+  /**
+   * @param soFar all steps of that round
+   * @param over whether it has ended with them
+   */
+  void trained(long number, TrainedRound soFar, boolean over) {
+    if (number != round || soFar.steps() < steps) {
+      steps = 0;
+      tokens = 0;
+    }
+    listener.trained(soFar.steps() - steps, soFar.tokens() - tokens, soFar.meanLoss(), over);
+    round = over ? -1 : number;
+    steps = soFar.steps();
+    tokens = soFar.tokens();
+  }
+
+  void pinged(long stamp) {
+    pinged = true;
+    reportLink(stamp);
+  }
+
+  /** Sends the last figures; a run of an older release, which does not ping, gets none. */
+  void leaving() {
+    if (pinged) {
+      reportLink(null);
+    }
+  }
+
+  /** Tells the run why a worker that it has never heard of will not come. */
+  void failedEarly(String why) {
+    server.tell(new ServerMessage.NodeFailed(setup.key(), setup.facts().host(), why));
+  }
+
+  private void reportLink(@Nullable Long ping) {
+    PeerId self = slot.id();
+    if (self != null) {
+      Traffic.Count count = slot.traffic();
+      server.tell(
+          new ServerMessage.LinkReport(
+              self.slot(),
+              slot.incarnation(),
+              ping,
+              count.sent(),
+              count.received(),
+              count.codec()));
+    }
+  }
+
+  @Override
+  public void close() {
+    tellTraffic();
+    enter(Phase.ENDED);
+  }
+}
