@@ -132,7 +132,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     client.addSubscription("aeron:ipc", stream, this::onAvailableImage, this::onUnavailableImage);
     String udp =
         config.udpHost() == null ? null : addUdpSubscription(client, config.udpHost(), stream);
-    return new Endpoint(host, directory, stream, udp);
+    return new Endpoint(host, directory, stream, udp, config.udpMtu(), 0);
   }
 
   private String addUdpSubscription(Aeron client, String host, int stream) {
@@ -379,7 +379,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
             + "|term-length="
             + config.termLength()
             + "|mtu="
-            + config.udpMtu(),
+            + config.mtuTowards(to),
         to.stream(),
         false);
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param key authenticates frames; null for no authentication
  * @param udpHost address to listen on for other machines; null to listen to shared memory only
  * @param udpPort port, or 0 for a free one
- * @param udpMtu bytes per datagram: 65504 on loopback, 8192 with jumbo frames, 1408 on Ethernet
+ * @param udpMtu most bytes per datagram, in both directions; see {@link PacketProbe}
  * @param termLength term length of a stream in bytes, a power of two; shared-memory streams use at
  *     most 128 KiB
  * @param ringBytes bytes of the ring buffer that carries the payloads of each shared-memory stream,
@@ -65,6 +65,7 @@ public record ChannelConfig(
   /** Bytes of a payload ring: small enough to stay in a core's cache. */
   private static final int DEFAULT_RING = 2 << 20;
 
+  private static final int MIN_MTU = 256;
   private static final int MIN_TERM = 64 * 1024;
   private static final int MAX_TERM = 1024 * 1024 * 1024;
 
@@ -109,7 +110,7 @@ public record ChannelConfig(
         termLength,
         "a power of two from 64 KiB to 1 GiB");
     require(
-        udpMtu >= 256 && udpMtu <= Math.min(LOOPBACK_MTU, termLength / 8) && udpMtu % 32 == 0,
+        udpMtu >= MIN_MTU && udpMtu <= Math.min(LOOPBACK_MTU, termLength / 8) && udpMtu % 32 == 0,
         "udpMtu",
         udpMtu,
         "a multiple of 32 from 256 to " + Math.min(LOOPBACK_MTU, termLength / 8));
@@ -165,6 +166,11 @@ public record ChannelConfig(
   /** Bytes of /dev/shm that a stream within a machine uses, for both of its ends. */
   public static long localStreamBytes(int termLength) {
     return 3L * Math.min(termLength, MAX_IPC_TERM) + RingFile.bytes(ring(DEFAULT_RING, termLength));
+  }
+
+  /** MTU by UDP: the smaller of both ends', as the narrow part of a path is usually at an end. */
+  int mtuTowards(Endpoint peer) {
+    return peer.mtu() == 0 ? udpMtu : Math.clamp(peer.mtu() / 32 * 32, MIN_MTU, udpMtu);
   }
 
   /** MTU in shared memory: Aeron's maximum message length is an eighth of a term. */

@@ -94,6 +94,8 @@ final class EmbeddedDriver implements AutoCloseable {
         .congestControlSupplier((_, _, _, _, term, mtu, _, _, clock, driver, _) ->
             windows.open(mtu, Math.min(term / 2, driver.initialWindowLength()), clock.nanoTime()))
         .unicastFeedbackDelayGenerator(windows)
+        .receiveChannelEndpointSupplier((channel, dispatcher, status, driver) ->
+            new ProbedEndpoint(channel, dispatcher, status, driver, config.run()))
         .socketRcvbufLength(receiveBuffer)
         .socketSndbufLength(clampToKernel(SOCKET_BUFFER, "wmem_max"))
         .imageLivenessTimeoutNs(config.peerTimeout().toNanos())

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param stream the channel's stream id in that driver
  * @param udp {@code host:port} for senders that cannot map the directory; null if the channel
  *     accepts shared memory only
- * @param mtu the largest packet that is known to reach it; 0 if that is unknown
+ * @param mtu the largest packet that may be sent to it; 0 from an earlier release, which does not
+ *     say
  * @param guest 0 for the channel itself; otherwise the number of a node to which the channel's
  *     owner forwards
  */
@@ -42,6 +43,11 @@ public record Endpoint(
   /** The address of a guest behind this channel, or with 0 that of the channel. */
   public Endpoint withGuest(long number) {
     return number == guest ? this : new Endpoint(host, directory, stream, udp, mtu, number);
+  }
+
+  /** The same channel at another {@code host:port}, as behind NAT; empty leaves it as it is. */
+  public Endpoint advertised(String address) {
+    return address.isEmpty() ? this : new Endpoint(host, directory, stream, address, mtu, guest);
   }
 
   /**

@@ -2,6 +2,7 @@ package org.estafette.channel;
 
 import java.nio.ByteOrder;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +18,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 public final class TensorChannel implements AutoCloseable {
+  /** Size of the tensor of a {@link #trial}. */
+  public static final int TRIAL_BYTES = 1 << 20;
+
   private final ChannelConfig config;
+  private final Trials trials;
   private final ChannelAgent agent;
   private final Endpoint endpoint;
 
-  private TensorChannel(ChannelConfig config, ChannelAgent agent) {
+  private TensorChannel(ChannelConfig config, Trials trials, ChannelAgent agent) {
     this.config = config;
+    this.trials = trials;
     this.agent = agent;
     this.endpoint = agent.start();
   }
@@ -43,7 +49,11 @@ public final class TensorChannel implements AutoCloseable {
           "byte order=" + ByteOrder.nativeOrder() + " (expected LITTLE_ENDIAN, as on the wire)",
           null);
     }
-    return new TensorChannel(config, new ChannelAgent(config, listener, hooks));
+    Trials trials = new Trials(listener, config.run());
+    TensorChannel channel =
+        new TensorChannel(config, trials, new ChannelAgent(config, trials, hooks));
+    trials.opened(channel);
+    return channel;
   }
 
   /** The address of this channel. */
@@ -155,6 +165,17 @@ public final class TensorChannel implements AutoCloseable {
               + Math.min(capacity, config.maxPayloadBytes())
               + ": the vector, and the channel's limit)");
     }
+  }
+
+  /**
+   * Sends a tensor of {@link #TRIAL_BYTES} to a channel, which sends it back. A channel of an
+   * earlier release does not. Only one trial may be under way.
+   *
+   * @param self the address at which the other channel reaches this one
+   * @return completed when the tensor is back intact; fails if it could not be sent
+   */
+  public CompletableFuture<Void> trial(Endpoint to, Endpoint self) {
+    return trials.begin(this, to, self);
   }
 
   /** Number of frames queued for {@code to}, including the one being sent. */
