@@ -170,7 +170,7 @@ public record ChannelConfig(
 
   /** MTU by UDP: the smaller of both ends', as the narrow part of a path is usually at an end. */
   int mtuTowards(Endpoint peer) {
-    return peer.mtu() == 0 ? udpMtu : Math.clamp(peer.mtu() / 32 * 32, MIN_MTU, udpMtu);
+    return peer.mtu() == 0 ? udpMtu : Math.clamp(peer.mtu() & -32, MIN_MTU, udpMtu);
   }
 
   /** MTU in shared memory: Aeron's maximum message length is an eighth of a term. */

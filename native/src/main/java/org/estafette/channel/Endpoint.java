@@ -1,5 +1,6 @@
 package org.estafette.channel;
 
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,20 @@ public record Endpoint(
    */
   public static String at(String host, int port) {
     return (host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  /**
+   * Reads {@code host:port} and looks the host up, which may block. The result is unresolved if
+   * that fails, or if the text has another form.
+   */
+  public static InetSocketAddress resolve(String address) {
+    int colon = address.lastIndexOf(':');
+    try {
+      return new InetSocketAddress(
+          address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      return InetSocketAddress.createUnresolved(address, 0);
+    }
   }
 
   /** Whether a channel on this machine can use this endpoint's media driver. */

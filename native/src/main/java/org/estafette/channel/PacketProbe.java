@@ -12,7 +12,6 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import jdk.net.ExtendedSocketOptions;
 
 /**
@@ -22,10 +21,14 @@ import jdk.net.ExtendedSocketOptions;
  * <p>The methods block. They return 0 if nothing arrives, or if the thread is interrupted.
  */
 public final class PacketProbe {
+  /** The smallest size that is tried. */
+  public static final int SMALLEST = 512;
+
   /** Loopback, jumbo frames, Ethernet, tunnels down to an MTU of 1280, and IPv4's minimum. */
   private static final List<Integer> SIZES =
       List.of(
-          65504, 8960, 8192, 4096, 1472, 1440, 1408, 1376, 1344, 1312, 1280, 1248, 1216, 1024, 512);
+          65504, 8960, 8192, 4096, 1472, 1440, 1408, 1376, 1344, 1312, 1280, 1248, 1216, 1024,
+          SMALLEST);
 
   private static final long RESEND = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long MIN_WAIT = TimeUnit.MILLISECONDS.toNanos(40);
@@ -68,6 +71,11 @@ public final class PacketProbe {
     return new PacketProbe(to, 0, stream, ProbeFormat.SETUP, patience);
   }
 
+  /** Whether any packet arrives. */
+  public boolean reaches() {
+    return largest(SMALLEST) > 0;
+  }
+
   /**
    * The largest usual size up to {@code limit} that arrives in one piece. Fragments do not count:
    * many networks drop them, and losing one loses the whole packet.
@@ -79,7 +87,7 @@ public final class PacketProbe {
   /** {@code size} if such packets arrive, even in fragments; otherwise {@link #largest} below. */
   public int preferring(int size) {
     // With a small packet beside it, the loss of the large one is known after a few round trips.
-    int found = search(IntStream.of(size, SIZES.getLast()).boxed().toList(), true);
+    int found = search(List.of(size, SMALLEST), true);
     return found == size || found == 0 ? found : largest(size - 1);
   }
 

@@ -83,7 +83,8 @@ final class Trials implements ChannelListener {
 
   private void sendBack(TensorChannel own, Endpoint to, Lease tensor, long bytes) {
     try {
-      own.send(to, new FrameHeader(run, BACK, 1, 1, BACK), new byte[0], tensor, bytes, (_, _) -> {});
+      own.send(
+          to, new FrameHeader(run, BACK, 1, 1, BACK), new byte[0], tensor, bytes, (_, _) -> {});
     } catch (IllegalArgumentException e) {
       tensor.close();
       throw e;

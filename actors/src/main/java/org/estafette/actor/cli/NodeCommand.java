@@ -12,9 +12,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.cli.progress.NodeDisplay;
+import org.estafette.actor.cluster.JoinedNode;
 import org.estafette.actor.cluster.LocalFacts;
-import org.estafette.actor.cluster.Node;
 import org.estafette.actor.cluster.RejoinLoop;
+import org.estafette.actor.cluster.RouteChoice;
+import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
@@ -25,6 +27,7 @@ import org.estafette.actor.process.Processes;
 import org.estafette.actor.worker.WorkerListener;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code estafette node}: joins a cluster with workers on this machine. */
@@ -40,6 +43,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
+      "  estafette node --join file:invitation.txt",
       "  estafette node --join 192.168.1.10:25520",
       "  estafette node --join 192.168.1.10:25520 --workers 2 --data /data/book.txt",
       "  estafette node --join 192.168.1.10:25520 --keys keys-b",
@@ -58,9 +62,12 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       names = "--join",
       paramLabel = "WHERE",
       description =
-          "The cluster: HOST:PORT[,HOST:PORT...] as `estafette train` prints it, file:PATH,"
-              + " dns:NAME[:PORT] or kubernetes:LABEL-SELECTOR. Default: cluster.join.")
+          "The run: an invitation or HOST:PORT[,HOST:PORT...] as `estafette train` prints them,"
+              + " file:PATH with either, dns:NAME[:PORT] or kubernetes:LABEL-SELECTOR. Default:"
+              + " cluster.join, or the invitation in ESTAFETTE_INVITATION.")
   @Nullable String join;
+
+  @Mixin RouteOption route = new RouteOption();
 
   @Option(
       names = "--stay",
@@ -190,12 +197,14 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (keys != null) {
       overrides.put("security.keys", TrainingOptions.absolute(keys));
     }
-    String where = join != null ? join : ConfigReader.read(null, overrides).cluster().join();
-    if (where.isEmpty()) {
-      throw new ConfigException(
-          "no cluster to join (expected --join HOST:PORT, or the setting cluster.join)");
-    }
+    JoinTarget target = JoinTarget.of(join, overrides, System.getenv());
+    String where = target.where();
     if (standby != null) {
+      if (target.invitation() != null || route.mode == RouteRequest.Mode.TLS) {
+        throw new ConfigException(
+            "a standby is a member of the cluster, and can use neither an invitation nor --route"
+                + " tls (expected --join HOST:PORT, and --keys if the run has keys)");
+      }
       return StandbyLoop.run(standby, where, host, port, overrides);
     }
     String name =
@@ -220,6 +229,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
               // A launcher shows the progress of its children itself, and quotes their last lines
               // if they fail.
               parent == null ? display : WorkerListener.NONE);
+      plan = plan.routed(new RouteRequest(route.mode, target.invitation()));
       System.out.println("  joining   " + where + " as " + name);
       if (log != null) {
         System.out.println("  log       " + log);
@@ -253,7 +263,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       stopRequested.set(true);
       starting.interrupt();
     });
-    try (Node node = WorkerRole.start(plan)) {
+    try (RouteChoice choice = new RouteChoice(plan);
+        JoinedNode node = choice.start(false)) {
       InterruptHandler.onFirst(() -> {
         stopRequested.set(true);
         plan.notices().accept(LEAVING);

@@ -226,13 +226,19 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (!keys.isEmpty()) {
       return cannotTakePart(new ConfigException(keys));
     }
+    var system = getContext().getSystem();
     CompletableFuture<NodeResources> opening =
         CompletableFuture.supplyAsync(
             () ->
                 NodeResources.open(
-                    described, plan, config, owner.threads(), why -> channelLost(described, why)),
-            NodeActorSystem.io(getContext().getSystem()));
-    owner.opening(opening);
+                    system,
+                    described,
+                    plan,
+                    config,
+                    owner.threads(),
+                    why -> channelLost(described, why)),
+            NodeActorSystem.io(system));
+    owner.opening(system, opening);
     getContext()
         .pipeToSelf(
             opening,
@@ -308,7 +314,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
 
   /** Tells the run too, which would otherwise never hear of this node. */
   private Behavior<NodeMessage> cannotTakePart(Throwable cause) {
-    if (server != null) {
+    if (server != null && !(cause.getCause() instanceof RouteChange)) {
       server.tell(LocalFacts.failure(plan.key(), cause));
     }
     return fail(cause);

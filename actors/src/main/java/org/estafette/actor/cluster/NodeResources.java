@@ -1,12 +1,11 @@
 package org.estafette.actor.cluster;
 
-import java.nio.file.Path;
+import akka.actor.typed.ActorSystem;
 import java.util.function.Consumer;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.fault.NodeFaults;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.TrainingParts;
-import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
 import org.slf4j.LoggerFactory;
@@ -23,25 +22,25 @@ record NodeResources(
    *
    * @param own this node's local configuration
    * @param lost called if the tensor channel fails
+   * @throws RouteChange if the node is to be a guest
    */
   static NodeResources open(
+      ActorSystem<?> system,
       RunDescription run,
       WorkerRole.Plan plan,
       RunConfig own,
       TrainingThreads threads,
       Consumer<String> lost) {
+    MemberRoute.Found route = MemberRoute.find(system, run, plan.route(), own);
+    plan.notices().accept("  route     " + route.text());
     TrainingParts parts = JoinedParts.open(run, plan, null, !run.server().onThisMachine());
     try {
       RunConfig config = parts.config();
       int workers = parts.threads().workers();
       String name = "node-" + plan.key();
-      var channel =
-          run.server().onThisMachine()
-              ? ChannelSettings.sharing(config, run.run(), name, Path.of(run.server().directory()))
-              : ChannelSettings.own(config, run.run(), name);
       TensorPort port =
           new TensorPort(
-              channel,
+              route.channel(run, plan.overrides(), name),
               own.channel().advertise(),
               config.faults().enabled() ? new NodeFaults(name) : null,
               parts.codecs().payloads(),

@@ -1,11 +1,53 @@
 package org.estafette.actor.cluster;
 
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.https.Dialer;
+import org.estafette.actor.https.HttpsDialer;
+import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.NodeKeys;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Chooses how a node reaches its run, and starts it that way. One instance serves all attempts of a
- * node, because each attempt learns from the one before. Not thread-safe.
+ * node. Each attempt chooses anew, because the machine may have moved. Not thread-safe.
  */
 public final class RouteChoice implements AutoCloseable {
+  private static final Duration DIAL_INTERVAL = Duration.ofSeconds(1);
+
+  /** How long an invited node tries to enter a cluster that it has found to be reachable. */
+  private static final String ENTRY_TIMEOUT = "20s";
+
   private final WorkerRole.Plan plan;
+  private @Nullable Invitation dialed;
+  private @Nullable Dialer dialer;
+  private @Nullable NodeKeys keys;
+
+  /** A way to take part. */
+  sealed interface Way {}
+
+  /** In the cluster. */
+  record AsMember(WorkerRole.Plan plan) implements Way {}
+
+  /**
+   * Through the gateway.
+   *
+   * @param reason continues a sentence after "because"
+   */
+  record AsGuest(Dialer dialer, String reason) implements Way {
+    /** The route, for the user. */
+    String describe() {
+      return "TLS through " + dialer.address() + ", because " + reason;
+    }
+  }
 
   public RouteChoice(WorkerRole.Plan plan) {
     this.plan = plan;
@@ -16,14 +58,160 @@ public final class RouteChoice implements AutoCloseable {
    * tensors do not arrive, the node that it returns changes its route by itself.
    *
    * @param rejoins whether the caller makes another attempt when this one ends
-   * @throws org.estafette.actor.discovery.JoinException if the run cannot be reached
+   * @throws JoinException if the run cannot be reached
    * @throws org.estafette.actor.config.ConfigException if the address or a setting is invalid
    */
   public JoinedNode start(boolean rejoins) {
-    return WorkerRole.start(plan, rejoins);
+    return RoutedNode.follow(attempt(choose(), rejoins));
+  }
+
+  private RoutedNode.Attempt attempt(Way way, boolean rejoins) {
+    return switch (way) {
+      case AsMember member -> {
+        Node node = WorkerRole.start(member.plan(), rejoins);
+        yield new RoutedNode.Attempt(
+            node,
+            failure -> {
+              boolean entered = node.role(WorkerRole.class).entered();
+              return attempt(after(member, entered, failure), rejoins);
+            });
+      }
+      case AsGuest guest -> {
+        plan.notices().accept("  route     " + guest.describe());
+        yield new RoutedNode.Attempt(
+            guestNode(plan, guest.dialer()),
+            failure -> {
+              throw failure;
+            });
+      }
+    };
+  }
+
+  private static JoinedNode guestNode(WorkerRole.Plan plan, Dialer dialer) {
+    // To be replaced by GuestNode.start(plan, dialer).
+    throw JoinException.permanent(plan.key() + " cannot be a guest at " + dialer.address());
+  }
+
+  /** The way to try first. With an invitation it waits for the gateway. */
+  Way choose() {
+    Invitation invitation = plan.route().invitation();
+    if (invitation == null) {
+      return new AsMember(plan);
+    }
+    RunConfig own = ConfigReader.read(null, plan.overrides());
+    long began = System.nanoTime();
+    String lastReported = "";
+    while (true) {
+      try {
+        return invited(dial(invitation), own);
+      } catch (NotAdmittedException e) {
+        throw JoinException.permanent(String.valueOf(e.getMessage()));
+      } catch (IOException e) {
+        String why = String.valueOf(e.getMessage());
+        if (Thread.currentThread().isInterrupted()
+            || System.nanoTime() - began > own.cluster().timeout().toNanos()) {
+          throw JoinException.temporary(why);
+        }
+        if (!why.equals(lastReported)) {
+          plan.notices().accept("  waiting   " + why);
+          lastReported = why;
+        }
+      }
+      try {
+        Thread.sleep(DIAL_INTERVAL);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw JoinException.temporary("interrupted while dialing " + plan.join());
+      }
+    }
+  }
+
+  private Way invited(Dialer gateway, RunConfig own) throws IOException {
+    RouteRequest.Mode mode = plan.route().mode();
+    if (mode == RouteRequest.Mode.TLS) {
+      gateway.call(DirectCalls.OFFER, new byte[0]); // Only to see that it answers.
+      return new AsGuest(gateway, MemberRoute.FORCED);
+    }
+    return switch (DirectTrial.run(gateway, plan, own)) {
+      case DirectTrial.Guest no when mode == RouteRequest.Mode.DIRECT ->
+          throw JoinException.temporary("--route direct is not possible, because " + no.reason());
+      case DirectTrial.Guest no -> new AsGuest(gateway, no.reason());
+      case DirectTrial.Member yes -> {
+        forgetKeys();
+        keys = yes.keys();
+        Map<String, String> settings = new HashMap<>(plan.overrides());
+        settings.put("cluster.timeout", ENTRY_TIMEOUT);
+        if (keys != null) {
+          settings.put("security.keys", ConfigUtil.quoteString(keys.folder().toString()));
+        }
+        yield new AsMember(plan.via(yes.cluster().toString(), yes.host(), settings));
+      }
+    };
+  }
+
+  /**
+   * The way to try after a member has failed.
+   *
+   * @param entered whether it had been in touch with the run
+   * @throws RuntimeException if there is none
+   */
+  Way after(AsMember member, boolean entered, RuntimeException failure) {
+    Invitation own = plan.route().invitation();
+    if (failure instanceof RouteChange change) {
+      String reason = String.valueOf(change.getMessage());
+      Invitation invitation = change.invitation();
+      if (invitation == null) {
+        plan.notices().accept("  route     " + reason + " any more; looking for a smaller size");
+        return member;
+      }
+      Dialer gateway = dial(invitation);
+      if (own == null) {
+        try {
+          gateway.call(DirectCalls.OFFER, new byte[0]);
+        } catch (IOException e) {
+          throw MemberRoute.noRoute(reason, String.valueOf(e.getMessage()));
+        }
+      }
+      return new AsGuest(gateway, reason);
+    }
+    if (own != null
+        && !entered
+        && plan.route().mode() == RouteRequest.Mode.AUTO
+        && failure instanceof JoinException e
+        && !e.isPermanent()) {
+      return new AsGuest(dial(own), "the cluster at " + member.plan().join() + " does not answer");
+    }
+    throw failure;
+  }
+
+  /** The dialer is kept, because it learns the addresses of standbys. */
+  private Dialer dial(Invitation invitation) {
+    if (dialer == null || !Objects.equals(invitation, dialed)) {
+      hangUp();
+      dialed = invitation;
+      dialer = HttpsDialer.of(invitation);
+    }
+    return dialer;
+  }
+
+  private void hangUp() {
+    if (dialer != null) {
+      dialer.close();
+      dialer = null;
+    }
+  }
+
+  private void forgetKeys() {
+    if (keys != null) {
+      keys.close();
+      keys = null;
+    }
   }
 
   /** Call this after the last attempt's node is closed. */
   @Override
-  public void close() {}
+  public void close() {
+    hangUp();
+    forgetKeys();
+  }
 }

@@ -202,6 +202,11 @@ final class ServerRole extends Role {
             port.keys(),
             guardian.getSystem());
     guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
+    RouteService.Gateway gateway =
+        () -> {
+          throw new IOException("this run has no gateway");
+        };
+    guardian.spawn(RouteService.create(run, parts.config(), gateway), RouteService.NAME);
     FailoverNotice.announce(guardian, result);
   }
 

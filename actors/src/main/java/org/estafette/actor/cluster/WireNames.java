@@ -74,6 +74,11 @@ final class WireNames {
               WorkerMessage.RegisterAgain.class),
           entry("org.estafette.actor.node.WorkerMessage$RunOver", WorkerMessage.RunOver.class),
           entry("org.estafette.actor.node.WorkerMessage$Welcome", WorkerMessage.Registered.class),
+          // Between a member and the server's node, about the member's route.
+          entry("estafette.Probe", RouteService.Probe.class),
+          entry("estafette.Probed", RouteService.Probed.class),
+          entry("estafette.OpenGateway", RouteService.OpenGateway.class),
+          entry("estafette.GatewayOpened", RouteService.GatewayOpened.class),
           // Between nodes that may have the server, and between nodes with management.
           entry("org.estafette.actor.node.Succession$RunOver", FailoverNotice.RunOver.class),
           entry("org.estafette.actor.node.RunSign$There", ManagementLocator.Located.class),

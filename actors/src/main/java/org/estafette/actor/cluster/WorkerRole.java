@@ -2,6 +2,7 @@ package org.estafette.actor.cluster;
 
 import akka.actor.ActorPath;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
@@ -18,6 +19,7 @@ import org.estafette.actor.discovery.AddressSource;
 import org.estafette.actor.discovery.AddressSources;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.server.RunResult;
@@ -40,11 +42,13 @@ public final class WorkerRole extends Role {
   private final CompletableFuture<ActorRef<NodeMessage>> actor = new CompletableFuture<>();
   private final TrainingThreads threads = new TrainingThreads();
   private volatile @Nullable CompletableFuture<NodeResources> opening;
+  private volatile @Nullable TensorWatch watch;
 
   /**
    * How a node joins.
    *
-   * @param join address of any cluster node; see {@link AddressSources}
+   * @param join address of any cluster node; see {@link AddressSources}. With an invitation it is
+   *     the gateway's, for messages only.
    * @param host address of this node; "auto" for the one from which the cluster is reached
    * @param port its port, 0 for a free one
    * @param key identifies its workers across restarts: a replacement under the same key takes their
@@ -56,6 +60,7 @@ public final class WorkerRole extends Role {
    * @param processes the training processes for a run number; null if this JVM trains
    * @param listener follows the progress of its workers
    * @param joined what it keeps from one attempt to join to the next
+   * @param route its invitation, and the routes that it may take
    */
   public record Plan(
       String join,
@@ -68,7 +73,8 @@ public final class WorkerRole extends Role {
       Consumer<String> notices,
       LongFunction<@Nullable Processes> processes,
       WorkerListener listener,
-      JoinedRun joined) {
+      JoinedRun joined,
+      RouteRequest route) {
     /** For a node that has not joined yet. */
     public Plan(
         String join,
@@ -92,7 +98,8 @@ public final class WorkerRole extends Role {
           notices,
           processes,
           listener,
-          JoinedRun.once());
+          JoinedRun.once(),
+          RouteRequest.DEFAULT);
     }
 
     /** For workers that nobody follows. */
@@ -138,8 +145,13 @@ public final class WorkerRole extends Role {
     }
 
     private Plan at(String address, Map<String, String> others) {
+      return via(join, address, others);
+    }
+
+    /** A copy that joins the cluster at another address. */
+    Plan via(String cluster, String address, Map<String, String> others) {
       return new Plan(
-          join,
+          cluster,
           address,
           port,
           key,
@@ -149,13 +161,42 @@ public final class WorkerRole extends Role {
           notices,
           processes,
           listener,
-          joined);
+          joined,
+          route);
+    }
+
+    /** A copy with an invitation, or with fewer routes to choose from. */
+    public Plan routed(RouteRequest request) {
+      return new Plan(
+          join,
+          host,
+          port,
+          key,
+          workers,
+          firstIndex,
+          overrides,
+          notices,
+          processes,
+          listener,
+          joined,
+          request);
     }
 
     /** A copy for a node that makes several attempts. */
     Plan keeping(JoinedRun run) {
       return new Plan(
-          join, host, port, key, workers, firstIndex, overrides, notices, processes, listener, run);
+          join,
+          host,
+          port,
+          key,
+          workers,
+          firstIndex,
+          overrides,
+          notices,
+          processes,
+          listener,
+          run,
+          route);
     }
   }
 
@@ -212,7 +253,11 @@ public final class WorkerRole extends Role {
 
   @Override
   List<String> clusterRoles() {
-    return List.of(CLUSTER_ROLE, clusterRole(plan.key()));
+    Invitation invitation = plan.route().invitation();
+    return invitation == null
+        ? List.of(CLUSTER_ROLE, clusterRole(plan.key()))
+        : List.of(
+            CLUSTER_ROLE, clusterRole(plan.key()), RevokedMembers.clusterRole(invitation.id()));
   }
 
   @Override
@@ -256,6 +301,14 @@ public final class WorkerRole extends Role {
   }
 
   @Override
+  void closing() {
+    TensorWatch watching = watch;
+    if (watching != null) {
+      watching.close();
+    }
+  }
+
+  @Override
   void release() {
     CompletableFuture<NodeResources> o = opening;
     // Wait for resources that are still being opened, or they would leak.
@@ -276,9 +329,20 @@ public final class WorkerRole extends Role {
     return threads;
   }
 
-  /** Registers resources to be closed with this node. */
-  void opening(CompletableFuture<NodeResources> parts) {
+  /**
+   * Registers resources to be closed with this node, and watches their tensors once they are open.
+   */
+  void opening(ActorSystem<?> system, CompletableFuture<NodeResources> parts) {
     opening = parts;
+    TensorWatch.Blocked blocked =
+        (run, found) -> failed(MemberRoute.blocked(system, run, plan.route(), found));
+    var _ =
+        parts.thenAccept(open -> watch = TensorWatch.start(system, open, plan.notices(), blocked));
+  }
+
+  /** Whether the cluster has let this node in, and has described its run. */
+  boolean entered() {
+    return opening != null;
   }
 
   /** The run is over, for this reason. */

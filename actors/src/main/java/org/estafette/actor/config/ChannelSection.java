@@ -25,7 +25,8 @@ public record ChannelSection(int term, int mtu, String host, int port, String ad
           "channel.mtu",
           65504,
           Range.within(1024, 65504),
-          "Largest packet: 65504 on loopback, 8192 with jumbo frames, 1408 on common networks.");
+          "Largest packet for tensors. Unless you set it, each node finds the largest that its"
+              + " network carries in one piece.");
   private static final Option<String> HOST =
       Option.text(
           "channel.host", "auto", "UDP address for tensors. \"auto\": that of control messages.");

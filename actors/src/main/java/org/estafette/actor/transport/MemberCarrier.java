@@ -68,9 +68,7 @@ final class MemberCarrier implements Carrier, GuestRoutes {
   @Override
   public Endpoint endpoint() {
     Endpoint own = channel.endpoint();
-    return advertised.isEmpty()
-        ? own
-        : new Endpoint(own.host(), own.directory(), own.stream(), advertised, own.mtu(), 0);
+    return own.advertised(advertised);
   }
 
   @Override

@@ -1,0 +1,40 @@
+package org.estafette.actor.cli;
+
+import java.util.Map;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.invitation.GivenInvitation;
+import org.estafette.actor.invitation.Invitation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The run that {@code --join} names.
+ *
+ * @param where may be shown: with an invitation it is only the gateway's first address
+ * @param invitation null for a cluster's address
+ */
+record JoinTarget(String where, @Nullable Invitation invitation) {
+  /**
+   * The option comes first, then {@code cluster.join}, then the environment.
+   *
+   * @param settings of the node, from which an invitation in {@code cluster.join} is removed
+   * @throws ConfigException if none of them names a run, or the invitation is damaged
+   */
+  static JoinTarget of(
+      @Nullable String option, Map<String, String> settings, Map<String, String> environment) {
+    String given = option != null ? option : ConfigReader.read(null, settings).cluster().join();
+    Invitation invitation = GivenInvitation.find(given, environment).orElse(null);
+    if (invitation != null) {
+      settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.join"));
+      return new JoinTarget(invitation.addresses().getFirst().toString(), invitation);
+    }
+    if (given.isEmpty()) {
+      throw new ConfigException(
+          "no cluster to join (expected --join with an invitation or HOST:PORT, the setting"
+              + " cluster.join, or "
+              + GivenInvitation.VARIABLE
+              + ")");
+    }
+    return new JoinTarget(given, null);
+  }
+}

@@ -1,0 +1,192 @@
+package org.estafette.actor.cluster;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.https.Caller;
+import org.estafette.actor.https.Services;
+import org.estafette.actor.invitation.NodeKeys;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.channel.Endpoint;
+import org.estafette.channel.PacketProbe;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's calls with which an invited node finds out whether it can be a member, and gets its
+ * keys; {@link DirectTrial} makes them. The gateway only ever dials the caller's own address.
+ */
+final class DirectCalls {
+  static final String OFFER = "direct-offer";
+  static final String JOIN = "direct-join";
+
+  /** How long each check waits. Private networks answer sooner, and a firewall never does. */
+  static final Duration PATIENCE = Duration.ofMillis(800);
+
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+
+  private final RunConfig config;
+  private final RunDescription run;
+
+  /**
+   * The answer to {@link #OFFER}. With a refusal it says nothing about the cluster.
+   *
+   * @param seen the caller's address
+   * @param cluster {@code host:port} for control messages
+   * @param udp {@code host:port} for tensors
+   */
+  record Offer(
+      String seen,
+      @Nullable String refusal,
+      @Nullable String cluster,
+      @Nullable String udp,
+      long run) {}
+
+  /**
+   * The request of {@link #JOIN}.
+   *
+   * @param tcp a port of the caller that sends the {@link #proof} of the token
+   * @param udp a port of the caller that answers probes
+   * @param keys whether the caller needs keys
+   */
+  record Join(int tcp, int udp, byte[] token, boolean keys) {}
+
+  /**
+   * The answer to {@link #JOIN}.
+   *
+   * @param keys for {@link NodeKeys#unpack}; null if the caller needs none
+   */
+  record Verdict(@Nullable String refusal, byte @Nullable [] keys) {}
+
+  private DirectCalls(RunConfig config, RunDescription run) {
+    this.config = config;
+    this.run = run;
+  }
+
+  /** The calls by name. */
+  static Map<String, Services.Call> of(RunConfig config, RunDescription run) {
+    DirectCalls calls = new DirectCalls(config, run);
+    return Map.of(
+        OFFER,
+        (caller, request) -> write(calls.offer(caller)),
+        JOIN,
+        (caller, request) -> write(calls.join(caller, read(request, Join.class))));
+  }
+
+  private Offer offer(Caller caller) {
+    String seen = caller.address().getHostAddress();
+    String refusal = refusal(caller.address());
+    return refusal != null
+        ? new Offer(seen, refusal, null, null, 0)
+        : new Offer(seen, null, run.address(), run.server().udp(), run.run());
+  }
+
+  private @Nullable String refusal(InetAddress caller) {
+    InetAddress own = Endpoint.resolve(Objects.requireNonNull(run.address())).getAddress();
+    String setting =
+        switch (config.gateway().direct()) {
+          case NEVER -> "the run has gateway.direct = never";
+          case PRIVATE ->
+              isPrivate(caller) && own != null && isPrivate(own)
+                  ? null
+                  : "the network is not private, and tensors by UDP are not encrypted";
+          case ALWAYS -> null;
+        };
+    return setting == null && own != null && own.isLoopbackAddress() && !caller.isLoopbackAddress()
+        ? "the run's cluster is not open to other machines"
+        : setting;
+  }
+
+  /** Includes 100.64.0.0/10, which VPNs such as Tailscale use, and IPv6's fc00::/7. */
+  static boolean isPrivate(InetAddress address) {
+    byte[] b = address.getAddress();
+    return address.isLoopbackAddress()
+        || address.isSiteLocalAddress()
+        || address.isLinkLocalAddress()
+        || (address instanceof Inet4Address
+            ? b[0] == 100 && (b[1] & 0xC0) == 64
+            : (b[0] & 0xFE) == 0xFC);
+  }
+
+  private Verdict join(Caller caller, Join m) throws IOException {
+    if (m.token() == null || !isPort(m.tcp()) || !isPort(m.udp())) {
+      throw new IOException("the request lacks its token or a port");
+    }
+    String refusal = refusal(caller.address());
+    if (refusal == null) {
+      refusal = dialBack(caller.address(), m);
+    }
+    if (refusal != null || !m.keys() || config.security().keys().isEmpty()) {
+      return new Verdict(refusal, null);
+    }
+    try {
+      return new Verdict(null, NodeKeys.issue(config.security(), caller.invitation()));
+    } catch (IOException e) {
+      return new Verdict(String.valueOf(e.getMessage()), null);
+    }
+  }
+
+  private static boolean isPort(int port) {
+    return port >= 1 && port <= 0xFFFF;
+  }
+
+  /**
+   * Behind a proxy the address is the proxy's. So nothing is sent there before the caller has
+   * proved that the port is its own, and all failures look the same.
+   */
+  private @Nullable String dialBack(InetAddress caller, Join m) {
+    String unreachable = "this machine cannot be reached from there";
+    byte[] expected = proof(m.token());
+    try (Socket socket = new Socket()) {
+      socket.connect(new InetSocketAddress(caller, m.tcp()), (int) PATIENCE.toMillis());
+      socket.setSoTimeout((int) PATIENCE.toMillis());
+      byte[] answer = new byte[expected.length];
+      // One read, so that a slow sender cannot hold this thread.
+      if (socket.getInputStream().read(answer) != answer.length
+          || !MessageDigest.isEqual(expected, answer)) {
+        return unreachable;
+      }
+    } catch (IOException e) {
+      return unreachable;
+    }
+    return PacketProbe.of(new InetSocketAddress(caller, m.udp()), run.run(), PATIENCE).reaches()
+        ? null
+        : "UDP packets from there do not reach this machine";
+  }
+
+  /** A digest, so that a caller cannot name what another program sends first. */
+  static byte[] proof(byte[] token) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(token);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not usable in this JDK", e);
+    }
+  }
+
+  static byte[] write(Object message) throws IOException {
+    return JSON.writeValueAsBytes(message);
+  }
+
+  static <T> T read(byte[] bytes, Class<T> type) throws IOException {
+    T message;
+    try {
+      message = JSON.readValue(bytes, type);
+    } catch (IOException e) {
+      message = null; // The cause may quote keys.
+    }
+    if (message == null) {
+      throw new IOException("unreadable message (expected " + type.getSimpleName() + " as JSON)");
+    }
+    return message;
+  }
+}

@@ -1,0 +1,121 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.ActorSystem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.record.PlainText;
+import org.estafette.actor.transport.ChannelSettings;
+import org.estafette.channel.ChannelConfig;
+
+/** Decides how the tensors of a node travel once it can talk to the coordinator as a member. */
+final class MemberRoute {
+  static final String FORCED = "of --route tls";
+
+  private static final String OPEN_UDP =
+      "allow UDP between both machines (channel.port pins the port of each, and channel.advertise"
+          + " gives its address behind NAT)";
+
+  private MemberRoute() {}
+
+  /**
+   * A route that works.
+   *
+   * @param packet the size of its packets; 0 in shared memory
+   * @param text for the user
+   */
+  record Found(int packet, String text) {
+    /**
+     * The channel for it. The configuration is read anew, since parts that were kept from an
+     * earlier attempt have that attempt's address and keys.
+     */
+    ChannelConfig channel(RunDescription run, Map<String, String> overrides, String name) {
+      RunConfig config = ConfigReader.parse(run.config(), overrides, key -> {});
+      return packet == 0
+          ? ChannelSettings.sharing(config, run.run(), name, Path.of(run.server().directory()))
+          : ChannelSettings.driver(config, run.run(), name).udpMtu(packet).build();
+    }
+  }
+
+  /**
+   * Tries the direct route. Blocks.
+   *
+   * @param own this node's local configuration
+   * @throws RouteChange if the node is to be a guest
+   * @throws JoinException if no route works
+   */
+  static Found find(
+      ActorSystem<?> system, RunDescription run, RouteRequest request, RunConfig own) {
+    if (request.mode() == RouteRequest.Mode.TLS) {
+      throw throughGateway(system, run, request, FORCED);
+    }
+    if (run.server().onThisMachine()) {
+      return new Found(0, "shared memory");
+    }
+    try {
+      PacketSize size = PacketSize.find(system, run, own);
+      if (size.bytes() == 0) {
+        throw throughGateway(system, run, request, size.note());
+      }
+      return new Found(size.bytes(), size.describe(run));
+    } catch (IOException e) {
+      throw JoinException.temporary(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** How a member ends whose packets have stopped arriving. Blocks. */
+  static RuntimeException blocked(
+      ActorSystem<?> system, RunDescription run, RouteRequest request, PacketSize found) {
+    return found.bytes() > 0
+        ? new RouteChange(found.note(), null)
+        : throughGateway(system, run, request, found.note());
+  }
+
+  private static RuntimeException throughGateway(
+      ActorSystem<?> system, RunDescription run, RouteRequest request, String why) {
+    if (request.mode() == RouteRequest.Mode.DIRECT) {
+      return noRoute(why, "--route direct rules out TLS");
+    }
+    if (request.invitation() != null) {
+      return new RouteChange(why, request.invitation());
+    }
+    if (PacketSize.isEarlierRelease(run)) {
+      return noRoute(why, "the coordinator's release is too old to offer TLS");
+    }
+    try {
+      RouteService.GatewayOpened answer =
+          RouteService.ask(
+              system, Objects.requireNonNull(run.address()), RouteService.OpenGateway::new);
+      return answer.invitation() != null
+          ? new RouteChange(why, Invitation.parse(answer.invitation()))
+          : noRoute(
+              why,
+              "the coordinator cannot open its TLS port: "
+                  + PlainText.line(answer.refusal(), PlainText.REASON));
+    } catch (IOException | ConfigException e) {
+      return noRoute(why, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * @param direct why the direct route fails
+   * @param tls why the other does
+   */
+  static JoinException noRoute(String direct, String tls) {
+    return JoinException.temporary(
+        direct.equals(FORCED)
+            ? "--route tls is not possible: " + tls
+            : "tensors cannot travel: "
+                + direct
+                + ", and "
+                + tls
+                + (direct.startsWith("UDP") ? "; " + OPEN_UDP : ""));
+  }
+}

@@ -1,0 +1,122 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.ActorSystem;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.estafette.actor.config.ChannelSection;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.channel.ChannelConfig;
+import org.estafette.channel.Endpoint;
+import org.estafette.channel.PacketProbe;
+import org.estafette.channel.ProbeResponder;
+
+/**
+ * The largest packet that travels in both directions between a member and the server.
+ *
+ * @param bytes 0 if there is none that both can use
+ * @param note why there is none, or why it is not the size that was asked for; otherwise empty
+ */
+record PacketSize(int bytes, String note) {
+  /** Without a gateway to fall back to, a wrong verdict would end the node. */
+  private static final Duration PATIENCE_WITH_EARLIER_RELEASE = Duration.ofSeconds(5);
+
+  /** Whether the user has chosen {@code channel.mtu}. A run's folder lists the default too. */
+  static boolean isGiven(RunConfig config) {
+    return config.channel().mtu() != ChannelConfig.LOOPBACK_MTU || config.typed("channel.mtu");
+  }
+
+  /** Whether the coordinator neither adapts its packets nor has a {@link RouteService}. */
+  static boolean isEarlierRelease(RunDescription run) {
+    return run.server().mtu() == 0;
+  }
+
+  /**
+   * Searches before this node's channel is open, at the port that it will use. Blocks.
+   *
+   * @param own this node's local configuration
+   * @throws IOException if the coordinator does not answer over the cluster's connection
+   */
+  static PacketSize find(ActorSystem<?> system, RunDescription run, RunConfig own)
+      throws IOException {
+    ChannelSection channel = own.channel();
+    try (ProbeResponder here = ProbeResponder.open(channel.host(), channel.port(), run.run())) {
+      String udp =
+          channel.advertise().isEmpty()
+              ? Endpoint.at(channel.host(), here.port())
+              : channel.advertise();
+      return measure(system, run, udp, channel.mtu(), isGiven(own));
+    }
+  }
+
+  /** Tries the size that an open channel uses, and smaller ones if that fails. Blocks. */
+  static PacketSize check(ActorSystem<?> system, RunDescription run, Endpoint own)
+      throws IOException {
+    return measure(system, run, Objects.requireNonNull(own.udp()), own.mtu(), true);
+  }
+
+  private static PacketSize measure(
+      ActorSystem<?> system, RunDescription run, String here, int size, boolean given)
+      throws IOException {
+    String there = run.server().udp();
+    if (there == null) {
+      return new PacketSize(0, "the coordinator has no UDP port");
+    }
+    if (isEarlierRelease(run)) {
+      return ofEarlierRelease(run, there, size);
+    }
+    RouteService.Probed in =
+        RouteService.ask(
+            system,
+            Objects.requireNonNull(run.address()),
+            replyTo -> new RouteService.Probe(here, size, given, replyTo));
+    if (in.size() < PacketProbe.SMALLEST || in.size() > size) {
+      return new PacketSize(0, "UDP packets from the coordinator to " + here + " get no answer");
+    }
+    PacketProbe probe = PacketProbe.of(Endpoint.resolve(there), run.run(), RouteService.PATIENCE);
+    int out = in.size() == in.wanted() ? probe.preferring(in.size()) : probe.largest(in.size());
+    if (out == 0) {
+      return unanswered(there);
+    }
+    return new PacketSize(
+        out, out < in.wanted() ? "packets of " + in.wanted() + " bytes do not arrive" : "");
+  }
+
+  /** Only the way there can be tried; the way back is assumed to be as wide. */
+  private static PacketSize ofEarlierRelease(RunDescription run, String there, int own) {
+    int theirs = ConfigReader.parse(run.config(), Map.of(), key -> {}).channel().mtu();
+    int found =
+        PacketProbe.ofEarlierRelease(
+                Endpoint.resolve(there), run.server().stream(), PATIENCE_WITH_EARLIER_RELEASE)
+            .preferring(theirs);
+    if (found == theirs) {
+      return new PacketSize(Math.min(own, theirs), "");
+    }
+    return found == 0
+        ? unanswered(there)
+        : new PacketSize(
+            0,
+            "the coordinator sends UDP packets of "
+                + theirs
+                + " bytes, which do not arrive (expected it to be started with --set channel.mtu="
+                + found
+                + ")");
+  }
+
+  static PacketSize unanswered(String there) {
+    return new PacketSize(0, "UDP packets to the coordinator at " + there + " get no answer");
+  }
+
+  /** The route, for the user. */
+  String describe(RunDescription run) {
+    return "UDP to "
+        + run.server().udp()
+        + ", packets of "
+        + bytes
+        + " bytes"
+        + (note.isEmpty() ? "" : ", because " + note);
+  }
+}
