@@ -117,7 +117,7 @@ public final class Coordinator extends Role implements AutoCloseable {
             config.cluster().host(),
             config.cluster().port(),
             server.result,
-            List.of(server, this));
+            List.of(server, server.gateway, this));
   }
 
   /**
@@ -288,6 +288,11 @@ public final class Coordinator extends Role implements AutoCloseable {
   /** For tests. */
   ActorSystem<?> system() {
     return node.system();
+  }
+
+  /** For tests. */
+  GatewayRole gateway() {
+    return server.gateway;
   }
 
   /** For tests. */

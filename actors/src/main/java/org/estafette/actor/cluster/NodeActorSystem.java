@@ -98,6 +98,25 @@ public final class NodeActorSystem {
     }
   }
 
+  /** Starts the system of a guest, which has no cluster and serializes nothing. */
+  static <T> ActorSystem<T> startAlone(Behavior<T> guardian, RunConfig config) {
+    Map<String, Object> own =
+        Map.of(
+            "akka.actor.provider",
+            "local",
+            // Without the serializers and streams that the libraries would load.
+            "akka.library-extensions",
+            List.of());
+    return ActorSystem.create(
+        guardian,
+        NAME,
+        ConfigFactory.parseMap(own)
+            .withFallback(config.source().withOnlyPath("akka"))
+            .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
+            .withFallback(ConfigFactory.defaultReference())
+            .resolve());
+  }
+
   /** Terminates the system and waits for up to 20 seconds. */
   public static void end(ActorSystem<?> system) {
     system.terminate();

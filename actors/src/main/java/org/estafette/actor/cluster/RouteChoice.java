@@ -79,17 +79,12 @@ public final class RouteChoice implements AutoCloseable {
       case AsGuest guest -> {
         plan.notices().accept("  route     " + guest.describe());
         yield new RoutedNode.Attempt(
-            guestNode(plan, guest.dialer()),
+            GuestNode.start(plan, guest.dialer()),
             failure -> {
               throw failure;
             });
       }
     };
-  }
-
-  private static JoinedNode guestNode(WorkerRole.Plan plan, Dialer dialer) {
-    // To be replaced by GuestNode.start(plan, dialer).
-    throw JoinException.permanent(plan.key() + " cannot be a guest at " + dialer.address());
   }
 
   /** The way to try first. With an invitation it waits for the gateway. */

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.estafette.actor.chaos.FaultInjection;
 import org.estafette.actor.checkpoint.FencingEpochs;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.control.EventLog;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.files.ServedFiles;
 import org.estafette.actor.mailbox.MailboxRegistry;
@@ -54,6 +55,7 @@ final class ServerRole extends Role {
 
   final TensorPort port;
   final ServedFiles files;
+  final GatewayRole gateway;
   final @Nullable FaultInjection faults;
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
@@ -86,7 +88,7 @@ final class ServerRole extends Role {
     RunConfig config = parts.config();
     ConfiguredMailbox.check(config); // Akka would only log an error in a user's class.
     Management.check(config.management(), config.security());
-    this.files = ServedFiles.of(parts, checkpoints.folder().toAbsolutePath().resolveSibling(""));
+    this.files = ServedFiles.of(parts, folder());
     this.faults = FaultInjection.of(config);
     this.port =
         new TensorPort(
@@ -100,11 +102,16 @@ final class ServerRole extends Role {
             why ->
                 result.completeExceptionally(
                     new ChannelException("the tensor channel ended: " + why, null)));
+    this.gateway = new GatewayRole(config, port, files, result);
   }
 
   @Override
   List<String> clusterRoles() {
     return List.of(FailoverNotice.SERVER);
+  }
+
+  private Path folder() {
+    return checkpoints.folder().toAbsolutePath().resolveSibling("");
   }
 
   /** Starts the run's clock and live status. */
@@ -202,12 +209,14 @@ final class ServerRole extends Role {
             port.keys(),
             guardian.getSystem());
     guardian.spawn(DescriptionActor.create(description), DescriptionActor.NAME);
-    RouteService.Gateway gateway =
-        () -> {
-          throw new IOException("this run has no gateway");
-        };
-    guardian.spawn(RouteService.create(run, parts.config(), gateway), RouteService.NAME);
+    guardian.spawn(
+        RouteService.create(run, parts.config(), gateway::openOnDemand), RouteService.NAME);
     FailoverNotice.announce(guardian, result);
+    gateway.serve(
+        guardian,
+        description,
+        folder(),
+        new EventLog(hosted.monitor(), hosted.live(), hosted.clock()));
   }
 
   /**

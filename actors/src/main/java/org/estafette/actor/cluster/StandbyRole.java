@@ -129,7 +129,7 @@ public final class StandbyRole extends Role {
         config.cluster().host(),
         plan.port(),
         server.result,
-        List.of(server, new StandbyRole(plan, server)));
+        List.of(server, server.gateway, new StandbyRole(plan, server)));
   }
 
   @Override

@@ -224,10 +224,7 @@ public final class WorkerRole extends Role {
    */
   static Node start(Plan plan, boolean rejoins) {
     AddressSources.check(plan.join());
-    if (!ActorPath.isValidPathElement(plan.key())) {
-      throw new ConfigException(
-          "key=" + plan.key() + " (expected ASCII letters, digits, '-', '_' and '.')");
-    }
+    checkKey(plan.key());
     Map<String, String> settings = new HashMap<>(plan.overrides());
     RunConfig first = ConfigReader.read(null, settings);
     AddressSource source = AddressSources.parse(plan.join(), first.source());
@@ -243,6 +240,14 @@ public final class WorkerRole extends Role {
     } catch (RuntimeException e) {
       source.close();
       throw e;
+    }
+  }
+
+  /** A key becomes part of the names of actors. */
+  static void checkKey(String key) {
+    if (!ActorPath.isValidPathElement(key)) {
+      throw new ConfigException(
+          "key=" + key + " (expected ASCII letters, digits, '-', '_' and '.')");
     }
   }
 

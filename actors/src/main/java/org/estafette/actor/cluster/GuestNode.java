@@ -1,0 +1,286 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.Terminated;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.fault.NodeFaults;
+import org.estafette.actor.gateway.Gateway;
+import org.estafette.actor.gateway.GuestLink;
+import org.estafette.actor.https.Dialer;
+import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.protocol.ProtocolVersions;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.server.RunResult;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.wire.UpdateCodec;
+import org.estafette.actor.worker.TrainingThreads;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node that takes part through the gateway alone. Its workers are the same actors as a member's,
+ * in an actor system without a cluster. It listens on no port, and needs no media driver.
+ */
+public final class GuestNode implements JoinedNode {
+  private static final String ROUTE = "TLS";
+
+  private final WorkerRole.Plan plan;
+  private final Duration leaveWithin;
+  private final ActorSystem<Runnable> system;
+  private final GuestLink link;
+  private final Thread loader;
+  private final TrainingThreads threads = new TrainingThreads();
+  private final CompletableFuture<ActorContext<Runnable>> guardian = new CompletableFuture<>();
+  private final CompletableFuture<RunResult> result = new CompletableFuture<>();
+  private volatile @Nullable NodeResources resources;
+
+  // Used by the guardian's thread only.
+  private final NodeWorkers workers = new NodeWorkers();
+  private @Nullable String leaving;
+
+  private GuestNode(WorkerRole.Plan plan, Dialer dialer, RunDescription run, Duration tick) {
+    RunConfig own = ConfigReader.read(null, plan.overrides());
+    this.plan = plan;
+    this.leaveWithin = own.cluster().leaveWithin();
+    // Fetching and loading take longest, and need no actors.
+    CompletableFuture<GuestLink> linked = new CompletableFuture<>();
+    this.loader =
+        Thread.ofPlatform().name("estafette-load").daemon().start(() -> load(run, dialer, linked));
+    try {
+      this.system = NodeActorSystem.startAlone(behavior(), own);
+    } catch (RuntimeException e) {
+      linked.completeExceptionally(e);
+      loader.interrupt();
+      throw e;
+    }
+    this.link =
+        new GuestLink(
+            system,
+            dialer,
+            new GuestLink.Plan(run, plan.key(), own.cluster().rejoinWithin(), tick),
+            new Notices());
+    link.outcome()
+        .whenComplete((reason, failure) -> {
+          if (reason != null) {
+            stop(reason);
+          } else {
+            fail(Objects.requireNonNull(failure));
+          }
+        });
+    linked.complete(link);
+  }
+
+  /**
+   * Starts a node. The caller closes the dialer after it.
+   *
+   * @throws JoinException if the gateway does not answer, or its run cannot be joined
+   * @throws ConfigException if a setting is invalid
+   */
+  public static GuestNode start(WorkerRole.Plan plan, Dialer dialer) {
+    return start(plan, dialer, Gateway.TICK);
+  }
+
+  /**
+   * @param tick of the link; see {@link Gateway#TICK}
+   */
+  static GuestNode start(WorkerRole.Plan plan, Dialer dialer, Duration tick) {
+    WorkerRole.checkKey(plan.key());
+    RunDescription run;
+    try {
+      run = GuestLink.describe(dialer);
+    } catch (NotAdmittedException e) {
+      throw JoinException.permanent(String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      throw JoinException.temporary(String.valueOf(e.getMessage()));
+    }
+    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
+    if (!refusal.isEmpty()) {
+      throw JoinException.permanent(refusal);
+    }
+    List<String> unused =
+        plan.overrides().keySet().stream()
+            .filter(key -> key.matches("(estafette\\.)?(management|channel)\\..*"))
+            .toList();
+    if (!unused.isEmpty()) {
+      plan.notices()
+          .accept(
+              "  note      a guest opens no port, and does not use " + String.join(", ", unused));
+    }
+    return new GuestNode(plan, dialer, run, tick);
+  }
+
+  private void load(RunDescription run, Dialer dialer, CompletableFuture<GuestLink> linked) {
+    try {
+      TrainingParts parts = JoinedParts.open(run, plan, dialer.files(), false);
+      NodeResources open;
+      try {
+        open = withPort(run.run(), parts, linked.join());
+      } catch (RuntimeException e) {
+        parts.close();
+        throw e;
+      }
+      resources = open;
+      NodeFacts facts = LocalFacts.of(parts, ROUTE, plan.overrides().containsKey("data.path"));
+      system.tell(() -> {
+        if (leaving == null && !result.isDone()) {
+          workers.start(guardian.resultNow(), plan, open, facts);
+        }
+      });
+    } catch (RuntimeException | Error e) {
+      if (!result.isDone()) {
+        linked.thenAccept(to -> to.report(LocalFacts.failure(e)));
+      }
+      fail(e);
+    }
+  }
+
+  private NodeResources withPort(long run, TrainingParts parts, GuestLink through) {
+    RunConfig config = parts.config();
+    int count = parts.threads().workers();
+    String name = "node-" + plan.key();
+    TensorPort port =
+        new TensorPort(
+            run,
+            name,
+            through,
+            config.faults().enabled() ? new NodeFaults(name) : null,
+            parts.codecs().payloads(),
+            parts.servers().port(count, 0));
+    try {
+      port.history().begin(config, run, plan.key(), null);
+    } catch (RuntimeException e) {
+      port.close();
+      throw e;
+    }
+    through.deliverTo(port);
+    return new NodeResources(run, parts, port, threads, count);
+  }
+
+  private Behavior<Runnable> behavior() {
+    return Behaviors.setup(context -> {
+      guardian.complete(context);
+      return Behaviors.receive(Runnable.class)
+          .onAnyMessage(task -> {
+            try {
+              task.run();
+            } catch (RuntimeException e) {
+              fail(e);
+            }
+            return Behaviors.same();
+          })
+          .onSignal(
+              Terminated.class,
+              worker -> {
+                workers.ended(worker);
+                if (!workers.anyRunning()) {
+                  conclude();
+                }
+                return Behaviors.same();
+              })
+          .build();
+    });
+  }
+
+  private void conclude() {
+    Throwable failure = workers.failure();
+    if (failure != null) {
+      fail(failure);
+      return;
+    }
+    String reason =
+        link.runOver().isEmpty()
+            ? Objects.requireNonNullElse(leaving, "the workers of this node have ended")
+            : link.runOver();
+    result.complete(new RunResult(reason, null, ""));
+  }
+
+  private void fail(Throwable cause) {
+    result.completeExceptionally(
+        cause instanceof CompletionException && cause.getCause() != null
+            ? cause.getCause()
+            : cause);
+  }
+
+  @Override
+  public CompletableFuture<RunResult> result() {
+    return result.copy();
+  }
+
+  /** Submits the rounds in progress, waiting no longer than {@code cluster.leave-within}. */
+  @Override
+  public void stop(String reason) {
+    system.tell(() -> {
+      if (leaving != null) {
+        return;
+      }
+      leaving = reason;
+      if (workers.anyRunning()) {
+        workers.leave();
+        guardian.resultNow().scheduleOnce(leaveWithin, system, this::conclude);
+      } else {
+        conclude();
+      }
+    });
+  }
+
+  /** Vectors in use; for tests. */
+  int leased() {
+    NodeResources open = resources;
+    return open == null ? 0 : open.port().leased();
+  }
+
+  @Override
+  public void close() {
+    result.complete(new RunResult("this node has left", null, ""));
+    loader.interrupt();
+    link.close();
+    NodeActorSystem.end(system);
+    awaitLoader();
+    NodeResources open = resources;
+    if (open != null) {
+      NodeResources.end(threads);
+      open.port().close();
+      open.training().close();
+    }
+  }
+
+  /** What it is still opening would leak otherwise. */
+  private void awaitLoader() {
+    boolean interrupted = Thread.interrupted();
+    while (loader.isAlive()) {
+      try {
+        loader.join();
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private final class Notices implements GuestLink.Listener {
+    @Override
+    public void lost(String why) {
+      plan.joined().lost();
+      plan.notices().accept("  lost      " + why + "; dialing again");
+    }
+
+    @Override
+    public void back() {
+      plan.joined().back();
+    }
+  }
+}

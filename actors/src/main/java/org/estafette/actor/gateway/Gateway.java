@@ -1,0 +1,269 @@
+package org.estafette.actor.gateway;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import org.estafette.actor.https.Caller;
+import org.estafette.actor.https.MessageSocket;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.transport.TensorPort;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Admits guests to the run whose actor is at this node. A guest opens two sockets, and has a {@link
+ * GuestSession} for as long as both work. Thread-safe.
+ */
+public final class Gateway implements AutoCloseable {
+  /** The call that returns the run's description. */
+  public static final String DESCRIBE = "describe";
+
+  /** Time between two heartbeats. */
+  public static final Duration TICK = Duration.ofSeconds(1);
+
+  /** Guests, and their workers, at one time. */
+  static final int MAX_GUESTS = 1024;
+
+  /** The run remembers the slot of each key, so their number bounds its memory. */
+  static final int MAX_KEYS = 10_000;
+
+  private static final Pattern NODE_KEY = Pattern.compile("[A-Za-z0-9._-]{1,128}");
+
+  /** The keys of the workers that the coordinator starts itself. */
+  private static final Pattern RESERVED = Pattern.compile("(local|process)(-[0-9]+)?");
+
+  private static final Duration FAREWELL = Duration.ofSeconds(2);
+  private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
+
+  private final ActorSystem<?> system;
+  private final RunDescription run;
+  private final TensorPort port;
+  private final Predicate<String> valid;
+  private final Duration tick;
+  private final Host host = new Host();
+  private final Map<String, CompletableFuture<MessageSocket>> tickets = new ConcurrentHashMap<>();
+  private final Map<String, GuestSession> sessions = new ConcurrentHashMap<>();
+  private final CompletableFuture<ActorRef<ServerMessage>> server;
+  private volatile List<String> standbys = List.of();
+  private volatile boolean closed;
+
+  /**
+   * @param server the run's actor, once it has started
+   * @param valid whether the invitation with this id still holds
+   * @param tick see {@link #TICK}
+   */
+  public Gateway(
+      ActorSystem<?> system,
+      RunDescription run,
+      TensorPort port,
+      CompletableFuture<ActorRef<ServerMessage>> server,
+      Predicate<String> valid,
+      Duration tick) {
+    this.system = system;
+    this.run = run;
+    this.port = port;
+    this.server = server;
+    this.valid = valid;
+    this.tick = tick;
+  }
+
+  /** Answers {@link #DESCRIBE}. */
+  public byte[] describe() {
+    return ControlCodec.toCbor(run);
+  }
+
+  /** Takes over a new socket, without blocking. */
+  public void accept(Caller caller, MessageSocket socket) {
+    Thread.ofVirtual()
+        .name("estafette-gateway")
+        .start(() -> {
+          try {
+            greet(caller, socket);
+          } catch (IOException | ExecutionException | TimeoutException | InterruptedException e) {
+            LOG.debug("a socket from {} made no link: {}", caller.address(), e.toString());
+            socket.close();
+          }
+        });
+  }
+
+  private void greet(Caller caller, MessageSocket socket)
+      throws IOException, ExecutionException, TimeoutException, InterruptedException {
+    switch (Handshake.receive(socket, ControlCodec.FROM_GUEST)) {
+      case LinkMessage.Hello hello -> admit(caller, hello, socket);
+      case LinkMessage.Attach attach -> {
+        CompletableFuture<MessageSocket> waiting = tickets.remove(attach.ticket());
+        if (waiting == null || !waiting.complete(socket)) {
+          throw new ProtocolException("its ticket is unknown");
+        }
+      }
+      default -> throw new ProtocolException("it does not begin with a greeting");
+    }
+  }
+
+  private void admit(Caller caller, LinkMessage.Hello hello, MessageSocket control)
+      throws IOException, ExecutionException, TimeoutException, InterruptedException {
+    LinkMessage.Refused refusal = refusal(hello);
+    if (refusal != null) {
+      Handshake.send(control, ControlCodec.FROM_GATEWAY, refusal);
+      control.close();
+      return;
+    }
+    long patience = Handshake.TIMEOUT.toMillis();
+    server.get(patience, TimeUnit.MILLISECONDS);
+    String ticket = UUID.randomUUID().toString();
+    CompletableFuture<MessageSocket> bulk = new CompletableFuture<>();
+    tickets.put(ticket, bulk.orTimeout(patience, TimeUnit.MILLISECONDS));
+    try {
+      Handshake.send(control, ControlCodec.FROM_GATEWAY, new LinkMessage.Welcome(ticket));
+      begin(
+          hello.node(),
+          new GuestSession(host, hello.node(), caller.invitation(), control, bulk.get(), tick));
+    } finally {
+      tickets.remove(ticket);
+    }
+    LOG.info(
+        "guest {} has connected from {} with invitation {}",
+        hello.node(),
+        caller.address().getHostAddress(),
+        caller.invitation());
+  }
+
+  private LinkMessage.@Nullable Refused refusal(LinkMessage.Hello hello) {
+    if (!NODE_KEY.matcher(hello.node()).matches() || RESERVED.matcher(hello.node()).matches()) {
+      return new LinkMessage.Refused(
+          "this node's key cannot be used (expected at most 128 ASCII letters, digits, '-', '_' and"
+              + " '.', and neither 'local' nor 'process'); choose another with --key",
+          true);
+    }
+    if (hello.run() != run.run() || closed) {
+      return new LinkMessage.Refused("the run has ended or was started again", false);
+    }
+    return sessions.size() >= MAX_GUESTS && !sessions.containsKey(hello.node())
+        ? new LinkMessage.Refused("the run has " + MAX_GUESTS + " guests, which is the most", false)
+        : null;
+  }
+
+  private synchronized void begin(String node, GuestSession session) {
+    GuestSession before = sessions.put(node, session);
+    if (before != null) {
+      // A guest that dials again has left its old link, and never reads this.
+      before.refuse("a new connection has come from a node with the same key", true);
+    }
+    session
+        .link()
+        .ended()
+        .thenAccept(why -> {
+          sessions.remove(node, session);
+          LOG.info("guest {} is gone: {}", node, why);
+        });
+    session.start();
+    session.link().tell(Envelope.of(new LinkMessage.Standbys(standbys)));
+    if (closed) {
+      session.link().end("the gateway has closed");
+    }
+  }
+
+  /** Tells all guests, and later ones, on which machines a gateway may take over. */
+  public synchronized void standbys(List<String> hosts) {
+    if (!hosts.equals(standbys)) {
+      standbys = List.copyOf(hosts);
+      sessions
+          .values()
+          .forEach(s -> s.link().tell(Envelope.of(new LinkMessage.Standbys(standbys))));
+    }
+  }
+
+  /** Guests that are connected. */
+  public int guests() {
+    return sessions.size();
+  }
+
+  /** Tells the guests that the run is over, and waits a moment for them to hear it. */
+  public void end(String reason) {
+    close(link -> link.finish(new LinkMessage.Ended(reason), "the run is over"));
+  }
+
+  /** Ends all links. The guests dial again, as the run may go on elsewhere or later. */
+  @Override
+  public void close() {
+    close(link -> link.end("the gateway has closed"));
+  }
+
+  private void close(Consumer<Link> how) {
+    List<Link> links;
+    synchronized (this) {
+      closed = true;
+      links = sessions.values().stream().map(GuestSession::link).toList();
+    }
+    links.forEach(how);
+    long deadline = System.nanoTime() + FAREWELL.toNanos();
+    try {
+      for (Link link : links) {
+        link.await(deadline);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private final class Host implements GuestSession.Host {
+    private final Set<String> keys = new HashSet<>();
+    private int live;
+    private long started;
+
+    @Override
+    public long run() {
+      return run.run();
+    }
+
+    @Override
+    public TensorPort port() {
+      return port;
+    }
+
+    @Override
+    public void tell(ServerMessage message) {
+      server.resultNow().tell(message);
+    }
+
+    @Override
+    public boolean valid(String invitation) {
+      return valid.test(invitation);
+    }
+
+    @Override
+    public synchronized @Nullable StandIn standIn(
+        String key, BiConsumer<StandIn, WorkerMessage> forward) {
+      if (live >= MAX_GUESTS || (keys.size() >= MAX_KEYS && !keys.contains(key))) {
+        return null;
+      }
+      keys.add(key);
+      live++;
+      return new StandIn(system, "guest-" + ++started + "-" + key, key, forward);
+    }
+
+    @Override
+    public synchronized void stopped() {
+      live--;
+    }
+  }
+}

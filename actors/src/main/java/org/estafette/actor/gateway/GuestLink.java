@@ -1,0 +1,303 @@
+package org.estafette.actor.gateway;
+
+import akka.actor.typed.ActorSystem;
+import java.io.IOException;
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.https.Dialer;
+import org.estafette.actor.https.MessageSocket;
+import org.estafette.actor.https.NotAdmittedException;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.record.PlainText;
+import org.estafette.actor.transport.Frame;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.transport.Tunnel;
+import org.estafette.channel.SendOutcome;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a guest linked to its run: dials the gateway, and dials again after sleep, a new address or
+ * a failover, for as long as the gateway has the same run. Thread-safe.
+ */
+public final class GuestLink implements Tunnel, AutoCloseable {
+  /** After this many silent ticks it tries whether a new connection does better. */
+  private static final int SUSPICIOUS_TICKS = 2;
+
+  private static final Duration FAREWELL = Duration.ofSeconds(2);
+  private static final Logger LOG = LoggerFactory.getLogger(GuestLink.class);
+
+  private final ActorSystem<?> system;
+  private final Dialer dialer;
+  private final Plan plan;
+  private final Listener listener;
+  private final CompletableFuture<String> outcome = new CompletableFuture<>();
+  private final Thread thread;
+  private volatile @Nullable RunProxy proxy;
+  private volatile @Nullable TensorPort port;
+  private volatile String runOver = "";
+  private volatile LinkMessage.@Nullable Refused refused;
+  private int links;
+
+  /**
+   * What to link to.
+   *
+   * @param node the guest's key
+   * @param patience how long it keeps dialing
+   * @param tick see {@link Gateway#TICK}
+   */
+  public record Plan(RunDescription run, String node, Duration patience, Duration tick) {}
+
+  /** Follows the link, on its thread. */
+  public interface Listener {
+    /** The link has ended, and the guest dials again. */
+    void lost(String why);
+
+    /** There is a link again. */
+    void back();
+  }
+
+  /** Starts to dial in the background. The workers of {@code system} then find the run. */
+  public GuestLink(ActorSystem<?> system, Dialer dialer, Plan plan, Listener listener) {
+    this.system = system;
+    this.dialer = dialer;
+    this.plan = plan;
+    this.listener = listener;
+    this.thread = Thread.ofVirtual().name("estafette-dialer").unstarted(this::keepLinked);
+    thread.start();
+  }
+
+  /** Asks a gateway for its run. */
+  public static RunDescription describe(Dialer dialer) throws IOException {
+    return ControlCodec.fromCbor(dialer.call(Gateway.DESCRIBE, new byte[0]), RunDescription.class);
+  }
+
+  /** Where the frames from the gateway go. Call this before a worker starts. */
+  public void deliverTo(TensorPort own) {
+    port = own;
+  }
+
+  /**
+   * Completed with the reason when the run has ended. It fails with a {@link JoinException} when
+   * dialing again is of no use.
+   */
+  public CompletableFuture<String> outcome() {
+    return outcome.copy();
+  }
+
+  /** Why the run has dismissed this guest's workers; empty if it has not. */
+  public String runOver() {
+    return runOver;
+  }
+
+  /** Tells the run why this guest gives up, if it is linked. */
+  public void report(ServerMessage.NodeFailed failure) {
+    RunProxy linked = proxy;
+    if (linked != null) {
+      linked.tell(failure);
+    }
+  }
+
+  @Override
+  public void send(Frame frame) {
+    RunProxy linked = proxy;
+    if (linked == null) {
+      frame.finish(SendOutcome.NOT_CONNECTED, "");
+    } else {
+      linked.send(frame);
+    }
+  }
+
+  private void keepLinked() {
+    try {
+      String why = "";
+      while (true) {
+        RunProxy linked = dial(why);
+        proxy = linked;
+        if (!why.isEmpty()) {
+          listener.back();
+        }
+        why = watch(linked.link());
+        if (outcome.isDone()) {
+          return;
+        }
+        LinkMessage.Refused refusal = refused;
+        refused = null;
+        if (refusal != null) {
+          why = check(refusal).getMessage();
+          Thread.sleep(plan.tick().multipliedBy(Link.MAX_SILENT_TICKS));
+        }
+        listener.lost(why);
+      }
+    } catch (InterruptedException e) {
+      outcome.complete("this node has left");
+    } catch (RuntimeException e) {
+      outcome.completeExceptionally(e);
+    }
+  }
+
+  /** Waits until the link has ended, and returns why. */
+  private String watch(Link link) throws InterruptedException {
+    CompletableFuture<String> ended = link.ended();
+    while (!endsWithin(ended, plan.tick().dividedBy(4))) {
+      // Silence alone may be a slow link or a busy coordinator, and a new link costs the round.
+      if (link.silentTicks() > SUSPICIOUS_TICKS
+          && answers()
+          && !endsWithin(ended, plan.tick())
+          && link.silentTicks() > SUSPICIOUS_TICKS) {
+        link.end("the connection has stopped working, as after sleep or a new address");
+      }
+    }
+    return ended.join();
+  }
+
+  private static boolean endsWithin(CompletableFuture<String> ended, Duration time)
+      throws InterruptedException {
+    try {
+      ended.get(time.toNanos(), TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException | ExecutionException e) {
+      return false;
+    }
+  }
+
+  private boolean answers() {
+    try {
+      describe(dialer);
+      return true;
+    } catch (IOException e) {
+      return e instanceof NotAdmittedException;
+    }
+  }
+
+  /**
+   * Dials until there is a link.
+   *
+   * @param lost why the last one ended; empty if there was none
+   */
+  private RunProxy dial(String lost) throws InterruptedException {
+    if (!lost.isEmpty() && plan.patience().isZero()) {
+      throw JoinException.temporary("the link to " + dialer.address() + " is lost: " + lost);
+    }
+    // In attempts of at least a tick, so that the time in which this machine sleeps does not count.
+    Duration waited = Duration.ZERO;
+    while (true) {
+      long began = System.nanoTime();
+      try {
+        if (!lost.isEmpty() || !waited.isZero()) {
+          checkRun(describe(dialer));
+        }
+        return connect();
+      } catch (NotAdmittedException e) {
+        throw JoinException.permanent(String.valueOf(e.getMessage()));
+      } catch (IOException e) {
+        LOG.debug("no link to {}: {}", dialer.address(), e.getMessage());
+        // At random, so that the guests of a coordinator that is back do not all dial at once.
+        Thread.sleep(Duration.ofNanos(ThreadLocalRandom.current().nextLong(plan.tick().toNanos())));
+        waited = waited.plusNanos(Math.min(System.nanoTime() - began, Handshake.TIMEOUT.toNanos()));
+        if (waited.compareTo(plan.patience()) > 0
+            || (lost.isEmpty() && waited.compareTo(Handshake.TIMEOUT) > 0)) {
+          throw JoinException.temporary(
+              "no link to "
+                  + dialer.address()
+                  + " within "
+                  + waited.toSeconds()
+                  + " s: "
+                  + e.getMessage());
+        }
+      }
+    }
+  }
+
+  private void checkRun(RunDescription found) {
+    if (found.run() != plan.run().run() || !found.config().equals(plan.run().config())) {
+      throw JoinException.temporary("the coordinator has been started again");
+    }
+  }
+
+  private RunProxy connect() throws IOException {
+    MessageSocket control = dialer.connect();
+    MessageSocket bulk = null;
+    try {
+      Handshake.send(
+          control, ControlCodec.FROM_GUEST, new LinkMessage.Hello(plan.run().run(), plan.node()));
+      bulk = dialer.connect();
+      switch (Handshake.receive(control, ControlCodec.FROM_GATEWAY)) {
+        case LinkMessage.Welcome m ->
+            Handshake.send(bulk, ControlCodec.FROM_GUEST, new LinkMessage.Attach(m.ticket()));
+        case LinkMessage.Refused m -> throw check(m);
+        default -> throw new ProtocolException("the gateway did not answer the greeting");
+      }
+      return new RunProxy(system, "link-" + ++links, new Owner(), control, bulk, plan.tick());
+    } catch (IOException | RuntimeException e) {
+      control.close();
+      if (bulk != null) {
+        bulk.close();
+      }
+      throw e;
+    }
+  }
+
+  /** Throws if the refusal is for good, and otherwise returns it as a failed attempt. */
+  private static IOException check(LinkMessage.Refused refusal) {
+    String reason =
+        "the coordinator refuses this node: " + PlainText.line(refusal.reason(), PlainText.REASON);
+    if (refusal.permanent()) {
+      throw JoinException.permanent(reason);
+    }
+    return new IOException(reason);
+  }
+
+  /** Leaves, once the gateway has what the workers have sent. Waits for two seconds at most. */
+  @Override
+  public void close() {
+    outcome.complete("this node has left");
+    boolean interrupted = Thread.interrupted();
+    try {
+      thread.interrupt();
+      thread.join(FAREWELL);
+      RunProxy linked = proxy;
+      if (linked != null) {
+        linked.tell(new LinkMessage.Leaving());
+        linked.link().await(System.nanoTime() + FAREWELL.toNanos());
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private final class Owner implements RunProxy.Owner {
+    @Override
+    public RunDescription run() {
+      return plan.run();
+    }
+
+    @Override
+    public @Nullable TensorPort port() {
+      return port;
+    }
+
+    @Override
+    public void heard(Object message) {
+      switch (message) {
+        case WorkerMessage.RunOver m -> runOver = PlainText.line(m.reason(), PlainText.REASON);
+        case LinkMessage.Ended m -> outcome.complete(PlainText.line(m.reason(), PlainText.REASON));
+        case LinkMessage.Refused m -> refused = m;
+        case LinkMessage.Standbys m -> m.hosts().forEach(dialer::alsoTry);
+        default -> {}
+      }
+    }
+  }
+}

@@ -1,0 +1,258 @@
+package org.estafette.actor.gateway;
+
+import java.net.ProtocolException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.estafette.actor.https.MessageSocket;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.transport.GuestRoutes;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.algorithm.PeerId;
+import org.estafette.channel.ChannelListener;
+import org.estafette.channel.Endpoint;
+import org.estafette.channel.FrameHeader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The gateway's end of one guest's link. It keeps a {@link StandIn} for each of the guest's
+ * workers, and lets the guest speak for these alone, and only to the run's actor and the live
+ * workers.
+ */
+final class GuestSession implements Link.Side {
+  /** Workers of one guest. */
+  static final int MAX_WORKERS = 256;
+
+  private static final int FRAMES_PER_WORKER = 16;
+
+  private final Host host;
+  private final String node;
+  private final String invitation;
+  private final Link link;
+  private final Endpoint endpoint;
+  private final ChannelListener frames;
+  private final Map<Integer, StandIn> standIns = new ConcurrentHashMap<>();
+
+  /** The live workers of a run without a server, by slot. */
+  private volatile Map<Integer, WorkerMessage.Address> peers = Map.of();
+
+  private long peersEpoch = -1;
+  private boolean over;
+  private boolean failureReported;
+
+  /** What a session needs from its gateway. */
+  interface Host {
+    long run();
+
+    TensorPort port();
+
+    /** Sends a message to the run's actor. */
+    void tell(ServerMessage message);
+
+    /** Whether that invitation still holds. */
+    boolean valid(String invitation);
+
+    /**
+     * Starts a stand-in.
+     *
+     * @return null if the run has no room for another worker
+     */
+    @Nullable StandIn standIn(String key, BiConsumer<StandIn, WorkerMessage> forward);
+
+    /** A stand-in has been stopped. */
+    void stopped();
+  }
+
+  /**
+   * @param node the guest's key
+   * @param invitation id of the one that it has shown
+   */
+  GuestSession(
+      Host host,
+      String node,
+      String invitation,
+      MessageSocket control,
+      MessageSocket bulk,
+      Duration tick) {
+    this.host = host;
+    this.node = node;
+    this.invitation = invitation;
+    this.link = new Link(this, control, bulk, tick);
+    GuestRoutes routes = host.port().guests();
+    this.endpoint = routes.add(link);
+    this.frames = routes.listener(this::destination);
+  }
+
+  void start() {
+    link.ended().thenAccept(this::ended);
+    link.start("guest-" + node);
+  }
+
+  Link link() {
+    return link;
+  }
+
+  /** Takes the guest's workers out of the run at once, and tells it why. */
+  void refuse(String reason, boolean permanent) {
+    link.finish(new LinkMessage.Refused(reason, permanent), reason);
+    ended(reason);
+  }
+
+  @Override
+  public ControlCodec incoming() {
+    return ControlCodec.FROM_GUEST;
+  }
+
+  @Override
+  public ControlCodec outgoing() {
+    return ControlCodec.FROM_GATEWAY;
+  }
+
+  @Override
+  public int maxFrames() {
+    return FRAMES_PER_WORKER * Math.max(1, standIns.size());
+  }
+
+  @Override
+  public void tick() {
+    if (!host.valid(invitation)) {
+      refuse("invitation " + invitation + " has expired or was revoked", true);
+    }
+  }
+
+  // From the guest.
+
+  @Override
+  public synchronized void received(Envelope envelope) throws ProtocolException {
+    if (over) {
+      return;
+    }
+    switch (envelope.message()) {
+      case LinkMessage.Enrol m -> enrol(envelope.worker(), m);
+      case LinkMessage.WorkerEnded m -> stop(standIns.remove(envelope.worker()));
+      case LinkMessage.ToNeighbour m -> {
+        WorkerMessage.Address to = peers.get(m.slot());
+        if (to != null && speaksFor(Sender.of(m.pull()))) {
+          to.actor().tell(m.pull());
+        }
+      }
+      case LinkMessage.Leaving m -> link.end("its node has left");
+      case ServerMessage.NodeFailed m -> {
+        if (!failureReported) {
+          failureReported = true;
+          host.tell(m);
+        }
+      }
+      case ServerMessage m -> {
+        // No offence otherwise: after a new link, a worker speaks before it has registered again.
+        if (speaksFor(Sender.of(m))) {
+          host.tell(m);
+        }
+      }
+      default -> throw new ProtocolException("it greets a second time");
+    }
+  }
+
+  private void enrol(int worker, LinkMessage.Enrol m) throws ProtocolException {
+    if (!m.key().matches(Pattern.quote(node) + "(-[0-9]{1,3})?")) {
+      throw new ProtocolException("a worker's key is not that of its node");
+    }
+    StandIn standIn = standIns.get(worker);
+    if (standIn == null) {
+      if (standIns.size() >= MAX_WORKERS) {
+        refuse("it has more than " + MAX_WORKERS + " workers (expected fewer for a guest)", true);
+        return;
+      }
+      standIn = host.standIn(m.key(), (from, message) -> forward(worker, from, message));
+      if (standIn == null) {
+        refuse("the run has no room for more workers of guests", false);
+        return;
+      }
+      standIns.put(worker, standIn);
+    }
+    host.tell(
+        new ServerMessage.Register(
+            standIn.key(), standIn.actor(), endpoint, m.wantsModel(), m.facts()));
+  }
+
+  private boolean speaksFor(Sender sender) {
+    return standIns.values().stream().anyMatch(s -> s.is(sender));
+  }
+
+  @Override
+  public @Nullable ChannelListener of(FrameHeader header, long bytes) throws ProtocolException {
+    long most = host.port().maxPayloadBytes();
+    if (bytes > most) {
+      throw new ProtocolException(
+          "a frame has " + bytes + " bytes (expected at most " + most + ")");
+    }
+    boolean known = header.destination() == PeerId.SERVER.slot() || destination(header) != null;
+    return header.run() == host.run() && known && speaksFor(Sender.of(header)) ? frames : null;
+  }
+
+  /** The run's actor has given this address; the guest names only a slot. */
+  private @Nullable Endpoint destination(FrameHeader header) {
+    int slot = (int) header.destination();
+    WorkerMessage.Address to = slot == header.destination() ? peers.get(slot) : null;
+    return to == null ? null : to.endpoint();
+  }
+
+  // To the guest.
+
+  private synchronized void forward(int worker, StandIn from, WorkerMessage message) {
+    if (standIns.get(worker) != from) {
+      return;
+    }
+    Sender registered = Sender.registeredBy(message);
+    if (registered != null) {
+      from.registered(registered);
+      host.port().guests().route((int) registered.slot(), endpoint);
+    }
+    if (message instanceof WorkerMessage.LiveWorkers live) {
+      link.tell(new Envelope(worker, withoutAddresses(live)));
+    } else if (outgoing().carries(message)) {
+      link.tell(new Envelope(worker, message));
+    }
+  }
+
+  private LinkMessage.Peers withoutAddresses(WorkerMessage.LiveWorkers m) {
+    if (m.epoch() > peersEpoch) {
+      peersEpoch = m.epoch();
+      peers = m.live().stream().collect(Collectors.toMap(WorkerMessage.Address::slot, a -> a));
+    }
+    return new LinkMessage.Peers(
+        m.epoch(),
+        m.live().stream().map(a -> new LinkMessage.Peer(a.slot(), a.incarnation())).toList());
+  }
+
+  // The end.
+
+  private synchronized void ended(String why) {
+    over = true;
+    for (StandIn standIn : standIns.values()) {
+      Sender as = standIn.registered();
+      if (as != null) {
+        host.tell(new ServerMessage.Deregister((int) as.slot(), (int) as.incarnation(), why));
+      }
+      stop(standIn);
+    }
+    standIns.clear();
+    host.port().guests().remove(endpoint);
+  }
+
+  private void stop(@Nullable StandIn standIn) {
+    if (standIn == null) {
+      return;
+    }
+    Sender as = standIn.registered();
+    if (as != null) {
+      host.port().guests().unroute((int) as.slot(), endpoint);
+    }
+    standIn.stop();
+    host.stopped();
+  }
+}

@@ -1,0 +1,65 @@
+package org.estafette.actor.gateway;
+
+import java.util.List;
+import org.estafette.actor.protocol.NodeFacts;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The control messages that only a guest and the gateway exchange. Like all control messages, they
+ * may gain fields, but never change or lose one.
+ */
+sealed interface LinkMessage {
+  /** From a guest to the gateway. */
+  sealed interface FromGuest extends LinkMessage {}
+
+  /** From the gateway to a guest. */
+  sealed interface FromGateway extends LinkMessage {}
+
+  /** Its receiver closes the link. */
+  interface Last {}
+
+  /**
+   * Opens the socket for control messages.
+   *
+   * @param node the guest's key; it replaces an earlier guest with that key
+   */
+  record Hello(long run, String node) implements FromGuest {}
+
+  /** Answers {@link Hello}; the guest is to open its second socket with this ticket. */
+  record Welcome(String ticket) implements FromGateway {}
+
+  /** Opens the socket for tensors. */
+  record Attach(String ticket) implements FromGuest {}
+
+  /**
+   * The gateway ends the link.
+   *
+   * @param permanent whether dialing again cannot help
+   */
+  record Refused(String reason, boolean permanent) implements FromGateway, Last {}
+
+  /** {@link ServerMessage.Register} without the addresses, which the gateway supplies. */
+  record Enrol(String key, boolean wantsModel, @Nullable NodeFacts facts) implements FromGuest {}
+
+  /** A worker's actor has stopped. */
+  record WorkerEnded() implements FromGuest {}
+
+  /** A pull for the worker in that slot. */
+  record ToNeighbour(int slot, WorkerMessage.NeighbourPull pull) implements FromGuest {}
+
+  /** {@link WorkerMessage.LiveWorkers} without the addresses. */
+  record Peers(long epoch, List<Peer> live) implements FromGateway {}
+
+  /** A live worker. */
+  record Peer(int slot, int incarnation) {}
+
+  /** The machines whose gateways take over if this one dies. */
+  record Standbys(List<String> hosts) implements FromGateway {}
+
+  /** The run has ended; also for a guest that has no workers yet. */
+  record Ended(String reason) implements FromGateway, Last {}
+
+  /** The guest leaves on purpose. */
+  record Leaving() implements FromGuest, Last {}
+}

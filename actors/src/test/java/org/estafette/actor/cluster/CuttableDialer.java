@@ -1,0 +1,116 @@
+package org.estafette.actor.cluster;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import org.estafette.actor.files.FileSource;
+import org.estafette.actor.https.Dialer;
+import org.estafette.actor.https.MessageSocket;
+
+/** A dialer whose network can fail, with a reset or in silence. */
+final class CuttableDialer implements Dialer {
+  private final Dialer dialer;
+  private final Set<Wire> wires = ConcurrentHashMap.newKeySet();
+  private volatile boolean down;
+
+  CuttableDialer(Dialer dialer) {
+    this.dialer = dialer;
+  }
+
+  /** Both ends see their sockets close. */
+  void reset() {
+    wires.forEach(Wire::close);
+  }
+
+  /** The open sockets never carry anything again and nobody is told, as after a new address. */
+  void silence() {
+    wires.forEach(wire -> wire.silent = true);
+  }
+
+  /** Whether new connections fail. */
+  void down(boolean isDown) {
+    down = isDown;
+  }
+
+  private void check() throws IOException {
+    if (down) {
+      throw new IOException("the network is down");
+    }
+  }
+
+  @Override
+  public byte[] call(String name, byte[] request) throws IOException {
+    check();
+    return dialer.call(name, request);
+  }
+
+  @Override
+  public FileSource files() {
+    return dialer.files();
+  }
+
+  @Override
+  public MessageSocket connect() throws IOException {
+    check();
+    Wire wire = new Wire(dialer.connect());
+    wires.add(wire);
+    return wire;
+  }
+
+  @Override
+  public String address() {
+    return dialer.address();
+  }
+
+  @Override
+  public void alsoTry(String host) {
+    dialer.alsoTry(host);
+  }
+
+  @Override
+  public void close() {
+    dialer.close();
+  }
+
+  private final class Wire implements MessageSocket {
+    private final MessageSocket socket;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile boolean silent;
+
+    Wire(MessageSocket socket) {
+      this.socket = socket;
+    }
+
+    @Override
+    public void send(ByteBuffer message) throws IOException {
+      if (!silent) {
+        socket.send(message);
+      }
+    }
+
+    @Override
+    public ByteBuffer receive() throws IOException {
+      ByteBuffer message = socket.receive();
+      if (!silent) {
+        return message;
+      }
+      try {
+        closed.await();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      throw new IOException("closed");
+    }
+
+    @Override
+    public void close() {
+      wires.remove(this);
+      closed.countDown();
+      if (!silent) {
+        socket.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package org.estafette.actor.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.typesafe.config.ConfigUtil;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.estafette.actor.control.Origin;
+import org.estafette.actor.history.CombinedHistory;
+import org.estafette.actor.https.HttpsDialer;
+import org.estafette.actor.invitation.Invitation;
+import org.estafette.actor.invitation.Invitations;
+import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.monitor.WorkerStatus;
+import org.estafette.actor.record.Metric;
+import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
+
+/** A tiny run with a gateway on the loopback interface, and its guests, all in this JVM. */
+final class InvitingRun implements AutoCloseable {
+  final Coordinator coordinator;
+  final Invitations invitations;
+  final Invitation invitation;
+
+  private final Path folder;
+  private final TrainingParts parts;
+  private final Queue<Guest> guests = new ConcurrentLinkedQueue<>();
+
+  /** A node, its network, and what it has printed. */
+  record Guest(String key, GuestNode node, CuttableDialer network, Queue<String> notices) {}
+
+  /**
+   * Starts a run that goes on until it is stopped, unless the settings give it a budget.
+   *
+   * @param local workers at the coordinator, of {@code workers.count}
+   */
+  InvitingRun(Path dir, int local, Consumer<Metric> metrics, String... settings) throws Exception {
+    this.folder = Files.createDirectories(dir.resolve("run"));
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "tokens", "1000000000",
+                "gateway.enabled", "true",
+                "gateway.bind-host", "127.0.0.1",
+                "management.enabled", "false",
+                "history.record", "true",
+                "history.folder", ConfigUtil.quoteString(folder.resolve("history").toString())));
+    all.addAll(List.of(settings));
+    this.parts = TinyRuns.parts(TinyRuns.text(dir), all.toArray(String[]::new));
+    this.invitations = Invitations.open(Invitations.folderOf(folder));
+    this.coordinator =
+        Coordinator.start(
+            new Coordinator.Plan(
+                System.nanoTime(),
+                parts,
+                new RunMonitor(parts.config().tokens(), metrics),
+                parts.checkpoints(folder.resolve("checkpoints"), 3, "tiny"),
+                null,
+                local,
+                parts.config().workers().count() - local,
+                new Origin("tiny", "test", hocon -> {}).at(folder)));
+    coordinator.gateway().bound().get(60, TimeUnit.SECONDS);
+    this.invitation = coordinator.gateway().openOnDemand();
+  }
+
+  Guest join(String key, int workers, String... settings) {
+    Map<String, String> own = new HashMap<>(Map.of("akka.loglevel", "WARNING"));
+    own.put("history.folder", ConfigUtil.quoteString(folder.resolve("history").toString()));
+    for (int i = 0; i < settings.length; i += 2) {
+      own.put(settings[i], settings[i + 1]);
+    }
+    Queue<String> notices = new ConcurrentLinkedQueue<>();
+    CuttableDialer network = new CuttableDialer(HttpsDialer.of(invitation));
+    WorkerRole.Plan plan =
+        new WorkerRole.Plan("test", "auto", 0, key, workers, 0, own, notices::add);
+    try {
+      Guest guest = new Guest(key, GuestNode.start(plan, network), network, notices);
+      guests.add(guest);
+      return guest;
+    } catch (RuntimeException e) {
+      network.close();
+      throw e;
+    }
+  }
+
+  /** Ends a guest's process, as it were; none of its vectors may stay leased. */
+  void close(Guest guest) {
+    if (guests.remove(guest)) {
+      guest.node().close();
+      guest.network().close();
+      assertThat(guest.node().leased()).as("vectors leased at " + guest.key()).isZero();
+    }
+  }
+
+  Optional<WorkerStatus> worker(String key) {
+    return coordinator.view().workers().stream().filter(w -> w.key().equals(key)).findFirst();
+  }
+
+  /** Waits until the run has counted further rounds of that worker. */
+  void awaitRounds(String key) {
+    long before = rounds(key);
+    await().atMost(Duration.ofSeconds(60)).until(() -> rounds(key) >= before + 3);
+  }
+
+  private long rounds(String key) {
+    return worker(key).map(WorkerStatus::rounds).orElse(0L);
+  }
+
+  /** Stops the run and its guests, and checks the history of them all. */
+  CombinedHistory.Verdict history() throws Exception {
+    coordinator.stop("stopped by the test");
+    coordinator.result().get(60, TimeUnit.SECONDS);
+    close();
+    CombinedHistory.Verdict verdict = CombinedHistory.read(List.of(folder)).check();
+    assertThat(verdict.violations()).isEmpty();
+    return verdict;
+  }
+
+  @Override
+  public void close() {
+    try (parts) {
+      try (coordinator) {
+        guests.forEach(this::close);
+      }
+    }
+    assertThat(coordinator.port().leased()).as("vectors leased at the coordinator").isZero();
+  }
+}
