@@ -32,8 +32,16 @@ final class JoinLines {
                 + " add`");
   }
 
-  static List<String> of(InvitedRun run, RunFolder folder) {
-    List<String> lines = new ArrayList<>(of(run.plan()));
+  /** For a run with a gateway, whose first node is at this address. */
+  static List<String> of(String address, InvitedRun run, RunFolder folder) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "  cluster   "
+            + address
+            + (run.plan().clusterOnLoopback()
+                ? ", so all nodes on other machines use the gateway"
+                : ", which admits only nodes with its keys"));
+    lines.addAll(of(run.plan()));
     Invitation invitation = run.invitation();
     if (invitation == null) {
       lines.add("  join      with an earlier invitation, or a new one from `estafette invite`");

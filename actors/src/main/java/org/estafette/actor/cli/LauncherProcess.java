@@ -51,11 +51,6 @@ final class LauncherProcess {
     RunFolder folder = run.begin();
     int status = ExitStatus.UNEXPECTED.code();
     try {
-      Optional<InvitedRun> invited = InvitedRun.prepare(config, folder);
-      if (invited.isPresent()) {
-        config = invited.get().config();
-        JoinLines.of(invited.get(), folder).forEach(out::println);
-      }
       status = start(folder, config, standby, nodesOnly, program, plain, json, out);
       return status;
     } finally {
@@ -67,7 +62,7 @@ final class LauncherProcess {
 
   private static int start(
       RunFolder folder,
-      RunConfig config,
+      RunConfig recorded,
       int standby,
       boolean nodesOnly,
       List<String> program,
@@ -75,6 +70,8 @@ final class LauncherProcess {
       boolean json,
       PrintStream out)
       throws Exception {
+    Optional<InvitedRun> invited = InvitedRun.prepare(recorded, folder);
+    RunConfig config = invited.map(InvitedRun::config).orElse(recorded);
     // An existing summary would signal that the run is over.
     Files.deleteIfExists(folder.summary());
     Files.deleteIfExists(ManagementFile.in(folder.path()));
@@ -95,6 +92,7 @@ final class LauncherProcess {
         workers.stopRestarting();
         servers.end();
       });
+      invited.ifPresent(run -> JoinLines.of(node.address(), run, folder).forEach(out::println));
       servers.start(standby);
       if (!nodesOnly) {
         workers.start(config.workers().count());

@@ -59,14 +59,11 @@ final class StandbyLoop {
   /**
    * Returns when the run has ended, here or elsewhere.
    *
+   * @param given the cluster's address; null for that of the server which the folder names
    * @return the exit status
    */
-  static int run(Path run, String join, String host, int port, Map<String, String> settings)
+  static int run(Path run, @Nullable String given, String host, int port, Map<String, String> settings)
       throws Exception {
-    HostPort at =
-        HostPort.parse(join)
-            .orElseThrow(() ->
-                new ConfigException("--standby with --join " + join + " (expected one HOST:PORT)"));
     RunFolder folder;
     try {
       folder = RunFolder.open(run);
@@ -74,6 +71,11 @@ final class StandbyLoop {
       throw new ConfigException("--standby: " + e.getMessage());
     }
     runId(run, folder); // Fails early if no server has started.
+    String join = given != null ? given : FencingEpochs.node(folder.checkpoints()).orElse("");
+    HostPort at =
+        HostPort.parse(join)
+            .orElseThrow(() ->
+                new ConfigException("--standby with --join " + join + " (expected one HOST:PORT)"));
     Map<String, String> overrides = new HashMap<>(settings);
     String address = host.equals("auto") ? LocalAddress.towards(at) : host;
     overrides.put("cluster.host", TrainingOptions.quoted(address));

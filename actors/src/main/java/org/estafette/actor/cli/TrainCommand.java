@@ -200,7 +200,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
               + " machine to that run)");
     }
     // Before the data is read, which can take minutes.
-    Optional<GatewayPlan> gateway = InvitedRun.plan(config, run.existing());
+    RunFolder existing = run.existing();
+    Optional<GatewayPlan> gateway = InvitedRun.plan(config, existing != null ? existing.path() : run.out());
     if (dryRun) {
       return explain(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
     }
@@ -363,7 +364,7 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
         ProgressPrinter.addresses(
             display,
             invited
-                .map(i -> JoinLines.of(i, folder))
+                .map(i -> JoinLines.of(coordinator.address(), i, folder))
                 .orElseGet(() -> JoinLines.of(coordinator.address(), config)),
             coordinator.management());
         children.onLastFinished(() -> coordinator.stop(RunActor.FINISHED));

@@ -1,5 +1,6 @@
 package org.estafette.actor.cluster;
 
+import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -7,12 +8,15 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import java.time.Duration;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.estafette.actor.security.InvitedPeers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Removes members whose invitation has been revoked or has expired. A member names its invitation
- * in an Akka role, which a standby that takes over sees too.
+ * in an Akka role, which it could leave out, and in a certificate from the gateway, which it does
+ * not have if it came with keys of its own.
  */
 final class RevokedMembers {
   private static final Logger LOG = LoggerFactory.getLogger(RevokedMembers.class);
@@ -27,25 +31,33 @@ final class RevokedMembers {
   }
 
   /**
-   * Checks until the actor system ends.
+   * Checks until the actor system ends, and refuses the certificates of such invitations.
    *
    * @param valid whether the invitation with an id is valid
    */
   static void remove(ActorSystem<?> system, Predicate<String> valid) {
-    Runnable check = () -> NodeActorSystem.members(system).forEach(m -> check(system, m, valid));
+    InvitedPeers peers = InvitedPeers.of(system.classicSystem());
+    peers.admitOnly(valid);
+    Runnable check = () -> NodeActorSystem.members(system)
+        .filter(m -> !m.status().equals(MemberStatus.down()))
+        .filter(m -> invitations(m, peers).anyMatch(valid.negate()))
+        .forEach(m -> down(system, m));
     system
         .scheduler()
         .scheduleWithFixedDelay(INTERVAL, INTERVAL, check, NodeActorSystem.io(system));
   }
 
-  private static void check(ActorSystem<?> system, Member member, Predicate<String> valid) {
-    for (String role : member.getRoles()) {
-      if (role.startsWith(PREFIX)
-          && !member.status().equals(MemberStatus.down())
-          && !valid.test(role.substring(PREFIX.length()))) {
-        LOG.warn("removing {}, whose invitation is revoked or expired", member.address());
-        Cluster.get(system).manager().tell(new Down(member.address()));
-      }
-    }
+  private static Stream<String> invitations(Member member, InvitedPeers peers) {
+    Address at = member.address();
+    return Stream.concat(
+        peers.invitationAt(at.getHost().orElse(""), at.getPort().orElse(0)).stream(),
+        member.getRoles().stream()
+            .filter(role -> role.startsWith(PREFIX))
+            .map(role -> role.substring(PREFIX.length())));
+  }
+
+  private static void down(ActorSystem<?> system, Member member) {
+    LOG.warn("removing {}, whose invitation is revoked or expired", member.address());
+    Cluster.get(system).manager().tell(new Down(member.address()));
   }
 }

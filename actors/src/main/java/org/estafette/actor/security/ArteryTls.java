@@ -9,7 +9,9 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -23,21 +25,28 @@ import scala.Option;
  *
  * <p>A peer's certificate must come from the folder's authority and share a name with the node's
  * own, so that other services certified by the same authority are not accepted. The host name is
- * not verified, because nodes' addresses may change.
+ * not verified, because nodes' addresses may change. A certificate that names an invitation is
+ * accepted as long as {@link InvitedPeers} admits it.
  */
 public final class ArteryTls implements SSLEngineProvider {
   private static final String FOLDER = "estafette-tls.keys";
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
   private final ReloadingKeyFolder keys;
+  private final InvitedPeers invited;
 
   /** Called by Akka if the system's configuration contains {@link #config}. */
   public ArteryTls(ActorSystem system) {
-    this(Path.of(system.settings().config().getString(FOLDER)));
+    this(Path.of(system.settings().config().getString(FOLDER)), InvitedPeers.of(system));
   }
 
   ArteryTls(Path folder) {
+    this(folder, new InvitedPeers());
+  }
+
+  ArteryTls(Path folder, InvitedPeers invited) {
     this.keys = new ReloadingKeyFolder(folder);
+    this.invited = invited;
   }
 
   /** Akka's settings for TLS with the keys of a folder. */
@@ -72,18 +81,24 @@ public final class ArteryTls implements SSLEngineProvider {
 
   @Override
   public Option<Throwable> verifyClientSession(String host, SSLSession session) {
-    return verify("node at " + host, session);
+    return verify("node at " + host, session, invitation -> invited.dialled(host, session.getPeerPort(), invitation));
   }
 
   @Override
   public Option<Throwable> verifyServerSession(String host, SSLSession session) {
-    return verify("node that connected", session);
+    return verify("node that connected", session, _ -> {});
   }
 
-  private Option<Throwable> verify(String who, SSLSession session) {
+  private Option<Throwable> verify(String who, SSLSession session, Consumer<Optional<String>> seen) {
     try {
       Certificate[] shown = session.getPeerCertificates();
       if (shown.length > 0 && shown[0] instanceof X509Certificate peer) {
+        Optional<String> invitation = CertificateAuthority.invitationOf(peer);
+        seen.accept(invitation);
+        if (invitation.isPresent() && !invited.admits(invitation.get())) {
+          return Option.apply(
+              new SSLException("the " + who + " has the keys of an invitation that is not valid"));
+        }
         Set<String> theirs = names(peer);
         Set<String> ours = names(keys.now().folder().own());
         if (theirs.stream().anyMatch(ours::contains)) {

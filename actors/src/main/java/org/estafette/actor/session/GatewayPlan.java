@@ -104,6 +104,11 @@ public record GatewayPlan(
     return addresses.stream().map(GatewayAddress::toString).collect(Collectors.joining(", "));
   }
 
+  /** Whether no other machine can be a member. */
+  public boolean clusterOnLoopback() {
+    return clusterHost.equals(LOOPBACK);
+  }
+
   /** Whether the user has left the cluster's address to the run. */
   static boolean choosesHost(RunConfig config) {
     return config.cluster().host().equals(LOOPBACK) && !config.typed("cluster.host");

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.GatewaySection;
 import org.estafette.actor.config.RunConfig;
@@ -31,16 +32,19 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
   /**
    * What {@link #prepare} would do now; this writes nothing.
    *
-   * @param folder of a resumed run; null for a new one
+   * @param folder of the run, which need not exist; null for a new one below {@code run.folder}
    * @return empty if the run has no gateway
    */
-  public static Optional<GatewayPlan> plan(RunConfig config, @Nullable RunFolder folder)
+  public static Optional<GatewayPlan> plan(RunConfig config, @Nullable Path folder)
       throws IOException {
     if (!config.gateway().enabled()) {
       return Optional.empty();
     }
-    int former =
-        folder == null ? 0 : Invitations.ofRun(folder.path()).map(Invitations::port).orElse(0);
+    int former = 0;
+    if (folder != null) {
+      checkOutsideData(config, folder);
+      former = Invitations.ofRun(folder).map(Invitations::port).orElse(0);
+    }
     return Optional.of(GatewayPlan.of(config, former, MachineAddresses.find()));
   }
 
@@ -51,7 +55,7 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
    */
   public static Optional<InvitedRun> prepare(RunConfig config, RunFolder folder)
       throws IOException {
-    GatewayPlan plan = plan(config, folder).orElse(null);
+    GatewayPlan plan = plan(config, folder.path()).orElse(null);
     if (plan == null) {
       return Optional.empty();
     }
@@ -127,6 +131,37 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
       InvitationFile.write(file, kept);
     }
     return kept;
+  }
+
+  /** Invited nodes fetch the files of the data, of which only {@code run.folder} is left out. */
+  private static void checkOutsideData(RunConfig config, Path folder) throws IOException {
+    Path run = real(folder);
+    Path runs = real(Path.of(config.runFolder()));
+    for (String key : List.of("data.path", "data.validation")) {
+      String value = config.source().getString("estafette." + key);
+      if (value.isEmpty() || !Files.isDirectory(Path.of(value))) {
+        continue;
+      }
+      Path data = real(Path.of(value));
+      boolean leftOut = run.startsWith(runs) && runs.startsWith(data) && !runs.equals(data);
+      if (run.startsWith(data) && !leftOut) {
+        throw new ConfigException(
+            "--invite with the run's folder "
+                + folder
+                + " inside its data "
+                + value
+                + " (expected it elsewhere: invited nodes would fetch its keys with the data)");
+      }
+    }
+  }
+
+  /** The path without links, although its last names may not exist yet. */
+  private static Path real(Path path) throws IOException {
+    Path absolute = path.toAbsolutePath().normalize();
+    Path parent = absolute.getParent();
+    return parent == null || Files.exists(absolute)
+        ? absolute.toRealPath()
+        : real(parent).resolve(parent.relativize(absolute));
   }
 
   /** Without members from elsewhere, keys would only slow down this machine's own processes. */

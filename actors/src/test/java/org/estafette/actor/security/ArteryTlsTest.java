@@ -77,6 +77,21 @@ final class ArteryTlsTest {
   }
 
   @Test
+  void shouldRefuseAPeerWhoseInvitationHasEnded() throws Exception {
+    Path folder = dir.resolve("invited");
+    KeyFolderGenerator.writeInvited(folder, KeyFolderGenerator.forInvited(keys, "0123abcd"));
+    InvitedPeers peers = new InvitedPeers();
+    ArteryTls server = new ArteryTls(keys, peers);
+    SSLSession invited = between(new ArteryTls(folder), server).server();
+    peers.admitOnly("0123abcd"::equals);
+    assertThat(server.verifyServerSession("a", invited).isEmpty()).isTrue();
+    peers.admitOnly(_ -> false);
+    assertThat(server.verifyServerSession("a", invited).get()).hasMessageContaining("not valid");
+    SSLSession own = between(new ArteryTls(keys), server).server();
+    assertThat(server.verifyServerSession("a", own).isEmpty()).isTrue();
+  }
+
+  @Test
   void shouldAcceptAPeerOfTheSameAuthority() throws Exception {
     Path other = dir.resolve("other");
     KeyFolderGenerator.add(keys, other, List.of("beta"), 90, false);
