@@ -62,7 +62,8 @@ final class StandbyLoop {
    * @param given the cluster's address; null for that of the server which the folder names
    * @return the exit status
    */
-  static int run(Path run, @Nullable String given, String host, int port, Map<String, String> settings)
+  static int run(
+      Path run, @Nullable String given, String host, int port, Map<String, String> settings)
       throws Exception {
     RunFolder folder;
     try {

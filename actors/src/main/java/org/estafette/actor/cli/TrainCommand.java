@@ -201,7 +201,8 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     // Before the data is read, which can take minutes.
     RunFolder existing = run.existing();
-    Optional<GatewayPlan> gateway = InvitedRun.plan(config, existing != null ? existing.path() : run.out());
+    Optional<GatewayPlan> gateway =
+        InvitedRun.plan(config, existing != null ? existing.path() : run.out());
     if (dryRun) {
       return explain(setup, gateway.map(JoinLines::of).orElse(List.of()), out);
     }

@@ -21,6 +21,8 @@ public final class GivenInvitation {
 
   private static final String FILE = "file:";
   private static final int MAX_FILE_BYTES = 64 * 1024;
+  private static final int MAX_STARTS = 16;
+  private static final int MAX_PIECES = 40;
   private static final Pattern START = Pattern.compile("(?<![A-Za-z0-9])(?i:est)[0-9]");
 
   private GivenInvitation() {}
@@ -89,24 +91,21 @@ public final class GivenInvitation {
   private static Optional<Invitation> inText(String text) {
     String lines = text.replaceAll("(?m)^\\s*#.*", "");
     Matcher start = START.matcher(lines);
-    while (start.find()) {
-      List<String> words = List.of(lines.substring(start.start()).split("[\\s\\p{Z}]+", 40));
+    for (int tries = 0; tries < MAX_STARTS && start.find(); tries++) {
+      List<String> words =
+          List.of(lines.substring(start.start()).split("[\\s\\p{Z}]+", MAX_PIECES));
+      // It may have been wrapped, so each further word may belong to it.
+      for (int count = 1; count <= words.size(); count++) {
+        try {
+          return Optional.of(Invitation.parse(String.join("", words.subList(0, count))));
+        } catch (ConfigException e) {
+          // These are too few words, or too many.
+        }
+      }
       if (Invitation.looksLike(words.getFirst())) {
-        return Optional.of(joined(words));
+        return Optional.of(Invitation.parse(words.getFirst())); // Says what is wrong with it.
       }
     }
     return Optional.empty();
-  }
-
-  /** An invitation may have been wrapped, so each further word may belong to it. */
-  private static Invitation joined(List<String> words) {
-    for (int count = 2; count <= words.size(); count++) {
-      try {
-        return Invitation.parse(String.join("", words.subList(0, count)));
-      } catch (ConfigException e) {
-        // These are too few words, or too many.
-      }
-    }
-    return Invitation.parse(words.getFirst());
   }
 }

@@ -81,7 +81,10 @@ public final class ArteryTls implements SSLEngineProvider {
 
   @Override
   public Option<Throwable> verifyClientSession(String host, SSLSession session) {
-    return verify("node at " + host, session, invitation -> invited.dialled(host, session.getPeerPort(), invitation));
+    return verify(
+        "node at " + host,
+        session,
+        invitation -> invited.dialled(host, session.getPeerPort(), invitation));
   }
 
   @Override
@@ -89,7 +92,8 @@ public final class ArteryTls implements SSLEngineProvider {
     return verify("node that connected", session, _ -> {});
   }
 
-  private Option<Throwable> verify(String who, SSLSession session, Consumer<Optional<String>> seen) {
+  private Option<Throwable> verify(
+      String who, SSLSession session, Consumer<Optional<String>> seen) {
     try {
       Certificate[] shown = session.getPeerCertificates();
       if (shown.length > 0 && shown[0] instanceof X509Certificate peer) {

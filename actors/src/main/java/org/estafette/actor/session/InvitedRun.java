@@ -137,8 +137,8 @@ public record InvitedRun(RunConfig config, GatewayPlan plan, @Nullable Invitatio
   private static void checkOutsideData(RunConfig config, Path folder) throws IOException {
     Path run = real(folder);
     Path runs = real(Path.of(config.runFolder()));
-    for (String key : List.of("data.path", "data.validation")) {
-      String value = config.source().getString("estafette." + key);
+    for (String key : List.of("estafette.data.path", "estafette.data.validation")) {
+      String value = config.source().hasPath(key) ? config.source().getString(key) : "";
       if (value.isEmpty() || !Files.isDirectory(Path.of(value))) {
         continue;
       }

@@ -81,6 +81,7 @@ final class RevokedMembersTest {
       invitations.revoke(leaving);
       await().atMost(LONG).until(() -> upPorts(server).size() < 3);
       assertThat(upPorts(server)).containsExactlyInAnyOrder(port(own), port(stays.selfMember()));
+      end(); // Before their keys are deleted.
     }
   }
 }

@@ -40,7 +40,7 @@ final class GivenInvitationTest {
             (MARK + TEXT + "\r\n").getBytes(UTF_16LE),
             (TEXT + "\n").getBytes(UTF_16),
             printed.getBytes(UTF_8),
-            printed.replaceAll("(.{50})", "$1\r\n").replace("est1\r\n", "est1").getBytes(UTF_8),
+            printed.replaceAll("(.{50})", "$1\r\n").getBytes(UTF_8),
             TEXT.replaceAll("(.{10})", "$1\n").getBytes(UTF_8),
             ("# " + TEXT.substring(0, 50) + "\nESTAFETTE_INVITATION=\"" + TEXT + "\"")
                 .getBytes(UTF_8))) {

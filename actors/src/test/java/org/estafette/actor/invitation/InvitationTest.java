@@ -54,7 +54,9 @@ final class InvitationTest {
 
   @Test
   void shouldKeepItsForm() {
-    assertThat(TEXT).isEqualTo("@TEXT@");
+    assertThat(TEXT)
+        .isEqualTo(
+            "est11O35fx1bJiq3Ng7xahk2IA0vFOzPpfiXo6nLMQYD89sG3qDFiDI2XcU80ujTruNhaNqJ7tB6jam1tOuIYy");
   }
 
   @Test

@@ -65,8 +65,8 @@ final class GatewayPlanTest {
       assertThatThrownBy(() -> plan(HOME, port))
           .isInstanceOf(PortInUseException.class)
           .hasMessageContaining("this run's invitations name it");
-      assertThatThrownBy(() ->
-              plan(HOME, 0, "gateway.port", "auto", "gateway.host", "127.0.0.1:" + port))
+      assertThatThrownBy(
+              () -> plan(HOME, 0, "gateway.port", "auto", "gateway.host", "127.0.0.1:" + port))
           .hasMessageContaining("port " + port + " for the gateway is in use");
     }
   }
