@@ -200,12 +200,13 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     JoinTarget target = JoinTarget.of(join, overrides, System.getenv());
     String where = target.where();
     if (standby != null) {
-      if (target.invitation() != null || route.mode == RouteRequest.Mode.TLS) {
+      if (route.mode == RouteRequest.Mode.TLS) {
         throw new ConfigException(
-            "a standby is a member of the cluster, and can use neither an invitation nor --route"
-                + " tls (expected --join HOST:PORT, and --keys if the run has keys)");
+            "--standby with --route tls (expected the direct route: a standby is a member of the"
+                + " cluster)");
       }
-      return StandbyLoop.run(standby, where, host, port, overrides);
+      return StandbyLoop.run(
+          standby, target.invitation() == null ? where : null, host, port, overrides);
     }
     String name =
         key != null

@@ -3,7 +3,6 @@ package org.estafette.actor.cluster;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -15,6 +14,7 @@ import java.util.Objects;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.https.Caller;
 import org.estafette.actor.https.Services;
+import org.estafette.actor.invitation.MachineAddresses;
 import org.estafette.actor.invitation.NodeKeys;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.channel.Endpoint;
@@ -97,7 +97,7 @@ final class DirectCalls {
         switch (config.gateway().direct()) {
           case NEVER -> "the run has gateway.direct = never";
           case PRIVATE ->
-              isPrivate(caller) && own != null && isPrivate(own)
+              MachineAddresses.isPrivate(caller) && own != null && MachineAddresses.isPrivate(own)
                   ? null
                   : "the network is not private, and tensors by UDP are not encrypted";
           case ALWAYS -> null;
@@ -105,17 +105,6 @@ final class DirectCalls {
     return setting == null && own != null && own.isLoopbackAddress() && !caller.isLoopbackAddress()
         ? "the run's cluster is not open to other machines"
         : setting;
-  }
-
-  /** Includes 100.64.0.0/10, which VPNs such as Tailscale use, and IPv6's fc00::/7. */
-  static boolean isPrivate(InetAddress address) {
-    byte[] b = address.getAddress();
-    return address.isLoopbackAddress()
-        || address.isSiteLocalAddress()
-        || address.isLinkLocalAddress()
-        || (address instanceof Inet4Address
-            ? b[0] == 100 && (b[1] & 0xC0) == 64
-            : (b[0] & 0xFE) == 0xFC);
   }
 
   private Verdict join(Caller caller, Join m) throws IOException {

@@ -38,10 +38,12 @@ final class RevokedMembers {
   static void remove(ActorSystem<?> system, Predicate<String> valid) {
     InvitedPeers peers = InvitedPeers.of(system.classicSystem());
     peers.admitOnly(valid);
-    Runnable check = () -> NodeActorSystem.members(system)
-        .filter(m -> !m.status().equals(MemberStatus.down()))
-        .filter(m -> invitations(m, peers).anyMatch(valid.negate()))
-        .forEach(m -> down(system, m));
+    Runnable check =
+        () ->
+            NodeActorSystem.members(system)
+                .filter(m -> !m.status().equals(MemberStatus.down()))
+                .filter(m -> invitations(m, peers).anyMatch(valid.negate()))
+                .forEach(m -> down(system, m));
     system
         .scheduler()
         .scheduleWithFixedDelay(INTERVAL, INTERVAL, check, NodeActorSystem.io(system));
