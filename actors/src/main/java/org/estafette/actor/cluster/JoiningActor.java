@@ -238,7 +238,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
                     owner.threads(),
                     why -> channelLost(described, why)),
             NodeActorSystem.io(system));
-    owner.opening(system, opening);
+    owner.opening(system, described, opening);
     getContext()
         .pipeToSelf(
             opening,

@@ -11,7 +11,8 @@ final class RouteChange extends RuntimeException {
 
   /**
    * @param reason continues a sentence after "because"
-   * @param invitation with which to come back as a guest; null to come back with smaller packets
+   * @param invitation with which to come back as a guest; null to come back as a member, with new
+   *     connections and a new packet size
    */
   RouteChange(String reason, @Nullable Invitation invitation) {
     super(reason, null, false, false);

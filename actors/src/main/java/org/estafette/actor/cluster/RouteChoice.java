@@ -156,7 +156,7 @@ public final class RouteChoice implements AutoCloseable {
       String reason = String.valueOf(change.getMessage());
       Invitation invitation = change.invitation();
       if (invitation == null) {
-        plan.notices().accept("  route     " + reason + " any more; looking for a smaller size");
+        plan.notices().accept("  route     joining again, because " + reason);
         return member;
       }
       Dialer gateway = dial(invitation);

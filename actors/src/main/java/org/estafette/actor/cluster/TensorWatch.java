@@ -1,6 +1,5 @@
 package org.estafette.actor.cluster;
 
-import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.AskPattern;
 import akka.actor.typed.receptionist.Receptionist;
@@ -17,67 +16,78 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that a member's tensors have stopped arriving although its control messages still do. If
- * both fail, the cluster's failure detector decides.
+ * Notices that a member's tensors have stopped arriving although the cluster's heartbeats still do.
+ * If both fail, the cluster's failure detector decides.
+ *
+ * <p>It sends only short control messages. When a path's MTU shrinks without notice, the first long
+ * one blocks its TCP connection for good, while the heartbeats go on through theirs.
  */
 final class TensorWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TensorWatch.class);
 
   private static final Duration INTERVAL = Duration.ofSeconds(3);
-  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
   /** Checks in a row that must fail. A busy machine or a full queue may fail one or two. */
   private static final int FAILURES = 3;
 
+  /** Checks in about a minute. */
+  private static final int SILENT_CHECKS = 20;
+
   private final ActorSystem<?> system;
-  private final NodeResources resources;
-  private final Consumer<String> notices;
-  private final Blocked blocked;
+  private final TensorPort port;
+  private final boolean hasServer;
+  private final WorkerRole.Plan plan;
+  private final Consumer<RuntimeException> blocked;
   private final Thread thread;
 
-  /** Is told once, on the watch's thread, and may block. */
-  interface Blocked {
-    void accept(RunDescription run, PacketSize found);
-  }
+  // Used by the watch's thread.
+  private RunDescription run;
+  private int failures;
+  private int silentChecks;
 
   private TensorWatch(
-      ActorSystem<?> system, NodeResources resources, Consumer<String> notices, Blocked blocked) {
+      ActorSystem<?> system,
+      RunDescription run,
+      NodeResources resources,
+      WorkerRole.Plan plan,
+      Consumer<RuntimeException> blocked) {
     this.system = system;
-    this.resources = resources;
-    this.notices = notices;
+    this.run = run;
+    this.port = resources.port();
+    this.hasServer = !resources.training().config().withoutServer();
+    this.plan = plan;
     this.blocked = blocked;
     this.thread = Thread.ofVirtual().name("estafette-tensor-watch").unstarted(this::watch);
   }
 
+  /**
+   * @param blocked is told once how the member is to end
+   */
   static TensorWatch start(
-      ActorSystem<?> system, NodeResources resources, Consumer<String> notices, Blocked blocked) {
-    TensorWatch watch = new TensorWatch(system, resources, notices, blocked);
+      ActorSystem<?> system,
+      RunDescription run,
+      NodeResources resources,
+      WorkerRole.Plan plan,
+      Consumer<RuntimeException> blocked) {
+    TensorWatch watch = new TensorWatch(system, run, resources, plan, blocked);
     watch.thread.start();
     return watch;
   }
 
   private void watch() {
-    TensorPort port = resources.port();
-    // Without a server, tensors from neighbours say nothing about the way to the coordinator.
-    boolean fromServer = !resources.training().config().withoutServer();
     long frames = 0;
-    int failures = 0;
-    int checks = 0;
     try {
       while (!system.getWhenTerminated().toCompletableFuture().isDone()) {
         Thread.sleep(INTERVAL);
         long before = frames;
         frames = port.stats().framesReceived();
-        RunDescription run = fromServer && frames > before ? null : describe();
-        PacketSize found = run == null ? null : check(run);
-        if (run == null || found == null || (found.bytes() > 0 && found.note().isEmpty())) {
-          failures = 0;
-        } else if (++failures >= FAILURES && describe() != null) {
-          blocked.accept(run, found);
+        // Tensors from neighbours say nothing about the way to the coordinator.
+        HostPort server = hasServer && frames > before ? null : server();
+        RuntimeException end = server == null ? passed() : check(server);
+        if (end != null && !thread.isInterrupted()) {
+          blocked.accept(end);
           return;
-        }
-        if (run != null && fromServer && frames == 0 && ++checks == 20) {
-          warnOfSilence(run);
         }
       }
     } catch (InterruptedException e) {
@@ -85,53 +95,73 @@ final class TensorWatch implements AutoCloseable {
     }
   }
 
-  /** An earlier release cannot send probes, and a run that waits for workers sends no tensors. */
-  private void warnOfSilence(RunDescription run) {
-    if (PacketSize.isEarlierRelease(run) && resources.port().stats().sessionsOpened() == 0) {
-      notices.accept(
-          "  waiting   no tensor has arrived for a minute; unless the run is paused or waits for"
-              + " workers, open this node's UDP port "
-              + resources.port().endpoint().udp()
-              + " (channel.port pins it)");
-    }
-  }
-
-  /** Null if there is nothing to check, or no verdict. */
-  private @Nullable PacketSize check(RunDescription run) {
-    if (resources.port().endpoint().sharesMemoryWith(run.server())) {
-      return null;
-    }
+  /** How the member is to end; null if it goes on. */
+  private @Nullable RuntimeException check(HostPort server) throws InterruptedException {
     try {
-      return PacketSize.check(system, run, resources.port().endpoint());
-    } catch (IOException e) {
-      return null;
-    }
-  }
-
-  /** Asks the node that has the server now; null if it does not answer. */
-  private @Nullable RunDescription describe() throws InterruptedException {
-    try {
-      Receptionist.Listing servers =
-          AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
-                  system.receptionist(),
-                  replyTo -> Receptionist.find(ServerMessage.KEY, replyTo),
-                  ASK_TIMEOUT,
-                  system.scheduler())
-              .toCompletableFuture()
-              .get();
-      for (ActorRef<ServerMessage> server : servers.getServiceInstances(ServerMessage.KEY)) {
-        var at = server.path().address();
-        RunDescription run =
-            DescriptionActor.ask(
-                    system, new HostPort(at.getHost().get(), at.getPort().get()), ASK_TIMEOUT)
-                .toCompletableFuture()
-                .get();
-        return run.run() == resources.run() ? run : null;
+      if (!server.toString().equals(run.address())) {
+        run = DescriptionActor.ask(system, server, ASK_TIMEOUT).toCompletableFuture().get();
       }
-    } catch (ExecutionException | IllegalStateException e) {
-      LOG.debug("the server's node does not answer: {}", e.toString());
+      if (port.endpoint().sharesMemoryWith(run.server())) {
+        return passed();
+      }
+      PacketSize found = PacketSize.check(system, run, port.endpoint());
+      if (found.bytes() > 0 && found.note().isEmpty()) {
+        warnOfSilence();
+        return passed();
+      }
+      return failed(found.note()) ? MemberRoute.blocked(system, run, plan.route(), found) : null;
+    } catch (IOException | ExecutionException | IllegalStateException e) {
+      String why = "the connection to " + server + " carries only heartbeats";
+      return failed(why) ? new RouteChange(why, null) : null;
     }
+  }
+
+  private @Nullable RuntimeException passed() {
+    failures = 0;
     return null;
+  }
+
+  /** Returns whether this failure is the last. */
+  private boolean failed(String why) throws InterruptedException {
+    LOG.info("a check of the route has failed: {}", why);
+    return ++failures >= FAILURES && server() != null;
+  }
+
+  /** An earlier release cannot send probes, and a run that waits for workers sends no tensors. */
+  private void warnOfSilence() {
+    if (hasServer
+        && PacketSize.isEarlierRelease(run)
+        && port.stats().framesReceived() == 0
+        && port.stats().sessionsOpened() == 0
+        && ++silentChecks == SILENT_CHECKS) {
+      plan.notices()
+          .accept(
+              "  waiting   no tensor has arrived for a minute; unless the run is paused or waits"
+                  + " for workers, open this node's UDP port "
+                  + port.endpoint().udp()
+                  + " (channel.port pins it)");
+    }
+  }
+
+  /** The node that has the server now; null if heartbeats do not reach it. */
+  private @Nullable HostPort server() throws InterruptedException {
+    try {
+      return AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
+              system.receptionist(),
+              replyTo -> Receptionist.find(ServerMessage.KEY, replyTo),
+              ASK_TIMEOUT,
+              system.scheduler())
+          .toCompletableFuture()
+          .get()
+          .getServiceInstances(ServerMessage.KEY)
+          .stream()
+          .map(server -> server.path().address())
+          .map(at -> new HostPort(at.getHost().orElseThrow(), at.getPort().orElseThrow()))
+          .findFirst()
+          .orElse(null);
+    } catch (ExecutionException | IllegalStateException e) {
+      return null; // The actor system is ending.
+    }
   }
 
   @Override

@@ -22,6 +22,7 @@ import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.process.Processes;
+import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.worker.TrainingThreads;
 import org.estafette.actor.worker.WorkerListener;
@@ -337,12 +338,10 @@ public final class WorkerRole extends Role {
   /**
    * Registers resources to be closed with this node, and watches their tensors once they are open.
    */
-  void opening(ActorSystem<?> system, CompletableFuture<NodeResources> parts) {
+  void opening(ActorSystem<?> system, RunDescription run, CompletableFuture<NodeResources> parts) {
     opening = parts;
-    TensorWatch.Blocked blocked =
-        (run, found) -> failed(MemberRoute.blocked(system, run, plan.route(), found));
     var _ =
-        parts.thenAccept(open -> watch = TensorWatch.start(system, open, plan.notices(), blocked));
+        parts.thenAccept(open -> watch = TensorWatch.start(system, run, open, plan, this::failed));
   }
 
   /** Whether the cluster has let this node in, and has described its run. */
