@@ -15,6 +15,7 @@ import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.PreviousRun;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Staleness;
+import org.estafette.actor.record.WorkerLink;
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PeerId;
@@ -275,6 +276,38 @@ final class LiveRunTest {
         .anyMatch(m ->
             m instanceof Metric.WorkerEvent e
                 && e.reason().equals("its process died (status 137); local steps lost: 17"));
+  }
+
+  @Test
+  void shouldNotCountMoreWorkersThanExpectedAsAShare() {
+    for (int i = 0; i < 5; i++) {
+      joined(monitor, 1, i, 1);
+    }
+    assertThat(live.status().reason()).isEqualTo("5 workers have joined");
+  }
+
+  @Test
+  void shouldForgetTheWorkersThatHaveBeenGoneLongest() {
+    joined(monitor, 0, 0, 1);
+    live.accept(push(0, "worker-0", 1000, 1));
+    for (int i = 1; i <= 1000; i++) {
+      PeerId id = PeerId.worker(i);
+      live.registered(id.toString(), "key-" + i, "guest-" + i, 1);
+      monitor.machines().measured(id, new WorkerLink(0.05, 1, 1, "none"));
+      if (i % 2 == 0) { // The others never ask for a round.
+        joined(monitor, i, i, 1);
+        live.accept(push(i, id.toString(), 2, 1));
+      }
+      monitor.departs(id, "cut", false);
+      if (i % 2 == 0) {
+        monitor.decided(i, new Decision.Left(id, 1, 0));
+      }
+    }
+    assertThat(live.workers()).hasSize(1 + Newest.DEPARTED);
+    assertThat(live.workers().getFirst().live()).isTrue();
+    assertThat(live.workers().getFirst().contribution()).isEqualTo(0.5);
+    assertThat(live.workers().getLast().worker()).isEqualTo("worker-1000");
+    assertThat(monitor.machines().links()).hasSize(Newest.DEPARTED);
   }
 
   @Test

@@ -47,6 +47,16 @@ final class ControlMessagesTest {
 
   /** The transport drops oversized messages, and the workers would wait for ever. */
   @Test
+  void shouldMakeTextFromAnotherMachineOneShortLine() {
+    NodeFacts facts =
+        new NodeFacts("a\u001b]0;b\u0007\r\nc\u202e\u009bd", "x".repeat(100_000), null, false);
+    assertThat(facts.host()).isEqualTo("a ]0;b c d");
+    assertThat(facts.hardware()).hasSize(100).endsWith("...");
+    assertThat(facts.route()).isEmpty();
+    assertThat(new ServerMessage.Deregister(0, 1, "a\nb").failure()).isEqualTo("a b");
+  }
+
+  @Test
   void theAddressesOfAllWorkersShouldFitIntoAFrame() throws Exception {
     ActorTestKit kit = kit();
     try {
@@ -118,6 +128,13 @@ final class ControlMessagesTest {
         new WorkerMessage.ParametersWanted(7, Long.MAX_VALUE),
         new WorkerMessage.RegisterAgain(),
         new ServerMessage.Register("local-0", worker.getRef(), both, true),
+        new ServerMessage.Register(
+            "a", worker.getRef(), both, false, new NodeFacts("pi", "4 cores", "TLS", true)),
+        new ServerMessage.NodeFailed("pi-1", "pi", "no memory"),
+        new ServerMessage.LinkReport(1, 2, Long.MIN_VALUE, 3, 4, "8-bit"),
+        new ServerMessage.LinkReport(1, 2, null, 0, 0, null),
+        new WorkerMessage.RunNamed("tour"),
+        new WorkerMessage.Ping(-5),
         new WorkerMessage.ModelPromised(),
         new ServerMessage.OutOfData(1, 2, 3),
         new ServerMessage.ModelReceived(1, 2),

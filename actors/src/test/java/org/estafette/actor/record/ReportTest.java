@@ -52,6 +52,35 @@ class ReportTest {
   }
 
   @Test
+  void shouldShowTheWorkersMachinesAsText() {
+    List<Metric> lines = new ArrayList<>(RUN.metrics());
+    WorkerMachine machine = new WorkerMachine("<b>pi", "4 cores", "TLS", true, false);
+    lines.add(new Metric.WorkerEvent(1, "worker-1", Metric.Kind.JOINED, "").on(machine));
+    assertThat(Report.html(List.of(new FolderContents("m", RUN.config(), null, lines))))
+        .contains("<h2>Machines</h2>", "&lt;b&gt;pi", "4 cores")
+        .doesNotContain("<b>pi");
+    assertThat(Report.html(List.of(RUN))).doesNotContain("<h2>Machines</h2>");
+  }
+
+  @Test
+  void shouldKeepTheHistogramWhenOnePushIsVeryLate() {
+    List<Metric> pushes = new ArrayList<>();
+    for (long staleness : new long[] {0, 1, 1, 900, 2}) {
+      pushes.add(
+          new Metric.PushRecord(
+              1, "worker-0", 1, 1, 1, 1, 2, staleness, 1, Metric.PushStatus.ACCEPTED, null));
+    }
+    assertThat(
+            ReportData.of(List.of(new FolderContents("s", "", null, pushes)), PreviousRun.NONE)
+                .staleness())
+        .containsExactly(
+            new ReportData.Bin(0, 0, 1, false),
+            new ReportData.Bin(1, 1, 2, false),
+            new ReportData.Bin(2, 2, 1, false),
+            new ReportData.Bin(3, 900, 1, true));
+  }
+
+  @Test
   void shouldShowEachFaultWithWhatItDidAndMarkItOnTheTimeline() {
     List<Metric> lines = new ArrayList<>(RUN.metrics());
     lines.add(new Metric.FaultRecord(3, 1, "lose", null, "began", "20 % <lost> for 5 s", 0));
