@@ -1,9 +1,17 @@
 package org.estafette.actor.cluster;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.files.FileSource;
+import org.estafette.actor.files.FileSurvey;
+import org.estafette.actor.files.NodeFiles;
+import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.Placement;
@@ -11,6 +19,7 @@ import org.estafette.actor.run.Saving;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.run.WorkerChoice;
 import org.estafette.algorithm.data.ReadProgress;
+import org.estafette.format.chat.VisibleText;
 import org.estafette.format.data.UnreadableDataException;
 import org.jspecify.annotations.Nullable;
 
@@ -26,21 +35,39 @@ final class JoinedParts {
    */
   static TrainingParts open(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
-    return plan.joined().parts(run, () -> load(run, plan, ownDriver));
+    return plan.joined().parts(run, () -> load(run, plan, source, ownDriver));
   }
 
-  private static TrainingParts load(RunDescription run, WorkerRole.Plan plan, boolean ownDriver) {
-    RunConfig config =
-        ConfigReader.parse(
-            run.config(),
-            plan.overrides(),
-            key ->
-                plan.notices()
-                    .accept(
-                        "  note      the coordinator's release "
-                            + run.release()
-                            + " has a key that this release does not know and ignores: "
-                            + key));
+  /**
+   * For {@code doctor}: what a join with these settings would use, fetch or miss.
+   *
+   * @param source as for {@link #open}
+   * @param notices is told of what takes long
+   */
+  static List<FileSurvey.Finding> survey(
+      RunDescription run,
+      Map<String, String> overrides,
+      @Nullable FileSource source,
+      Consumer<String> notices) {
+    return FileSurvey.of(config(run, overrides, notices), source, notices);
+  }
+
+  private static RunConfig config(
+      RunDescription run, Map<String, String> overrides, Consumer<String> notices) {
+    return ConfigReader.parse(
+        run.config(),
+        overrides,
+        key ->
+            notices.accept(
+                "  note      the coordinator's release "
+                    + run.release()
+                    + " has a key that this release does not know and ignores: "
+                    + key));
+  }
+
+  private static TrainingParts load(
+      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
+    RunConfig config = config(run, plan.overrides(), plan.notices());
     Processes processes = plan.processes().apply(run.run());
     if (processes == null && config.model().external()) {
       throw new ConfigException(
@@ -49,14 +76,22 @@ final class JoinedParts {
               + plan.join()
               + " -- python3 train.py)");
     }
+    NodeFiles files;
     TrainingParts parts;
     try {
-      parts =
-          TrainingParts.open(config, ReadProgress.NONE, plan.notices(), processes)
-              .placed(placement(config, plan), ownDriver);
-    } catch (UnreadableDataException e) {
-      throw new ConfigException(
-          e.getMessage() + "; on this node, give its location with --data PATH");
+      files = obtain(run, config, source, plan.notices());
+    } catch (RuntimeException e) {
+      if (processes != null) {
+        processes.close();
+      }
+      throw e;
+    }
+    try {
+      parts = read(files, plan, processes, ownDriver);
+      parts.afterClose(files.release());
+    } catch (RuntimeException e) {
+      files.release().run();
+      throw e;
     }
     try {
       if (processes == null) {
@@ -68,6 +103,56 @@ final class JoinedParts {
     } catch (RuntimeException e) {
       parts.close();
       throw e;
+    }
+  }
+
+  private static NodeFiles obtain(
+      RunDescription run, RunConfig config, @Nullable FileSource source, Consumer<String> notices) {
+    try {
+      return source == null
+          ? NodeFiles.unchecked(config, notices)
+          : NodeFiles.obtain(
+              config, source, run.server().onThisMachine(), NotAdmittedException.class, notices);
+    } catch (IOException e) {
+      throw cannotFetch(e);
+    }
+  }
+
+  static JoinException cannotFetch(IOException cause) {
+    String why = VisibleText.of(String.valueOf(cause.getMessage()));
+    return cause instanceof NotAdmittedException
+        ? JoinException.permanent(why)
+        : JoinException.temporary(
+            "cannot get the run's files: "
+                + why
+                + "; the next join goes on where this one stopped");
+  }
+
+  private static TrainingParts read(
+      NodeFiles files, WorkerRole.Plan plan, @Nullable Processes processes, boolean ownDriver) {
+    RunConfig config = files.config();
+    Placement placement = placement(config, plan);
+    Consumer<String> notices = TrainingParts.once(plan.notices());
+    try {
+      if (!files.ownData()) {
+        return TrainingParts.open(config, ReadProgress.NONE, notices, processes)
+            .placed(placement, ownDriver);
+      }
+      // Each worker has a share of the data, and only the opened parts tell how many fit in memory.
+      for (int workers = placement.workers().count(); ; ) {
+        TrainingParts parts =
+            TrainingParts.openOwnData(config, workers, files.preferences(), notices, processes)
+                .placed(placement, ownDriver);
+        if (parts.threads().workers() >= workers || processes != null) {
+          return parts;
+        }
+        workers = parts.threads().workers();
+        parts.close();
+      }
+    } catch (UnreadableDataException e) {
+      throw new ConfigException(
+          e.getMessage()
+              + (files.ownData() ? "" : "; on this node, give its location with --data PATH"));
     }
   }
 

@@ -57,7 +57,8 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   private boolean leaving;
   private int running;
   private long run;
-  private @Nullable ActorRef<ServerMessage> server;
+  private volatile @Nullable ActorRef<ServerMessage> server;
+  private @Nullable Thread opener;
   private @Nullable Throwable failure;
 
   static Behavior<NodeMessage> create(
@@ -121,6 +122,9 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
             PostStop.class,
             s -> {
               source.close();
+              if (opener != null) {
+                opener.interrupt(); // It may be fetching files.
+              }
               return this;
             })
         .build();
@@ -235,9 +239,10 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
                     described,
                     plan,
                     config,
+                    MemberFiles.find(system, this::serverAddress),
                     owner.threads(),
                     why -> channelLost(described, why)),
-            NodeActorSystem.io(system));
+            task -> opener = Thread.ofPlatform().name("estafette-opening").start(task));
     owner.opening(system, described, opening);
     getContext()
         .pipeToSelf(
@@ -247,6 +252,11 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
                     ? new NodeMessage.Opened(described, parts)
                     : new NodeMessage.CannotOpen(Objects.requireNonNull(failure)));
     return this;
+  }
+
+  /** Called on any thread. */
+  private String serverAddress() {
+    return Objects.requireNonNull(server).path().address().hostPort().replaceFirst("^[^@]*@", "");
   }
 
   /** Called on any thread. A shared media driver ends with the process that started it. */
@@ -267,7 +277,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
         LocalFacts.of(
             m.parts().training(),
             LocalFacts.route(m.parts().port().endpoint(), m.run().server()),
-            plan.overrides().containsKey("data.path"));
+            m.parts().training().ownData());
     for (int i = 0; i < m.parts().workers(); i++) {
       String key = m.parts().workers() == 1 ? plan.key() : plan.key() + "-" + i;
       WorkerSetup worker =

@@ -4,10 +4,12 @@ import akka.actor.typed.ActorSystem;
 import java.util.function.Consumer;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.fault.NodeFaults;
+import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.worker.TrainingThreads;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -21,6 +23,7 @@ record NodeResources(
    * Opens what a joining node needs, using the coordinator's configuration.
    *
    * @param own this node's local configuration
+   * @param files as for {@link JoinedParts#open}
    * @param lost called if the tensor channel fails
    * @throws RouteChange if the node is to be a guest
    */
@@ -29,11 +32,12 @@ record NodeResources(
       RunDescription run,
       WorkerRole.Plan plan,
       RunConfig own,
+      @Nullable FileSource files,
       TrainingThreads threads,
       Consumer<String> lost) {
     MemberRoute.Found route = MemberRoute.find(system, run, plan.route(), own);
     plan.notices().accept("  route     " + route.text());
-    TrainingParts parts = JoinedParts.open(run, plan, null, !run.server().onThisMachine());
+    TrainingParts parts = JoinedParts.open(run, plan, files, !run.server().onThisMachine());
     try {
       RunConfig config = parts.config();
       int workers = parts.threads().workers();

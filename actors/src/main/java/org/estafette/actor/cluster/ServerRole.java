@@ -114,6 +114,12 @@ final class ServerRole extends Role {
     return checkpoints.folder().toAbsolutePath().resolveSibling("");
   }
 
+  /** Before the server can be found, so that no node takes this one for an earlier release. */
+  @Override
+  void spawn(ActorContext<Runnable> guardian) {
+    FileActor.spawn(guardian, files);
+  }
+
   /** Starts the run's clock and live status. */
   Hosted open(RunMonitor monitor, Origin origin, int workers) {
     if (faults != null) {

@@ -5,6 +5,7 @@ import static java.util.Map.entry;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.estafette.actor.protocol.ControlMessage;
+import org.estafette.actor.protocol.FileMessage;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
@@ -49,6 +50,9 @@ final class WireNames {
           entry("estafette.ModelReceived", ServerMessage.ModelReceived.class),
           entry("estafette.NodeFailed", ServerMessage.NodeFailed.class),
           entry("estafette.LinkReport", ServerMessage.LinkReport.class),
+          // Between a member and the files of the server's node.
+          entry("estafette.ReadFile", FileMessage.Read.class),
+          entry("estafette.FilePiece", FileMessage.Piece.class),
           // To a worker.
           entry("estafette.RunNamed", WorkerMessage.RunNamed.class),
           entry("estafette.Ping", WorkerMessage.Ping.class),

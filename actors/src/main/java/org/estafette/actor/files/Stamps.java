@@ -22,6 +22,11 @@ final class Stamps {
     return part.key + " ? ?";
   }
 
+  /** The line of a part; empty if the run has no such part. */
+  static String find(Part part, String lines) {
+    return lines.lines().filter(line -> line.startsWith(part.key + " ")).findAny().orElse("");
+  }
+
   /** Whether two lines are of the same file or folder, whatever has become of its content. */
   static boolean samePlace(String own, String other) {
     return other.startsWith(own.substring(0, own.lastIndexOf(' ') + 1));

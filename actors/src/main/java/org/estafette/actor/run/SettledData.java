@@ -51,9 +51,18 @@ record SettledData(RunConfig config, Dataset dataset, boolean own) {
   /**
    * The data that a node has brought.
    *
-   * @throws ConfigException if the run hands out the steps of other examples
+   * @param preferences whether the run's data is preferences
+   * @throws ConfigException if the run hands out the steps of other examples, or has another loss
    */
-  static SettledData own(RunConfig config, Dataset dataset, Consumer<String> notices) {
+  static SettledData own(
+      RunConfig config, Dataset dataset, boolean preferences, Consumer<String> notices) {
+    if (ConfiguredLoss.isPreferences(dataset) != preferences) {
+      throw new ConfigException(
+          preferences
+              ? "this node's data is not preferences (expected records with the fields chosen and"
+                  + " rejected, as the run has)"
+              : "this node's data is preferences (expected chats or text, as the run has)");
+    }
     checkEpochs(
         config,
         dataset,

@@ -183,9 +183,14 @@ public final class TrainingParts implements AutoCloseable {
    * among themselves, whichever shards the run gives them.
    *
    * @param workers of this node
+   * @param preferences whether the run's data is preferences
    */
   public static TrainingParts openOwnData(
-      RunConfig config, int workers, Consumer<String> notices, @Nullable Processes processes)
+      RunConfig config,
+      int workers,
+      boolean preferences,
+      Consumer<String> notices,
+      @Nullable Processes processes)
       throws UnreadableDataException {
     EpochRules.check(config);
     return open(
@@ -195,7 +200,10 @@ public final class TrainingParts implements AutoCloseable {
         () -> {
           int shards = EpochRules.apply(config) ? 1 : workers;
           return SettledData.own(
-              config, dataset(config, shards, null, false, ReadProgress.NONE, notices), notices);
+              config,
+              dataset(config, shards, null, false, ReadProgress.NONE, notices),
+              preferences,
+              notices);
         });
   }
 

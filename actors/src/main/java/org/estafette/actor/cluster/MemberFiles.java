@@ -1,0 +1,96 @@
+package org.estafette.actor.cluster;
+
+import akka.actor.ActorIdentity;
+import akka.actor.Identify;
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.AskPattern;
+import akka.pattern.Patterns;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.estafette.actor.files.FileManifest;
+import org.estafette.actor.files.FileSource;
+import org.estafette.actor.protocol.FileMessage;
+import org.jspecify.annotations.Nullable;
+
+/** The files of a run as a member gets them: over the cluster's own connection. */
+final class MemberFiles implements FileSource {
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private record Found(String address, ActorRef<FileMessage.Read> actor) {}
+
+  private final ActorSystem<?> system;
+  private final Supplier<String> server;
+  private volatile @Nullable Found found;
+
+  private MemberFiles(ActorSystem<?> system, Supplier<String> server) {
+    this.system = system;
+    this.server = server;
+  }
+
+  /**
+   * Asks whether the server's node serves files. This node need not be a member.
+   *
+   * @param server gives that node's {@code host:port}, which changes with a failover
+   * @return null if it is of a release that serves none
+   * @throws org.estafette.actor.discovery.JoinException if it does not answer
+   */
+  static @Nullable FileSource find(ActorSystem<?> system, Supplier<String> server) {
+    MemberFiles files = new MemberFiles(system, server);
+    try {
+      return files.lookUp(server.get()) == null ? null : files;
+    } catch (IOException e) {
+      throw JoinedParts.cannotFetch(e);
+    }
+  }
+
+  private @Nullable Found lookUp(String address) throws IOException {
+    String path = "akka://" + system.name() + "@" + address + "/user/" + FileActor.NAME;
+    // Unlike resolveOne, this tells "there is none" from no answer.
+    Object answer =
+        PieceStream.await(
+            Patterns.ask(Adapter.toClassic(system).actorSelection(path), new Identify(1), TIMEOUT));
+    found =
+        ((ActorIdentity) answer)
+            .getActorRef()
+            .map(actor -> new Found(address, Adapter.<FileMessage.Read>toTyped(actor)))
+            .orElse(null);
+    return found;
+  }
+
+  @Override
+  public byte[] manifest() throws IOException {
+    try (InputStream in = open(FileMessage.MANIFEST, 0)) {
+      return in.readNBytes(FileManifest.MAX_BYTES + 1); // Parsing refuses the one too many.
+    }
+  }
+
+  @Override
+  public String stamps() throws IOException {
+    try (InputStream in = open(FileMessage.STAMPS, 0)) {
+      return new String(in.readNBytes(FileMessage.PIECE_BYTES - 1), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Override
+  public InputStream open(String name, long from) throws IOException {
+    String address = server.get();
+    Found last = found;
+    Found at = last != null && last.address().equals(address) ? last : lookUp(address);
+    if (at == null) {
+      throw new IOException("the run's server has moved to " + address + ", which serves no files");
+    }
+    return new PieceStream(
+        from,
+        offset ->
+            AskPattern.ask(
+                at.actor(),
+                replyTo -> new FileMessage.Read(name, offset, replyTo),
+                TIMEOUT,
+                system.scheduler()));
+  }
+}

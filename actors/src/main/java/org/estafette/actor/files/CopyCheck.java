@@ -1,0 +1,87 @@
+package org.estafette.actor.files;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.estafette.format.chat.VisibleText;
+
+/** Compares a copy on this disk with a part of a manifest, reading as little as it can. */
+final class CopyCheck {
+  private CopyCheck() {}
+
+  /** How the copy differs, safe to print; empty if it does not. */
+  static String difference(
+      Part part, ListedPart listed, ConfiguredFiles configured, Consumer<String> notices)
+      throws IOException {
+    try {
+      LocalFiles copy = configured.list(part);
+      return VisibleText.of(difference(listed, copy, progress(copy, notices)));
+    } catch (NoSuchFileException e) {
+      return VisibleText.of(e.getFile() + " does not exist");
+    } catch (IOException e) {
+      Retries.checkInterrupt();
+      return Retries.reason(e);
+    }
+  }
+
+  private static LongConsumer progress(LocalFiles copy, Consumer<String> notices) {
+    Pace pace = new Pace(System::nanoTime);
+    AtomicLong done = new AtomicLong();
+    long total = copy.bytes();
+    return bytes -> {
+      if (done.addAndGet(bytes) < total && pace.isDue()) {
+        notices.accept(
+            "  checking  "
+                + VisibleText.of(copy.root().toString())
+                + ": "
+                + 100 * done.get() / total
+                + " % of "
+                + Sizes.bytes(total));
+      }
+    };
+  }
+
+  private static String difference(ListedPart listed, LocalFiles copy, LongConsumer progress)
+      throws IOException {
+    if (listed.files().isEmpty()) {
+      boolean same =
+          copy.bytes() == listed.bytes() && copy.digest(progress).equals(listed.sha256());
+      return same ? "" : "its content differs";
+    }
+    Map<String, LocalFiles.File> own = new HashMap<>();
+    copy.files().forEach(file -> own.put(ListedPart.composed(file.name()), file));
+    if (own.containsKey("") != listed.files().getFirst().name().isEmpty()) {
+      return own.containsKey("") ? "it is a file, not a folder" : "it is a folder, not a file";
+    }
+    for (ListedFile file : listed.files()) {
+      LocalFiles.File found = own.remove(ListedPart.composed(file.name()));
+      if (found == null) {
+        return "it lacks " + file.name();
+      }
+      if (found.version().size() != file.size()) {
+        return copy.nameOf(found) + " has " + found.version().size() + " bytes, not " + file.size();
+      }
+    }
+    if (!own.isEmpty()) {
+      return "it also has " + own.keySet().stream().sorted().findFirst().orElseThrow();
+    }
+    return copy.digest(progress).equals(listed.sha256()) ? "" : firstOther(listed, copy);
+  }
+
+  private static String firstOther(ListedPart listed, LocalFiles copy) throws IOException {
+    Map<String, String> expected = new HashMap<>();
+    listed.files().forEach(file -> expected.put(ListedPart.composed(file.name()), file.sha256()));
+    for (LocalFiles.File file : copy.files()) {
+      String digest = new LocalFiles(copy.root(), List.of(file)).read(_ -> {}).getFirst().sha256();
+      if (!digest.equals(expected.get(ListedPart.composed(file.name())))) {
+        return copy.nameOf(file) + " has another SHA-256";
+      }
+    }
+    return "its content differs";
+  }
+}

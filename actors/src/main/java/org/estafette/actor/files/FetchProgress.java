@@ -1,0 +1,71 @@
+package org.estafette.actor.files;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Tells in a few lines how the fetching of a part goes. Thread-safe. */
+final class FetchProgress {
+  /** Less than this is usually there before anybody wonders. */
+  private static final long ANNOUNCED_BYTES = 10_000_000;
+
+  private final String what;
+  private final long total;
+  private final long before;
+  private final Consumer<String> notices;
+  private final Pace pace;
+  private final AtomicLong received = new AtomicLong();
+
+  /**
+   * @param before the bytes of {@code total} that are there already
+   */
+  FetchProgress(Part part, long total, long before, Consumer<String> notices, LongSupplier clock) {
+    this.what = "the " + part.label;
+    this.total = total;
+    this.before = before;
+    this.notices = notices;
+    this.pace = new Pace(clock);
+  }
+
+  void begin() {
+    if (total >= ANNOUNCED_BYTES) {
+      notices.accept(
+          "  fetching  "
+              + what
+              + " from the coordinator: "
+              + (before == 0 ? "" : "the last " + Sizes.bytes(total - before) + " of ")
+              + Sizes.bytes(total));
+    }
+  }
+
+  void add(long bytes) {
+    long sum = received.addAndGet(bytes);
+    if (sum > 0 && before + sum < total && pace.isDue()) {
+      double rate = sum / pace.seconds();
+      notices.accept(
+          "  fetching  "
+              + what
+              + ": "
+              + 100 * (before + sum) / total
+              + " % of "
+              + Sizes.bytes(total)
+              + " at "
+              + Sizes.bytes((long) rate)
+              + "/s, "
+              + Sizes.seconds((total - before - sum) / rate)
+              + " left");
+    }
+  }
+
+  void end() {
+    double seconds = pace.seconds();
+    notices.accept(
+        "  fetched   "
+            + what
+            + ": "
+            + Sizes.bytes(received.get())
+            + " in "
+            + Sizes.seconds(seconds)
+            + (seconds < 1 ? "" : ", " + Sizes.bytes((long) (received.get() / seconds)) + "/s"));
+  }
+}

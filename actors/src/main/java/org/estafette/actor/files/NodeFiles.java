@@ -1,0 +1,155 @@
+package org.estafette.actor.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.files.FilePlan.Action;
+import org.estafette.actor.files.FilePlan.Step;
+import org.estafette.format.chat.VisibleText;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a run on a node that joins it: copies that were checked, or what it has fetched.
+ *
+ * @param config the configuration that points to them
+ * @param ownData whether the node trains on data of its own
+ * @param preferences whether the run's data is preferences; known only with {@code ownData}
+ * @param release lets the cache remove them, once the node no longer reads them
+ */
+public record NodeFiles(RunConfig config, boolean ownData, boolean preferences, Runnable release) {
+  /** A longer silence ends this attempt to join; the next one goes on with what has arrived. */
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /**
+   * Checks and fetches all that the run's workers read. This may take hours.
+   *
+   * @param config the run's, with the node's own settings
+   * @param sameMachine whether the coordinator runs on this machine
+   * @param refusal the failure of the source after which trying again cannot help
+   * @param notices receives lines for the user
+   * @throws IOException if the link fails for too long, or the thread is interrupted
+   * @throws ConfigException if the node cannot get the files, however often it tries
+   */
+  public static NodeFiles obtain(
+      RunConfig config,
+      FileSource source,
+      boolean sameMachine,
+      Class<? extends IOException> refusal,
+      Consumer<String> notices)
+      throws IOException {
+    FileCache cache = FileCache.ofUser(config.files().cacheSize());
+    try {
+      return obtain(
+          config, source, sameMachine, cache, new Retries(PATIENCE, refusal, notices), notices);
+    } catch (InvalidPathException e) {
+      throw new ConfigException(
+          "this system cannot name the run's file "
+              + VisibleText.of(e.getInput())
+              + " (expected a locale with UTF-8); start the node with LC_ALL=C.UTF-8");
+    }
+  }
+
+  static NodeFiles obtain(
+      RunConfig config,
+      FileSource source,
+      boolean sameMachine,
+      FileCache cache,
+      Retries retries,
+      Consumer<String> notices)
+      throws IOException {
+    if (Arrays.stream(Part.values()).noneMatch(part -> config.typed(part.key))) {
+      List<String> cautions = onSameDisk(config, retries.get(source::stamps), sameMachine);
+      if (cautions != null) {
+        cautions.forEach(notices);
+        return new NodeFiles(config, false, false, () -> {});
+      }
+    }
+    FileManifest manifest = Manifests.await(source, retries, notices);
+    FilePlan plan = new FilePlan(config, manifest, cache, notices);
+    for (Step step : plan.steps()) {
+      if (step.action() == Action.REFUSE) {
+        throw new ConfigException(step.message());
+      }
+    }
+    for (Step step : plan.steps()) {
+      if (!step.message().isEmpty()) {
+        notices.accept(
+            (step.action() == Action.COPY ? "  files     " : "  note      ") + step.message());
+      }
+    }
+    Runnable release = plan.toFetch().isEmpty() ? () -> {} : cache.reserve(plan.toFetch());
+    try {
+      for (Step step : plan.steps()) {
+        if (step.action() == Action.FETCH && step.listed() != null) {
+          new Download(step.part(), step.listed(), cache, source, retries, notices)
+              .run(step.found());
+        }
+      }
+      return new NodeFiles(plan.config(), plan.ownData(), manifest.preferences(), release);
+    } catch (IOException | RuntimeException e) {
+      release.run();
+      throw e;
+    }
+  }
+
+  /** For a coordinator of a release that serves no files: the node uses what it finds. */
+  public static NodeFiles unchecked(RunConfig config, Consumer<String> notices) {
+    ConfiguredFiles configured = new ConfiguredFiles(config);
+    if (Arrays.stream(Part.values()).anyMatch(part -> configured.isRead(part, false))) {
+      notices.accept(
+          "  note      the coordinator's release serves no files, so this node reads its own"
+              + " copies, which were not checked against the run's");
+    }
+    return new NodeFiles(config, false, false, () -> {});
+  }
+
+  /**
+   * Sees whether this node has the coordinator's very files, without reading them.
+   *
+   * @return cautions for the user; null if it has not
+   */
+  private static @Nullable List<String> onSameDisk(
+      RunConfig config, String stamps, boolean sameMachine) {
+    if (stamps.isEmpty()) {
+      return null;
+    }
+    ConfiguredFiles configured = new ConfiguredFiles(config);
+    List<String> cautions = new ArrayList<>();
+    for (Part part : Part.values()) {
+      String theirs = Stamps.find(part, stamps);
+      if (theirs.isEmpty()) {
+        continue;
+      }
+      try {
+        LocalFiles files = configured.list(part);
+        String own = Stamps.line(part, files);
+        // A folder of text may hold a log that grows, which must not stop the run's own processes.
+        boolean sameFolder =
+            sameMachine
+                && part.isData()
+                && Files.isDirectory(files.root())
+                && Stamps.samePlace(own, theirs);
+        if (own.equals(theirs)) {
+          continue;
+        }
+        if (!sameFolder) {
+          return null;
+        }
+        cautions.add(
+            "  caution   "
+                + VisibleText.of(files.root().toString())
+                + " has changed since the run began, and this node reads it as it is");
+      } catch (IOException e) {
+        return null;
+      }
+    }
+    return cautions;
+  }
+}

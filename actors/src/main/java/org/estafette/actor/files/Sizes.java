@@ -1,0 +1,25 @@
+package org.estafette.actor.files;
+
+import java.util.Locale;
+
+/** Writes sizes and times for messages. */
+final class Sizes {
+  private Sizes() {}
+
+  static String bytes(long bytes) {
+    if (bytes >= 1_000_000_000) {
+      return String.format(Locale.ROOT, "%,.1f GB", bytes / 1e9);
+    }
+    if (bytes >= 1_000_000) {
+      return String.format(Locale.ROOT, bytes < 100_000_000 ? "%.1f MB" : "%.0f MB", bytes / 1e6);
+    }
+    return Math.ceilDiv(bytes, 1000) + " kB";
+  }
+
+  static String seconds(double seconds) {
+    if (seconds >= 120) {
+      return Math.round(seconds / 60) + " min";
+    }
+    return String.format(Locale.ROOT, seconds < 10 ? "%.1f s" : "%.0f s", seconds);
+  }
+}

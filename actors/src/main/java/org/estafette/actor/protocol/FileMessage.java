@@ -1,0 +1,34 @@
+package org.estafette.actor.protocol;
+
+import akka.actor.typed.ActorRef;
+
+/** How a member fetches the run's files: it asks for each piece, and for several at a time. */
+public sealed interface FileMessage extends ControlMessage {
+  /**
+   * The bytes of a piece; a shorter one is the last. Control messages pass between two pieces, and
+   * the serializer would compress a larger one.
+   */
+  int PIECE_BYTES = 31 << 10;
+
+  /** The name of the manifest. */
+  String MANIFEST = "manifest";
+
+  /** The name of the stamps, by which a node on the same disk recognises the files. */
+  String STAMPS = "stamps";
+
+  /**
+   * Asks for a piece.
+   *
+   * @param name a file's SHA-256, {@link #MANIFEST} or {@link #STAMPS}
+   */
+  record Read(String name, long from, ActorRef<Piece> replyTo) implements FileMessage {}
+
+  /**
+   * The answer.
+   *
+   * @param failure why there are no bytes; empty if there are
+   * @param permanent whether asking again cannot help
+   */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Piece(byte[] bytes, String failure, boolean permanent) implements FileMessage {}
+}
