@@ -18,6 +18,8 @@
     </encoder>
   </appender>
   <logger name="org.nd4j" level="WARN"/>
+  <!-- It would announce decisions that Estafette takes in its place. -->
+  <logger name="akka.cluster.sbr" level="WARN"/>
   <root level="INFO">
     <appender-ref ref="ESTAFETTE"/>
     <appender-ref ref="CONSOLE"/>

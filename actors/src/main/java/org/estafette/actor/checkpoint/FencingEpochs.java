@@ -30,7 +30,9 @@ import java.util.regex.Pattern;
  * is no lock that a killed process could leave behind.
  */
 public final class FencingEpochs {
-  static final String FOLDER = "epochs";
+  /** The folder of the claims, within that of the checkpoints. */
+  public static final String FOLDER = "epochs";
+
   private static final String RUN = "run ";
   private static final String PROCESS = "process ";
   private static final Pattern CLAIM = Pattern.compile("epoch-(\\d{8,18})");

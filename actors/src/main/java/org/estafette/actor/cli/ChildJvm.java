@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.estafette.actor.config.ClusterSection.Survivors;
 import org.estafette.actor.config.RunConfig;
 
 /** Child processes, which use the same java, JVM options and class path as this process. */
@@ -86,9 +87,9 @@ public final class ChildJvm {
       options.add("--set");
       options.add("cluster.failure-detection=quick");
     }
-    if (config.cluster().oldestSurvives()) {
+    if (config.cluster().survivors() != Survivors.SERVER) {
       options.add("--set");
-      options.add("cluster.survivors=oldest");
+      options.add("cluster.survivors=" + config.cluster().survivors().text());
     }
     return options;
   }

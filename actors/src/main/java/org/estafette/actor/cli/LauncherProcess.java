@@ -78,7 +78,7 @@ final class LauncherProcess {
     long id = System.currentTimeMillis();
     try (SharedDriver driver =
             SharedDriver.launch(ChannelSettings.driver(config, id, "run-" + Long.toHexString(id)));
-        Node node = LauncherRole.start(config);
+        Node node = LauncherRole.start(config, folder.checkpoints());
         ServerChildren servers =
             new ServerChildren(
                 folder,

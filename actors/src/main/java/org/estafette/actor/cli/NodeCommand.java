@@ -9,19 +9,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.cli.progress.NodeDisplay;
-import org.estafette.actor.cluster.JoinedNode;
 import org.estafette.actor.cluster.LocalFacts;
 import org.estafette.actor.cluster.RejoinLoop;
-import org.estafette.actor.cluster.RouteChoice;
 import org.estafette.actor.cluster.RouteRequest;
 import org.estafette.actor.cluster.WorkerRole;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.Processors;
-import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.process.ProcessShare;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.worker.WorkerListener;
@@ -72,8 +67,8 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
   @Option(
       names = "--stay",
       description =
-          "When a run is over or its coordinator gone, wait and join the next one; also wait"
-              + " indefinitely for the first one.")
+          "When a run is over, wait and join the next one; also wait indefinitely for the first"
+              + " one, and for one that is lost.")
   boolean stay;
 
   @Option(
@@ -179,6 +174,9 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       TrainingOptions.atLeast(1, "--workers", workers);
     }
     Map<String, String> overrides = new LinkedHashMap<>(TrainingOptions.parse(set));
+    if (parent != null) {
+      overrides.put("cluster.rejoin-within", "0s"); // Its launcher replaces it.
+    }
     if (data != null) {
       overrides.put("data.path", TrainingOptions.absolute(data));
     }
@@ -235,7 +233,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       if (log != null) {
         System.out.println("  log       " + log);
       }
-      return stay ? stay(plan) : joinOnce(plan);
+      return takePart(plan);
     }
   }
 
@@ -257,47 +255,15 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     return program.processes(folder, prefix + "-", ProcessShare.of(machine, workers()));
   }
 
-  private static int joinOnce(WorkerRole.Plan plan) throws Exception {
-    AtomicBoolean stopRequested = new AtomicBoolean();
-    Thread starting = Thread.currentThread();
-    InterruptHandler.onFirst(() -> {
-      stopRequested.set(true);
-      starting.interrupt();
-    });
-    try (RouteChoice choice = new RouteChoice(plan);
-        JoinedNode node = choice.start(false)) {
-      InterruptHandler.onFirst(() -> {
-        stopRequested.set(true);
-        plan.notices().accept(LEAVING);
-        node.stop("interrupted");
-      });
-      if (stopRequested.get()) {
-        node.stop("interrupted");
-      }
-      node.result().get();
-      plan.notices().accept(stopRequested.get() ? "  left the run" : "  the run is over");
-      return stopRequested.get() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
-    } catch (JoinException | InterruptedException e) {
-      if (stopRequested.get()) {
-        return ExitStatus.INTERRUPTED.code();
-      }
-      throw e;
-    } catch (ExecutionException e) {
-      if (stopRequested.get()) {
-        return ExitStatus.INTERRUPTED.code();
-      }
-      throw e.getCause() instanceof Exception cause ? cause : e;
-    }
-  }
-
-  private static int stay(WorkerRole.Plan plan) throws InterruptedException {
-    try (RejoinLoop node = new RejoinLoop(plan)) {
+  private int takePart(WorkerRole.Plan plan) throws InterruptedException {
+    try (RejoinLoop node = stay ? new RejoinLoop(plan) : RejoinLoop.forOneRun(plan)) {
       InterruptHandler.onFirst(() -> {
         plan.notices().accept(LEAVING);
         node.leave();
       });
       node.run();
-      return ExitStatus.INTERRUPTED.code();
+      plan.notices().accept(node.left() ? "  left the run" : "  the run is over");
+      return node.left() ? ExitStatus.INTERRUPTED.code() : ExitStatus.OK.code();
     }
   }
 

@@ -5,11 +5,13 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.client.ManagementFile;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.monitor.RunView;
 import org.estafette.actor.record.RunFolder;
 import org.estafette.actor.record.Summary;
+import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.server.RunResult;
 import org.jspecify.annotations.Nullable;
@@ -63,18 +65,31 @@ final class ServerOutput {
     }
   }
 
+  /** Prints how to resume a run that has failed, unless another server has taken it over. */
+  void failed(StateCheckpoints checkpoints, List<String> program) {
+    try {
+      StoredCheckpoint newest = checkpoints.latest().checkpoint();
+      if (newest != null && checkpoints.isNewestServer()) {
+        out.println("  model     " + newest.path());
+        SummaryPrinter.resumption(out, folder, program);
+      }
+    } catch (IOException e) {
+      // The failure itself is reported next, and must not be hidden.
+    }
+  }
+
   /**
    * Prints the summary and returns the exit status.
    *
    * @param program the user's training program, for the advice on how to resume; empty if there is
-   *     none, null for no advice
+   *     none
    * @throws RunFailedException if the run has neither finished nor been stopped
    */
-  int end(RunResult ended, Summary summary, @Nullable List<String> program) throws IOException {
+  int end(RunResult ended, Summary summary, List<String> program) throws IOException {
     SummaryPrinter.print(out, folder, config, summary, ended.checkpoint());
     // Steps of examples may fall a few tokens short of the budget; only privacy ends a run early.
     boolean complete = ended.finished() && !config.privacy().differentiallyPrivate();
-    if (program != null && ended.checkpoint() != null && !complete) {
+    if (ended.checkpoint() != null && !complete) {
       SummaryPrinter.resumption(out, folder, config, summary, program);
     }
     if (json) {

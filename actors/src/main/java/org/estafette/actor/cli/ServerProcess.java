@@ -96,7 +96,8 @@ record ServerProcess(
         }
         summary = takeover.record().finish(ended.checkpoint());
       }
-      return output.end(ended, summary, null);
+      // Only the launcher knows the command of a user's program.
+      return output.end(ended, summary, config.model().external() ? List.of("PROGRAM") : List.of());
     }
   }
 

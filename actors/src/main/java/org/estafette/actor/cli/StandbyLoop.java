@@ -24,17 +24,12 @@ import org.jspecify.annotations.Nullable;
  * shared.
  *
  * <p>While its cluster is up, the cluster decides where the server goes. A machine that dies may
- * take the cluster with it: the majority of its nodes, or the oldest, without which the others give
- * up. Then this node continues in a new cluster, unless another process still updates the {@link
- * HeartbeatFile}. If that was a mistake, because the server's machine was only frozen, {@link
- * FencingEpochs} ends the older server.
+ * take the cluster with it, if the majority or the oldest node is to survive. Then this node
+ * continues in a new cluster, unless another process still updates the {@link HeartbeatFile}. If
+ * that was a mistake, because the server's machine was only frozen, {@link FencingEpochs} ends the
+ * older server.
  */
 final class StandbyLoop {
-  /** Heartbeats come once a second; a machine under load or a slow file system may delay some. */
-  private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final Duration FRESH = Duration.ofSeconds(2);
-
   /** The server may have moved to another address meanwhile. */
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(60);
 
@@ -137,7 +132,7 @@ final class StandbyLoop {
     if (silence.isEmpty() || node.isMember()) {
       return;
     }
-    if (silence.get().compareTo(HEARTBEAT_TIMEOUT) >= 0
+    if (silence.get().compareTo(HeartbeatFile.DEAD) >= 0
         || System.nanoTime() - began > JOIN_TIMEOUT.toNanos()) {
       throw JoinException.temporary("the run's cluster does not answer");
     }
@@ -168,12 +163,12 @@ final class StandbyLoop {
         return null;
       }
       Duration silence = heartbeat.silence().orElse(Duration.ZERO);
-      if (silence.compareTo(HEARTBEAT_TIMEOUT) >= 0) {
+      if (silence.compareTo(HeartbeatFile.DEAD) >= 0) {
         System.out.println(
             "  server    no heartbeat for " + silence.toSeconds() + " s: the run continues here");
         return "";
       }
-      if (silence.compareTo(FRESH) < 0) {
+      if (silence.compareTo(HeartbeatFile.FRESH) < 0) {
         String server = FencingEpochs.node(folder.checkpoints()).orElse(join);
         System.out.println("  server    alive at " + server + ": standing by again");
         return server.equals(join) ? join : join + "," + server;

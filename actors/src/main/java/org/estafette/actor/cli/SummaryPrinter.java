@@ -106,9 +106,13 @@ final class SummaryPrinter {
   static void resumption(
       PrintStream out, RunFolder folder, RunConfig config, Summary s, List<String> program) {
     if (s.tokens() < config.tokens()) {
-      String own = program.isEmpty() ? "" : " -- " + String.join(" ", program);
-      out.println("  resume    " + command() + " train --resume --out " + folder.path() + own);
+      resumption(out, folder, program);
     }
+  }
+
+  static void resumption(PrintStream out, RunFolder folder, List<String> program) {
+    String own = program.isEmpty() ? "" : " -- " + String.join(" ", program);
+    out.println("  resume    " + command() + " train --resume --out " + folder.path() + own);
   }
 
   private static void fairnessAndPrivacy(PrintStream out, Summary s) {

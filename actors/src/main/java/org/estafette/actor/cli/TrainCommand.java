@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.cli.progress.ProgressDisplay;
@@ -154,9 +155,6 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
     }
     if (keys != null) {
       set.add("security.keys=" + TrainingOptions.absolute(keys));
-    }
-    if (standby != null) {
-      set.add("cluster.survivors=oldest");
     }
     if (init != null) {
       set.add("model.init=" + TrainingOptions.nameOrPath(init));
@@ -378,6 +376,13 @@ final class TrainCommand implements Callable<Integer>, TrainingProgram.Owner {
           children.start(config.workers().count());
         }
         ended = ProgressPrinter.await(coordinator.result(), display, run.monitor(), began);
+      } catch (ExecutionException e) {
+        // A run that could not even start would fail again.
+        if (run.monitor().now().version() > (resumed == null ? 0 : resumed.from().version())) {
+          display.close();
+          output.failed(checkpoints, program.command);
+        }
+        throw e;
       } finally {
         output.withdraw();
       }

@@ -146,8 +146,7 @@ final class ClusterBootstrap {
       begin.run();
       return Behaviors.stopped();
     }
-    HostPort other =
-        new HostPort(older.address().host().get(), (Integer) older.address().port().get());
+    HostPort other = NodeActorSystem.address(older);
     context.pipeToSelf(
         DescriptionActor.ask(context.getSystem(), other, ASK_TIMEOUT),
         (run, failure) ->

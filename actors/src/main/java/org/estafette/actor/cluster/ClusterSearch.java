@@ -8,7 +8,7 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.JoinSeedNodes;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -103,12 +103,13 @@ final class ClusterSearch {
   void onAddresses(NodeMessage.Addresses m) {
     addresses = m.found();
     Address self = Cluster.get(context.getSystem()).selfMember().address();
-    Set<HostPort> all = new HashSet<>(m.all());
+    Set<HostPort> all = new LinkedHashSet<>(m.all());
+    all.addAll(plan.joined().servers());
     if (!all.equals(tried) && !found) {
       tried = all;
       // Exclude this node's own address: if it came first, Akka would form a new cluster.
       List<Address> seeds =
-          m.all().stream().map(ClusterBootstrap::address).filter(a -> !a.equals(self)).toList();
+          all.stream().map(ClusterBootstrap::address).filter(a -> !a.equals(self)).toList();
       if (!seeds.isEmpty()) {
         context.getLog().info("joining via {}", seeds);
         Cluster.get(context.getSystem()).manager().tell(new JoinSeedNodes(seeds));

@@ -115,7 +115,7 @@ public final class Coordinator extends Role implements AutoCloseable {
         Node.start(
             config,
             config.cluster().host(),
-            config.cluster().port(),
+            FormerPort.choose(config.cluster(), plan.checkpoints().folder()),
             server.result,
             List.of(server, server.gateway, this));
   }
@@ -182,6 +182,7 @@ public final class Coordinator extends Role implements AutoCloseable {
       server.result.completeExceptionally(e);
       return;
     }
+    FormerPort.remember(plan.checkpoints().folder(), NodeActorSystem.address(guardian.getSystem()));
     server.startSingleton(
         guardian.getSystem(), server.runActor(hosted, plan.resume(), epoch), Duration.ZERO);
     server.startServices(guardian, hosted, new ResumePosition(startSeconds, 0));

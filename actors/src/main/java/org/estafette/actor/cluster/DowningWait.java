@@ -79,7 +79,7 @@ final class DowningWait {
   private static Duration maxWait(ActorSystem<?> system) {
     Config akka = system.settings().config().getConfig("akka.cluster");
     return akka.getDuration("failure-detector.acceptable-heartbeat-pause")
-        .plus(akka.getDuration("split-brain-resolver.stable-after"))
+        .plus(Downing.patience(system))
         .plus(MARGIN);
   }
 }

@@ -17,10 +17,12 @@ import java.util.stream.Stream;
 import org.estafette.actor.protocol.ControlMessage;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.wire.ServiceKeys;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells standby nodes that the run has ended, so that none takes it over. If the message is lost,
- * the successor finds that the budget is used up, and ends the run again.
+ * the successor finds that the budget is used up, and ends the run again. Nodes whose workers have
+ * not registered yet listen too, or they would wait for the coordinator to come back.
  */
 final class FailoverNotice {
   /** Role of nodes that can take over the server. */
@@ -79,7 +81,7 @@ final class FailoverNotice {
   }
 
   /**
-   * The actor of a standby node.
+   * The actor of a node that listens.
    *
    * @param over called with the reason when the run has ended
    */
@@ -107,7 +109,20 @@ final class FailoverNotice {
     return candidates(system).findAny().isPresent();
   }
 
-  private static Stream<Member> candidates(ActorSystem<?> system) {
+  /**
+   * The node that the run depends on: the launcher, which restarts servers, or else the node with
+   * the server; null if the cluster has neither.
+   */
+  static @Nullable Member anchor(ActorSystem<?> system) {
+    return NodeActorSystem.members(system)
+        .filter(m -> m.hasRole(SERVER) || m.hasRole(LAUNCHER))
+        .filter(m -> Set.of(MemberStatus.up(), MemberStatus.leaving()).contains(m.status()))
+        .min(Member.ageOrdering()) // A launcher has formed its cluster.
+        .orElse(null);
+  }
+
+  /** The nodes that have the server, or can take it over or restart it. */
+  static Stream<Member> candidates(ActorSystem<?> system) {
     return NodeActorSystem.members(system)
         .filter(m -> (m.hasRole(SERVER) || m.hasRole(LAUNCHER)) && m.status() == MemberStatus.up());
   }

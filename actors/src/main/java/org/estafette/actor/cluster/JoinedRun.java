@@ -65,15 +65,12 @@ public final class JoinedRun implements AutoCloseable {
       close(); // First, because there may not be memory for both.
     }
     run = found;
-    lostAt = null;
-    if (kept != null) {
-      return kept.retain();
-    }
-    TrainingParts parts = open.get();
+    TrainingParts parts = kept != null ? kept.retain() : open.get();
     // Training processes end with their workers, and hold the data and the model themselves.
-    if (keeps && !parts.trainers().trainsInProcesses()) {
+    if (keeps && kept == null && !parts.trainers().trainsInProcesses()) {
       kept = parts.retain();
     }
+    back();
     return parts;
   }
 

@@ -57,7 +57,10 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   private boolean leaving;
   private int running;
   private long run;
+  // Other threads read it too.
   private volatile @Nullable ActorRef<ServerMessage> server;
+  private @Nullable Thread contactCheck;
+  private @Nullable String over;
   private @Nullable Thread opener;
   private @Nullable Throwable failure;
 
@@ -97,6 +100,19 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
                     ClusterEvent.MemberRemoved.class,
                     e -> new NodeMessage.MemberLeft(e.member().address(), isOwnRemoval(e))),
                 ClusterEvent.MemberRemoved.class));
+    Cluster.get(context.getSystem())
+        .subscriptions()
+        .tell(
+            Subscribe.create(
+                context.messageAdapter(
+                    ClusterEvent.MemberUp.class, e -> new NodeMessage.MemberUp()),
+                ClusterEvent.MemberUp.class));
+    ActorRef<NodeMessage> self = context.getSelf();
+    context.spawnAnonymous(FailoverNotice.standby(why -> self.tell(new NodeMessage.RunOver(why))));
+    WorkerSpawner.subscribe(
+        context.getSystem(),
+        context.messageAdapter(
+            WorkerMessage.RunOver.class, m -> new NodeMessage.RunOver(m.reason())));
     search.begin();
   }
 
@@ -110,6 +126,9 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
         .onMessage(NodeMessage.Diagnosed.class, m -> orFail(search.onDiagnosed(m)))
         .onMessage(NodeMessage.Servers.class, this::onServers)
         .onMessage(NodeMessage.MemberLeft.class, this::onMemberLeft)
+        .onMessage(NodeMessage.MemberUp.class, stay(m -> rememberServers()))
+        .onMessage(NodeMessage.RunOver.class, m -> onRunOver(m.reason()))
+        .onMessage(NodeMessage.ContactLost.class, m -> fail(JoinException.temporary(m.why())))
         .onMessage(NodeMessage.Described.class, this::onDescribed)
         .onMessage(NodeMessage.NoAnswer.class, m -> onNoAnswer(m.why()))
         .onMessage(NodeMessage.Opened.class, this::onOpened)
@@ -124,6 +143,9 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
               source.close();
               if (opener != null) {
                 opener.interrupt(); // It may be fetching files.
+              }
+              if (contactCheck != null) {
+                contactCheck.interrupt();
               }
               return this;
             })
@@ -221,6 +243,16 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     server = m.server();
     run = m.run().run();
     search.found();
+    rememberServers();
+    if (owner.rejoins()) {
+      ActorRef<NodeMessage> self = getContext().getSelf();
+      contactCheck =
+          ContactCheck.start(
+              getContext().getSystem(),
+              plan.host(),
+              () -> Objects.requireNonNull(server),
+              why -> self.tell(new NodeMessage.ContactLost(why)));
+    }
     RunDescription described = m.run();
     String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(described.versions());
     if (!refusal.isEmpty()) {
@@ -257,6 +289,17 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   /** Called on any thread. */
   private String serverAddress() {
     return Objects.requireNonNull(server).path().address().hostPort().replaceFirst("^[^@]*@", "");
+  }
+
+  /** After a failover, the run is not where this node was told to join. */
+  private void rememberServers() {
+    if (server != null) {
+      plan.joined()
+          .servers(
+              FailoverNotice.candidates(getContext().getSystem())
+                  .map(NodeActorSystem::address)
+                  .toList());
+    }
   }
 
   /** Called on any thread. A shared media driver ends with the process that started it. */
@@ -298,6 +341,19 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
 
   // Shutdown.
 
+  /** Workers end by themselves, because a script may still have work to do after its loop. */
+  private Behavior<NodeMessage> onRunOver(String reason) {
+    over = reason;
+    return running == 0 ? ended() : this;
+  }
+
+  private Behavior<NodeMessage> ended() {
+    if (over != null) {
+      owner.over(over);
+    }
+    return Behaviors.stopped();
+  }
+
   private Behavior<NodeMessage> onLeave() {
     if (running == 0) {
       return Behaviors.stopped();
@@ -319,7 +375,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
     if (running > 0) {
       return this;
     }
-    return failure == null ? Behaviors.stopped() : fail(failure);
+    return failure == null ? ended() : fail(failure);
   }
 
   /** Tells the run too, which would otherwise never hear of this node. */
@@ -331,6 +387,9 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   }
 
   private Behavior<NodeMessage> fail(Throwable cause) {
+    if (over != null && cause instanceof JoinException) {
+      return ended(); // The coordinator has no reason to stay.
+    }
     owner.failed(
         cause instanceof CompletionException && cause.getCause() != null
             ? cause.getCause()

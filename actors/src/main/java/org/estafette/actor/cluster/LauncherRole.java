@@ -3,6 +3,7 @@ package org.estafette.actor.cluster;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.receptionist.Receptionist;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -12,8 +13,8 @@ import org.estafette.actor.protocol.ServerMessage;
 
 /**
  * The role of the process that starts all others. It has neither server nor workers, but forms the
- * cluster and stays in it, so that there is always a node to join, and a majority when the server's
- * process dies. It reports the death of its processes at once.
+ * cluster and stays in it, so that there is always a node to join, also when the server's process
+ * dies. It reports the death of its processes at once.
  */
 public final class LauncherRole extends Role {
   private volatile Set<ActorRef<ServerMessage>> servers = Set.of();
@@ -26,10 +27,25 @@ public final class LauncherRole extends Role {
    * @throws PortInUseException if the control port is taken
    */
   public static Node start(RunConfig config) {
+    return start(config, config.cluster().port());
+  }
+
+  /**
+   * The same for a run that may have been started before, whose port it takes if it can.
+   *
+   * @param checkpoints folder of the run's checkpoints
+   */
+  public static Node start(RunConfig config, Path checkpoints) {
+    Node node = start(config, FormerPort.choose(config.cluster(), checkpoints));
+    FormerPort.remember(checkpoints, node.address());
+    return node;
+  }
+
+  private static Node start(RunConfig config, int port) {
     return Node.start(
         config,
         config.cluster().host(),
-        config.cluster().port(),
+        port,
         new CompletableFuture<>(),
         List.of(new LauncherRole()));
   }

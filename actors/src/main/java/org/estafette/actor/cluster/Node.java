@@ -2,6 +2,8 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
@@ -9,10 +11,12 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Down;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.DownedNode;
+import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.discovery.PortInUseException;
 import org.estafette.actor.manage.ManagedNode;
 import org.estafette.actor.manage.Management;
@@ -29,13 +33,19 @@ public final class Node implements JoinedNode {
   private final ActorSystem<?> system;
   private final CompletableFuture<RunResult> result;
   private final List<Role> roles;
+  private final CompletableFuture<Void> actorsStopped;
+  private final boolean fixedPort;
   private volatile @Nullable Management management;
 
   private Node(
       RunConfig config,
       ActorSystem<?> system,
       CompletableFuture<RunResult> result,
-      List<Role> roles) {
+      List<Role> roles,
+      CompletableFuture<Void> actorsStopped,
+      boolean fixedPort) {
+    this.actorsStopped = actorsStopped;
+    this.fixedPort = fixedPort;
     this.config = config;
     this.system = system;
     this.result = result;
@@ -58,14 +68,17 @@ public final class Node implements JoinedNode {
       CompletableFuture<RunResult> result,
       List<Role> roles) {
     List<String> names = roles.stream().flatMap(r -> r.clusterRoles().stream()).toList();
+    CompletableFuture<Void> stopped = new CompletableFuture<>();
     ActorSystem<?> system;
     try {
-      system = NodeActorSystem.start(guardian(roles), config, host, port, names);
+      system = NodeActorSystem.start(guardian(roles, stopped), config, host, port, names);
     } catch (RuntimeException e) {
       roles.reversed().forEach(Role::release);
       throw e;
     }
-    Node node = new Node(config, system, result, roles);
+    system.getWhenTerminated().whenComplete((done, why) -> stopped.complete(null));
+    boolean fixedPort = config.cluster().bindPort().orElse(port) != 0;
+    Node node = new Node(config, system, result, roles, stopped, fixedPort);
     try {
       // Akka terminates a downed node's actor system without telling its actors.
       DownedNode.watch(system, result);
@@ -77,8 +90,14 @@ public final class Node implements JoinedNode {
     return node;
   }
 
-  private static Behavior<Runnable> guardian(List<Role> roles) {
+  private static Behavior<Runnable> guardian(List<Role> roles, CompletableFuture<Void> stopped) {
     return Behaviors.setup(context -> {
+      if (Downing.enabled(context.getSystem())) {
+        context.spawn(
+            Downing.create(() -> roles.stream().flatMap(r -> r.serverSilence().stream()).findAny()),
+            "downing",
+            DispatcherSelector.blocking());
+      }
       roles.forEach(role -> role.spawn(context));
       return Behaviors.receive(Runnable.class)
           .onAnyMessage(task -> {
@@ -91,6 +110,12 @@ public final class Node implements JoinedNode {
                 roles.forEach(role -> role.terminated(actor));
                 return Behaviors.same();
               })
+          .onSignal(
+              PostStop.class,
+              signal -> {
+                stopped.complete(null);
+                return Behaviors.same();
+              })
           .build();
     });
   }
@@ -101,7 +126,7 @@ public final class Node implements JoinedNode {
    * @param resources null until they are open
    * @return its URL; null if it is disabled
    * @throws PortInUseException if the port is taken
-   * @throws org.estafette.actor.discovery.JoinException if the node was downed meanwhile
+   * @throws JoinException if the node was downed meanwhile
    */
   @Nullable String manage(
       Supplier<@Nullable NodeResources> resources,
@@ -197,7 +222,22 @@ public final class Node implements JoinedNode {
       own.close();
     }
     roles.forEach(Role::closing);
-    NodeActorSystem.end(system);
+    boolean hurry = lostItsCluster() && roles.stream().anyMatch(Role::rejoins);
+    if (hurry) {
+      NodeActorSystem.abandon(system);
+    }
+    if (hurry && !fixedPort) {
+      // The transport may take long to give up on its connections, and nothing depends on it.
+      actorsStopped.copy().completeOnTimeout(null, 20, TimeUnit.SECONDS).join();
+    } else {
+      NodeActorSystem.end(system);
+    }
     roles.reversed().forEach(Role::release);
+  }
+
+  private boolean lostItsCluster() {
+    return result.state() == CompletableFuture.State.FAILED
+        && result.exceptionNow() instanceof JoinException e
+        && !e.isPermanent();
   }
 }

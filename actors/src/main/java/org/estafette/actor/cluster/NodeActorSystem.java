@@ -5,6 +5,7 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.cluster.Member;
 import akka.cluster.typed.Cluster;
+import akka.cluster.typed.Down;
 import akka.cluster.typed.JoinSeedNodes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.estafette.actor.config.ClusterSection;
+import org.estafette.actor.config.ClusterSection.Survivors;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.HostPort;
@@ -78,7 +80,7 @@ public final class NodeActorSystem {
             .withFallback(akka)
             // Before quick detection, which limits how long a cluster may be unstable.
             .withFallback(
-                cluster.oldestSurvives()
+                cluster.survivors() == Survivors.OLDEST
                     ? ConfigFactory.parseMap(OLDEST_SURVIVES)
                     : ConfigFactory.empty())
             .withFallback(
@@ -88,6 +90,12 @@ public final class NodeActorSystem {
             .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
             .withFallback(ConfigFactory.defaultReference())
             .resolve();
+    // A strategy that the user has given to Akka itself prevails.
+    if (cluster.survivors() == Survivors.SERVER
+        && !akka.hasPath("akka.cluster.downing-provider-class")
+        && !akka.hasPath("akka.cluster.split-brain-resolver.active-strategy")) {
+      all = Downing.configure(all);
+    }
     try {
       return ActorSystem.create(guardian, NAME, all);
     } catch (RuntimeException e) {
@@ -130,6 +138,18 @@ public final class NodeActorSystem {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Terminates the system of a node that has lost its cluster, which cannot let it leave. */
+  static void abandon(ActorSystem<?> system) {
+    Cluster cluster = Cluster.get(system);
+    cluster.manager().tell(new Down(cluster.selfMember().address()));
+    system.terminate();
+  }
+
+  /** Where a member takes control messages. */
+  static HostPort address(Member member) {
+    return new HostPort(member.address().host().get(), (Integer) member.address().port().get());
   }
 
   /** This node's {@code host:port}. */

@@ -52,6 +52,15 @@ sealed interface NodeMessage {
   /** Data, device or channel could not be opened. */
   record CannotOpen(Throwable cause) implements NodeMessage {}
 
+  /** A worker has learned that the run is over, or the coordinator has announced it. */
+  record RunOver(String reason) implements NodeMessage {}
+
+  /** A node has become a full member. */
+  record MemberUp() implements NodeMessage {}
+
+  /** The connections to the run have broken. */
+  record ContactLost(String why) implements NodeMessage {}
+
   /** The join timeout has expired. */
   record TimedOut() implements NodeMessage {}
 

@@ -1,106 +1,279 @@
 package org.estafette.actor.cluster;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.discovery.AddressSource;
+import org.estafette.actor.discovery.AddressSources;
+import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.discovery.LocalAddress;
+import org.estafette.actor.discovery.LookupException;
 import org.estafette.actor.discovery.PortInUseException;
+import org.estafette.actor.discovery.PortProbe;
+import org.estafette.actor.server.RunActor;
 import org.estafette.channel.ChannelException;
 import org.estafette.device.DeviceLostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins one run after the other, each time as a new {@link Node}: when a run is over or its
- * coordinator is gone, it waits and joins again. It ends on request, or after an error that would
- * recur in this process.
+ * Takes part in a run, and joins it again as a new node whenever it has lost it. A loop that stays
+ * also joins each following run. It ends on request, or after an error that would recur.
  */
 public final class RejoinLoop implements AutoCloseable {
-  private static final Duration MIN_BACKOFF = Duration.ofSeconds(1);
-  private static final Duration MAX_BACKOFF = Duration.ofSeconds(30);
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
   private static final String NO_TIMEOUT = "100d";
 
   private final WorkerRole.Plan plan;
+  private final RunConfig own;
+  private final boolean stays;
+  private final boolean invited;
+  private final boolean hostWasOwn;
   private final CountDownLatch leaveRequested = new CountDownLatch(1);
   private final Object lock = new Object();
   // Guarded by the lock, like the node below: only a thread that is still searching is interrupted.
   private @Nullable Thread searching;
-  private @Nullable Node node;
+  private @Nullable JoinedNode node;
 
+  /**
+   * How an attempt ended.
+   *
+   * @param reason why the run is over, if there was no failure
+   */
+  private record Ending(String reason, @Nullable RuntimeException failure) {
+    static final Ending LEFT = new Ending("", null);
+
+    static Ending failed(RuntimeException why) {
+      return new Ending("", why);
+    }
+
+    boolean lostContact() {
+      return failure instanceof JoinException e && !e.isPermanent();
+    }
+
+    boolean interrupted() {
+      return reason.equals(RunActor.INTERRUPTED);
+    }
+  }
+
+  /** A loop that stays: it joins one run after the other, and waits for each without a limit. */
   public RejoinLoop(WorkerRole.Plan plan) {
+    this(withoutTimeout(plan), true);
+  }
+
+  private RejoinLoop(WorkerRole.Plan plan, boolean stays) {
+    this.plan = plan.keeping(JoinedRun.repeatedly(stays));
+    this.own = ConfigReader.read(null, plan.overrides());
+    this.stays = stays;
+    this.invited = plan.route().invitation() != null;
+    this.hostWasOwn = !plan.host().equals("auto") && LocalAddress.isOwn(plan.host());
+  }
+
+  /** A loop that ends with its first run, or has lost it for {@code cluster.rejoin-within}. */
+  public static RejoinLoop forOneRun(WorkerRole.Plan plan) {
+    return new RejoinLoop(plan, false);
+  }
+
+  private static WorkerRole.Plan withoutTimeout(WorkerRole.Plan plan) {
     Map<String, String> settings = new HashMap<>(plan.overrides());
     settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.timeout"));
     settings.put("cluster.timeout", NO_TIMEOUT);
-    this.plan = plan.with(settings);
+    return plan.with(settings);
   }
 
   /**
-   * Takes part until {@link #leave} is called.
+   * Takes part until {@link #leave} is called or, unless the loop stays, the run is over.
    *
    * @throws RuntimeException for an error that would recur: a wrong setting, incompatible releases
-   *     or keys, or a port that is in use
+   *     or keys, or a port that is in use; unless the loop stays, for any other too
    * @throws InterruptedException if the calling thread was interrupted, but not by {@link #leave}
    */
   public void run() throws InterruptedException {
-    int failures = 0;
-    while (leaveRequested.getCount() > 0) {
-      long began = System.nanoTime();
-      RuntimeException why = joinOnce();
-      if (leaveRequested.getCount() == 0) {
-        return;
+    try (JoinedRun joined = plan.joined();
+        RouteChoice route = new RouteChoice(plan)) {
+      Ending loss = null;
+      String told = "";
+      int failures = 0;
+      while (true) {
+        long began = System.nanoTime();
+        Ending last = joinOnce(route);
+        if (left()) {
+          return;
+        }
+        boolean wasLost = joined.lostFor().isPresent();
+        if (!triesAgain(last, wasLost)) {
+          end(last);
+          return;
+        }
+        joined.lost();
+        // A guest has counted the time in which it dialed by itself.
+        if (!wasLost || loss == null) {
+          loss = last;
+        }
+        String news = describe(last);
+        // While the gateway does not answer, each attempt says so itself.
+        boolean repeated = wasLost && (news.equals(told) || (invited && last.lostContact()));
+        if (!repeated && !overdue()) {
+          told = news;
+          plan.notices().accept(news);
+        }
+        boolean ranLong = System.nanoTime() - began > TimeUnit.MINUTES.toNanos(1);
+        failures = ranLong || last.failure() == null || last.lostContact() ? 0 : failures + 1;
+        if (!last.lostContact() || wasLost) {
+          long pause = Math.min(MAX_PAUSE.toMillis(), PAUSE.toMillis() << Math.min(failures, 5));
+          leaveRequested.await(pause, TimeUnit.MILLISECONDS);
+        }
+        awaitCluster();
+        if (left()) {
+          return;
+        }
+        if (overdue()) {
+          giveUp(loss);
+          return;
+        }
       }
-      if (why != null && isPermanent(why)) {
-        throw why;
-      }
-      plan.notices()
-          .accept(
-              (why == null ? "  the run is over" : "  lost      " + why.getMessage())
-                  + "; waiting for the next");
-      boolean ranLong = System.nanoTime() - began > TimeUnit.MINUTES.toNanos(1);
-      failures = why == null || ranLong ? 0 : failures + 1;
-      long pause =
-          Math.min(MAX_BACKOFF.toMillis(), MIN_BACKOFF.toMillis() << Math.min(failures, 5));
-      leaveRequested.await(pause, TimeUnit.MILLISECONDS);
     }
   }
 
-  private @Nullable RuntimeException joinOnce() throws InterruptedException {
+  /** Whether {@link #leave} was called. */
+  public boolean left() {
+    return leaveRequested.getCount() == 0;
+  }
+
+  private boolean rejoins() {
+    return stays || !own.cluster().rejoinWithin().isZero();
+  }
+
+  private boolean overdue() {
+    return !stays
+        && plan.joined().lostFor().orElse(Duration.ZERO).compareTo(own.cluster().rejoinWithin())
+            >= 0;
+  }
+
+  /**
+   * @param wasLost whether the attempt was one to get back
+   */
+  private boolean triesAgain(Ending last, boolean wasLost) {
+    RuntimeException failure = last.failure();
+    if (stays) {
+      return failure == null || !isPermanent(failure);
+    }
+    if (!rejoins() || !plan.joined().found()) {
+      return false;
+    }
+    return last.lostContact()
+        || (last.interrupted() && invited)
+        || (failure instanceof ChannelException && wasLost);
+  }
+
+  private String describe(Ending ending) {
+    RuntimeException failure = ending.failure();
+    if (stays) {
+      return failure == null
+          ? "  the run is over; waiting for the next"
+          : "  lost      " + failure.getMessage() + "; waiting for this run or the next";
+    }
+    return failure == null
+        ? "  waiting   the coordinator was interrupted; this node rejoins if the run is resumed"
+            + " within "
+            + limit()
+        : "  lost      " + failure.getMessage() + "; trying to rejoin for up to " + limit();
+  }
+
+  private String limit() {
+    long seconds = own.cluster().rejoinWithin().toSeconds();
+    if (seconds < 60 || seconds % 60 != 0) {
+      return seconds + " s";
+    }
+    return seconds % 3600 == 0 ? seconds / 3600 + " h" : seconds / 60 + " min";
+  }
+
+  private static void end(Ending last) {
+    if (last.failure() != null) {
+      throw last.failure();
+    }
+  }
+
+  private void giveUp(Ending loss) {
+    if (loss.failure() != null) {
+      throw JoinException.temporary(
+          loss.failure().getMessage()
+              + "; this node could not rejoin within "
+              + limit()
+              + " (cluster.rejoin-within)");
+    }
+  }
+
+  /**
+   * Waits until a node of the cluster accepts connections. An actor system that was started earlier
+   * would try ever more seldom, and from an address that this machine may not have any more.
+   */
+  private void awaitCluster() throws InterruptedException {
+    if (invited) {
+      return; // Each attempt begins by dialling the gateway.
+    }
+    try (AddressSource source = AddressSources.parse(plan.join(), own.source())) {
+      while (!left() && !overdue() && !answers(source)) {
+        leaveRequested.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    }
+  }
+
+  private boolean answers(AddressSource source) {
+    if (hostWasOwn && !LocalAddress.isOwn(plan.host())) {
+      return false; // That of a VPN, for example, comes back later than the network.
+    }
+    List<HostPort> all = new ArrayList<>(plan.joined().servers());
+    try {
+      all.addAll(source.lookUp());
+    } catch (LookupException e) {
+      // Names do not resolve while the network is gone.
+    }
+    return all.stream().distinct().anyMatch(at -> !left() && PortProbe.accepts(at));
+  }
+
+  private Ending joinOnce(RouteChoice route) throws InterruptedException {
     synchronized (lock) {
-      if (leaveRequested.getCount() == 0) {
-        return null;
+      if (left()) {
+        return Ending.LEFT;
       }
       searching = Thread.currentThread();
     }
-    try (Node started = WorkerRole.start(plan, true)) {
+    try (JoinedNode started = route.start(rejoins())) {
       synchronized (lock) {
         searching = null;
         node = started;
-        if (leaveRequested.getCount() == 0) {
-          boolean late = Thread.interrupted(); // Otherwise closing the node could not wait.
-          return null;
+        if (left()) {
+          boolean _ = Thread.interrupted(); // Otherwise closing the node could not wait.
+          return Ending.LEFT;
         }
       }
-      started.result().get();
-      return null;
+      return new Ending(started.result().get().reason(), null);
     } catch (ExecutionException e) {
-      return e.getCause() instanceof RuntimeException why
-          ? why
-          : new IllegalStateException(e.getCause());
+      return Ending.failed(
+          e.getCause() instanceof RuntimeException why
+              ? why
+              : new IllegalStateException(e.getCause()));
     } catch (InterruptedException e) {
       // Akka throws this too, undeclared, if leave() interrupts it while it starts.
-      if (leaveRequested.getCount() > 0) {
+      if (!left()) {
         throw e;
       }
-      return null;
+      return Ending.LEFT;
     } catch (RuntimeException e) {
-      if (Thread.interrupted() && leaveRequested.getCount() > 0) {
+      if (Thread.interrupted() && !left()) {
         throw new InterruptedException();
       }
-      return e;
+      return Ending.failed(e);
     } finally {
       synchronized (lock) {
         searching = null;
@@ -131,7 +304,7 @@ public final class RejoinLoop implements AutoCloseable {
         searching.interrupt();
       }
       if (node != null) {
-        node.stop("interrupted");
+        node.stop(RunActor.INTERRUPTED);
       }
     }
   }

@@ -2,7 +2,9 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.ActorContext;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Something that a {@link Node} does. The node calls these methods in the order in which they stand
@@ -32,6 +34,14 @@ abstract class Role {
 
   /** See {@link Node#stop}. */
   void stop(String reason) {}
+
+  /**
+   * For how long the server has not touched the run's heartbeat file; empty if this role cannot
+   * tell. It is called several times a second, and may block.
+   */
+  Optional<Duration> serverSilence() {
+    return Optional.empty();
+  }
 
   /** Whether another node takes this one's place if it loses its cluster. */
   boolean rejoins() {

@@ -60,6 +60,7 @@ final class ServerRole extends Role {
   final CompletableFuture<RunResult> result = new CompletableFuture<>();
 
   private final long run;
+  private final Object salvaging = new Object();
   private final TrainingParts parts;
   private final StateCheckpoints checkpoints;
   private final CompletableFuture<ActorRef<ServerMessage>> actor = new CompletableFuture<>();
@@ -176,7 +177,8 @@ final class ServerRole extends Role {
             faults == null ? FaultHooks.NONE : faults,
             hosted.origin(),
             epoch,
-            result));
+            result,
+            salvaging));
   }
 
   /**
@@ -262,6 +264,9 @@ final class ServerRole extends Role {
   @Override
   void release() {
     files.close();
-    port.close();
+    // A large checkpoint takes longer than the node waits for its actors.
+    synchronized (salvaging) {
+      port.close();
+    }
   }
 }

@@ -12,9 +12,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.estafette.actor.checkpoint.HeartbeatFile;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.HostPort;
@@ -44,6 +46,7 @@ public final class StandbyRole extends Role {
 
   private final Plan plan;
   private final ServerRole server;
+  private final HeartbeatFile heartbeat;
   private final CompletableFuture<TakenOver> takenOver = new CompletableFuture<>();
 
   /**
@@ -104,6 +107,7 @@ public final class StandbyRole extends Role {
   private StandbyRole(Plan plan, ServerRole server) {
     this.plan = plan;
     this.server = server;
+    this.heartbeat = new HeartbeatFile(plan.checkpoints().folder(), System::nanoTime);
   }
 
   /**
@@ -152,6 +156,11 @@ public final class StandbyRole extends Role {
         guardian.getSystem(),
         Behaviors.setup(c -> takeOver(c.getSystem(), guardian)),
         REMOVAL_MARGIN);
+  }
+
+  @Override
+  Optional<Duration> serverSilence() {
+    return heartbeat.silence();
   }
 
   private List<Address> seeds(Cluster cluster) {

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerRole extends Role {
   static final String CLUSTER_ROLE = "worker";
+  private static final String KEY_ROLE = "key-";
 
   private final Plan plan;
   private final RunConfig own;
@@ -254,7 +255,11 @@ public final class WorkerRole extends Role {
 
   /** The Akka role that identifies the node with this key. */
   static String clusterRole(String key) {
-    return "key-" + key;
+    return KEY_ROLE + key;
+  }
+
+  static boolean isKey(String clusterRole) {
+    return clusterRole.startsWith(KEY_ROLE);
   }
 
   @Override

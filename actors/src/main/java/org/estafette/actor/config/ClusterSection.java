@@ -2,6 +2,7 @@ package org.estafette.actor.config;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalInt;
 import org.estafette.algorithm.method.Option;
 import org.estafette.algorithm.method.Range;
@@ -16,8 +17,20 @@ public record ClusterSection(
     Duration timeout,
     Duration leaveWithin,
     boolean quickDetection,
-    boolean oldestSurvives,
+    Survivors survivors,
     Duration rejoinWithin) {
+  /** Which side of a partition continues. */
+  public enum Survivors {
+    SERVER,
+    MAJORITY,
+    OLDEST;
+
+    /** As in the configuration. */
+    public String text() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
   static final Range PORTS = Range.within(0, 65535);
 
   private static final Option<String> HOST =
@@ -57,17 +70,17 @@ public record ClusterSection(
               "cluster.failure-detection",
               "patient",
               List.of("patient", "quick"),
-              "\"patient\" (about 25 s) or \"quick\" (5 s). The same on all nodes.")
+              "\"patient\" (about 20 s) or \"quick\" (5 s). The same on all nodes.")
           .map("quick"::equals);
-  private static final Option<Boolean> OLDEST_SURVIVES =
+  private static final Option<Survivors> SURVIVORS =
       Option.choice(
               "cluster.survivors",
-              "majority",
-              List.of("majority", "oldest"),
-              "Which side of a partition continues: the \"majority\", or that of the \"oldest\""
-                  + " node, which started the cluster (with `train --standby`). The same on all"
+              "server",
+              List.of("server", "majority", "oldest"),
+              "Which side of a partition continues: that of the \"server\", the \"majority\", or"
+                  + " that of the \"oldest\" node, which started the cluster. The same on all"
                   + " nodes.")
-          .map("oldest"::equals);
+          .map(name -> Survivors.valueOf(name.toUpperCase(Locale.ROOT)));
 
   static final Keys KEYS =
       new Keys()
@@ -82,7 +95,7 @@ public record ClusterSection(
               LEAVE_WITHIN,
               REJOIN_WITHIN,
               QUICK_DETECTION,
-              OLDEST_SURVIVES);
+              SURVIVORS);
 
   /** A port that is empty for "auto", its default. */
   static Option<OptionalInt> portOrAuto(String name, String meaning) {
@@ -101,7 +114,7 @@ public record ClusterSection(
         v.get(TIMEOUT),
         v.get(LEAVE_WITHIN),
         v.get(QUICK_DETECTION),
-        v.get(OLDEST_SURVIVES),
+        v.get(SURVIVORS),
         v.get(REJOIN_WITHIN));
   }
 }

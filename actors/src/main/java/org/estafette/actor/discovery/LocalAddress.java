@@ -46,6 +46,15 @@ public final class LocalAddress {
     }
   }
 
+  /** Whether a name or an address stands for this machine. */
+  public static boolean isOwn(String host) {
+    try {
+      return isOwn(InetAddress.getByName(host));
+    } catch (UnknownHostException e) {
+      return false;
+    }
+  }
+
   /** Whether an address belongs to this machine. */
   static boolean isOwn(InetAddress address) {
     try {

@@ -56,6 +56,7 @@ public final class StateCheckpoints {
   private final ScriptFiles scriptFiles;
   private volatile WriteGuard extraGuard = WriteGuard.NONE;
   private volatile long firstRun;
+  private volatile long epoch;
   private volatile WriteGuard guard = WriteGuard.NONE;
 
   /** The part of a {@link ServerState} that is not a vector. */
@@ -169,7 +170,13 @@ public final class StateCheckpoints {
     guard = WriteGuard.of(claim).and(extraGuard);
     store.guard(guard);
     firstRun = FencingEpochs.firstRun(store.folder()).orElse(number);
+    epoch = claim.epoch();
     return claim;
+  }
+
+  /** Whether {@link #claim} was called, and no other server has made a later claim. */
+  public boolean isNewestServer() throws IOException {
+    return epoch > 0 && FencingEpochs.newestIn(store.folder()) == epoch;
   }
 
   /** The number that the run had at its first start; 0 before {@link #claim}. */

@@ -46,6 +46,7 @@ final class CheckpointScheduler {
   private long savedVersion;
   private @Nullable Path newest;
   private String failure = "";
+  private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
   CheckpointScheduler(
       ActorContext<ServerMessage> context,
@@ -115,7 +116,7 @@ final class CheckpointScheduler {
         });
     ServerState state = live.with(held);
     SavedCounters counters = monitor.counters();
-    context.pipeToSelf(
+    CompletableFuture<Path> written =
         CompletableFuture.supplyAsync(
             () -> {
               try {
@@ -126,9 +127,28 @@ final class CheckpointScheduler {
                 leases.forEach(Lease::close);
               }
             },
-            io),
+            io);
+    writing = written;
+    context.pipeToSelf(
+        written,
         (path, e) ->
             new ServerMessage.CheckpointDone(path, state.version(), e == null ? "" : reason(e)));
+  }
+
+  /**
+   * Saves what can be saved, on this thread, because the actor stops before its run has ended. A
+   * server that has been superseded is refused, as always.
+   */
+  void salvage() {
+    writing.exceptionally(e -> null).join();
+    try {
+      ServerState state = model.salvage();
+      if (state != null && state.version() > savedVersion) {
+        log.saved(checkpoints.write(state, monitor.counters()).toString(), state.version());
+      }
+    } catch (IOException | RuntimeException e) {
+      context.getLog().warn("no last checkpoint: {}", reason(e));
+    }
   }
 
   private static String reason(Throwable e) {

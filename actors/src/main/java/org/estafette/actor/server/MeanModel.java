@@ -418,6 +418,12 @@ final class MeanModel implements ModelSource {
     return state;
   }
 
+  /** The mean that was gathered last. */
+  @Override
+  public @Nullable ServerState salvage() {
+    return state;
+  }
+
   @Override
   public void close() {
     if (collection != null) {

@@ -75,6 +75,12 @@ interface ModelSource extends AutoCloseable {
   /** The final model, or the settled one; null if there is none. */
   @Nullable ServerState last();
 
+  /**
+   * The newest state that can be saved without anybody's help, for an actor that stops before its
+   * run has ended; null if there is none, or a failure may have left it half changed.
+   */
+  @Nullable ServerState salvage();
+
   @Override
   void close();
 }

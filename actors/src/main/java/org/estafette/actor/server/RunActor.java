@@ -75,6 +75,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
    * @param origin name and folder of the run
    * @param epoch claimed for this actor; writes and messages of earlier ones are refused
    * @param result completed when the run has ended and its last checkpoint is written
+   * @param salvaging held while an actor that stops before the run has ended saves its state
    */
   public record Setup(
       long run,
@@ -92,7 +93,8 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       FaultHooks faults,
       Origin origin,
       long epoch,
-      CompletableFuture<RunResult> result) {
+      CompletableFuture<RunResult> result,
+      Object salvaging) {
     /** Records events of the run. */
     EventLog log() {
       return new EventLog(monitor, live, clock);
@@ -592,6 +594,11 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
 
   private Behavior<ServerMessage> onPostStop() {
     sink.close(); // It stays registered: updates may still arrive, and are discarded.
+    if (!over) {
+      synchronized (setup.salvaging()) {
+        checkpoints.salvage();
+      }
+    }
     model.close();
     validations.close();
     scripts.close();

@@ -49,6 +49,9 @@ final class ServerDriver implements ModelSource {
   private boolean unregisteredJoined;
   private boolean ended;
 
+  /** Remains true if the server throws while it handles an event. */
+  private boolean changing;
+
   ServerDriver(
       ActorContext<ServerMessage> context,
       PausableTimers<ServerMessage> timers,
@@ -205,7 +208,7 @@ final class ServerDriver implements ModelSource {
     setup.port().history().turn();
     setup.port().serverBusy(true);
     try {
-      server.on(event, effects);
+      handle(event);
     } finally {
       setup.port().serverBusy(false);
     }
@@ -216,6 +219,12 @@ final class ServerDriver implements ModelSource {
       unregisteredJoined = false;
       peersChanged();
     }
+  }
+
+  private void handle(Event event) {
+    changing = true;
+    server.on(event, effects);
+    changing = false;
   }
 
   @Override
@@ -298,12 +307,25 @@ final class ServerDriver implements ModelSource {
     if (!setup.config().model().external()) {
       workers.dismiss(reason);
     }
+    closeRound();
+  }
+
+  @Override
+  public @Nullable ServerState salvage() {
+    if (changing) {
+      return null;
+    }
+    closeRound();
+    return server.state();
+  }
+
+  private void closeRound() {
     ended = true;
     if (!server.atRest()) {
       // Nobody will complete the open round. Without workers to wait for, its pushes are applied.
       setup.port().history().turn();
       View nobody = new View(PeerId.SERVER, 1, setup.epoch(), new TreeSet<>());
-      server.on(new Event.PeersChanged(nobody, now()), effects);
+      handle(new Event.PeersChanged(nobody, now()));
     }
   }
 

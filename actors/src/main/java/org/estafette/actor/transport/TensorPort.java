@@ -158,6 +158,11 @@ public final class TensorPort implements AutoCloseable {
             : new FaultInjectingSender(name, carrier, activeFaults, history);
   }
 
+  /** Whether this is the port of a guest. */
+  public boolean isGuest() {
+    return carrier instanceof GuestCarrier;
+  }
+
   /** Connects guests to this port, which must be that of a member. */
   public GuestRoutes guests() {
     return member();

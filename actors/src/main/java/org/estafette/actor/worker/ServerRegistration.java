@@ -50,13 +50,19 @@ final class ServerRegistration {
     if (found != null) {
       timers.cancel(LOST);
     } else if (server != null) {
-      timers.startSingleTimer(LOST, new WorkerMessage.TimerDue(LOST), TIMEOUT);
+      timers.startSingleTimer(LOST, new WorkerMessage.TimerDue(LOST), timeout());
     }
     server = found;
     if (found != null && !found.equals(before)) {
       context.getLog().debug("{} found the run at {}", setup.key(), found.path());
       register();
     }
+  }
+
+  /** A guest's workers outlast its link, whereas a member starts new ones when it rejoins. */
+  private Duration timeout() {
+    Duration rejoin = setup.config().cluster().rejoinWithin();
+    return setup.port().isGuest() && rejoin.compareTo(TIMEOUT) > 0 ? rejoin : TIMEOUT;
   }
 
   /**
@@ -124,7 +130,7 @@ final class ServerRegistration {
           throw JoinException.temporary(
               setup.key()
                   + ": no server could be reached for "
-                  + TIMEOUT.toSeconds()
+                  + timeout().toSeconds()
                   + " s; is the coordinator still running?");
       default -> {
         return false;

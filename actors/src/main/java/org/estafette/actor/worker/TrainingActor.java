@@ -147,7 +147,7 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
         return onWaiting();
       }
       case WorkerMessage.RunOver m -> {
-        return onRunOver(m.reason());
+        return onRunOver(m);
       }
       case WorkerMessage.Stop m -> {
         return onStop();
@@ -345,8 +345,9 @@ final class TrainingActor extends AbstractBehavior<WorkerMessage> {
     }
   }
 
-  private Behavior<WorkerMessage> onRunOver(String reason) {
-    getContext().getLog().debug("{}: run over: {}", key, reason);
+  private Behavior<WorkerMessage> onRunOver(WorkerMessage.RunOver m) {
+    getContext().getLog().debug("{}: run over: {}", key, m.reason());
+    getContext().getSystem().classicSystem().eventStream().publish(m);
     errors.delete();
     return Behaviors.stopped();
   }

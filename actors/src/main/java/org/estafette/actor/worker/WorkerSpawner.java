@@ -1,6 +1,7 @@
 package org.estafette.actor.worker;
 
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
 import akka.actor.typed.MailboxSelector;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Adapter;
@@ -27,6 +28,15 @@ public final class WorkerSpawner {
             : context.spawn(WorkerRestarter.create(setup), setup.key());
     context.watch(worker);
     return worker;
+  }
+
+  /** Tells {@code to} why the run is over, before each worker that ends for that reason. */
+  public static void subscribe(ActorSystem<?> system, ActorRef<WorkerMessage.RunOver> to) {
+    // The typed event stream is an actor, which the news of the worker's end could overtake.
+    system
+        .classicSystem()
+        .eventStream()
+        .subscribe(Adapter.toClassic(to), WorkerMessage.RunOver.class);
   }
 
   static ActorRef<WorkerMessage> start(ActorContext<?> context, WorkerSetup setup, String name) {

@@ -24,6 +24,7 @@ import org.estafette.actor.checkpoint.StoredCheckpoint;
 import org.estafette.actor.control.Origin;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.monitor.RunMonitor;
+import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.run.StateCheckpoints;
 import org.estafette.actor.run.TinyRuns;
@@ -37,6 +38,8 @@ import org.estafette.channel.SharedDriver;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Server failover with several nodes in this JVM. */
 @Timeout(120)
@@ -90,9 +93,10 @@ final class FailoverTest {
     }
   }
 
-  @Test
-  void shouldEndTheRunAndReportWhyWhenItsMediaDriverIsGone() throws Exception {
-    try (TrainingParts parts = parts("tokens", "100000000")) {
+  @ParameterizedTest
+  @ValueSource(strings = {"async", "sync"})
+  void shouldSaveAndReportWhyWhenItsMediaDriverIsGone(String strategy) throws Exception {
+    try (TrainingParts parts = parts("tokens", "100000000", "strategy", strategy)) {
       StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
       Coordinator.Plan plan = plan(parts, own);
       try (Coordinator coordinator = Coordinator.start(plan)) {
@@ -105,6 +109,22 @@ final class FailoverTest {
             .hasMessageContaining("the tensor channel ended")
             .hasMessageContaining("was deleted");
       }
+      assertThat(own.latest().checkpoint().version()).isEqualTo(plan.monitor().now().version());
+    }
+  }
+
+  @Test
+  void shouldSaveWhenTheRunsActorFails() throws Exception {
+    try (TrainingParts parts = parts("tokens", "100000000")) {
+      StateCheckpoints own = parts.checkpoints(checkpoints(), 3, "tiny");
+      Coordinator.Plan plan = plan(parts, own);
+      try (Coordinator coordinator = Coordinator.start(plan)) {
+        await().atMost(TIMEOUT).until(() -> coordinator.now().version() > 2);
+        coordinator.tell(new ServerMessage.MailboxFailed(new IllegalStateException("a bug")));
+        assertThatThrownBy(() -> coordinator.result().get(40, TimeUnit.SECONDS))
+            .hasMessageContaining("a bug");
+      }
+      assertThat(own.latest().checkpoint().version()).isEqualTo(plan.monitor().now().version());
     }
   }
 
@@ -220,7 +240,7 @@ final class FailoverTest {
         former.close();
         await().atMost(TIMEOUT).until(() -> takenOver(standby).isDone());
         assertThat(takenOver(standby).get().epoch()).isEqualTo(2);
-        assertThat(logged("server of epoch 2 goes on from version")).isTrue();
+        await().atMost(TIMEOUT).until(() -> logged("server of epoch 2 goes on from version"));
         long saved = takenOver(standby).get().monitor().now().version();
         await()
             .atMost(TIMEOUT)

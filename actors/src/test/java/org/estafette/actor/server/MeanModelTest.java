@@ -110,7 +110,8 @@ final class MeanModelTest {
             FaultHooks.NONE,
             home,
             1,
-            result);
+            result,
+            new Object());
     return system.systemActorOf(RunActor.create(setup), "run", Props.empty());
   }
 
