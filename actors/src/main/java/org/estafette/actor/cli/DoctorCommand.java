@@ -10,10 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.estafette.actor.cluster.RouteRequest;
+import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.invitation.GivenInvitation;
 import org.estafette.actor.run.BaseSettings;
 import org.estafette.actor.security.KeyFolder;
 import org.estafette.actor.security.KeyInspection;
@@ -33,6 +37,7 @@ import org.estafette.kernel.GemmProviders;
 import org.estafette.kernel.VectorModule;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,7 +61,7 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "N",
-      description = "A port to check as well; may be repeated.")
+      description = "A port to check as well; may be repeated. With --join, a single one is the node's.")
   List<Integer> ports = new ArrayList<>();
 
   @Option(names = "--keys", paramLabel = "DIR", description = "A key folder to check.")
@@ -65,8 +70,14 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--join",
       paramLabel = "WHERE",
-      description = "A cluster to check from here, in the format of `node --join`.")
+      description =
+          "A run to check from here, in the format of `node --join`: takes all steps of a join but"
+              + " starts no worker. Files that this machine lacks are fetched into its cache.")
   @Nullable String join;
+
+  @Mixin RouteOption route = new RouteOption();
+
+  @Mixin WorkerOptions machine = new WorkerOptions();
 
   @Option(
       names = "--host",
@@ -93,13 +104,21 @@ final class DoctorCommand implements Callable<Integer> {
     if (keys != null) {
       settings.put("security.keys", TrainingOptions.absolute(keys));
     }
+    machine.addTo(settings);
+    boolean joins = join != null || !System.getenv().getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
+    if (!joins && (machine.workers != null || route.mode != RouteRequest.Mode.AUTO)) {
+      throw new ConfigException("--workers and --route describe a join (expected --join too)");
+    }
+    JoinTarget target = joins ? JoinTarget.of(join, settings, System.getenv()) : null;
     RunConfig config = ConfigReader.read(conf, settings);
     jdk();
     flags();
     processors();
     sharedMemory(config);
     ports(config);
-    keys(config);
+    if (target == null || !config.security().keys().isEmpty()) {
+      keys(config);
+    }
     gemmProviders();
     gpu();
     data();
@@ -107,8 +126,10 @@ final class DoctorCommand implements Callable<Integer> {
     hub("adapter", config.model().adapter(), HubModel::inspect);
     hub("tokenizer", BaseSettings.tokenizer(config), HubTokenizer::fetch);
     files();
-    if (join != null) {
-      JoinDiagnostics.diagnose(join, host, conf, settings, this::report);
+    if (target != null) {
+      int port = ports.size() == 1 ? ports.getFirst() : 0;
+      int workers = Objects.requireNonNullElse(machine.workers, 0);
+      new JoinDiagnostics(host, port, workers, route.mode, this::report).diagnose(target, conf, settings);
     }
     System.out.println(
         problems == 0 ? "all well" : problems + (problems == 1 ? " problem" : " problems"));

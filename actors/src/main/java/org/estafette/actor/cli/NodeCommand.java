@@ -85,44 +85,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
       description = "Port of this node; 0 for a free one. Default: ${DEFAULT-VALUE}.")
   int port;
 
-  @Option(
-      names = "--workers",
-      paramLabel = "N",
-      description =
-          "Workers on this machine. Default: chosen from the model, cores, GPUs and memory.")
-  @Nullable Integer workers;
-
-  @Option(
-      names = "--threads",
-      paramLabel = "N",
-      description = "Threads of each worker. Default: the cores, divided among the workers.")
-  @Nullable Integer threads;
-
-  @Option(
-      names = "--data",
-      paramLabel = "PATH",
-      description = "Path of the run's data on this machine, if it differs from the coordinator's.")
-  @Nullable Path data;
-
-  @Option(
-      names = "--validation",
-      paramLabel = "PATH",
-      description = "The same for the run's validation data.")
-  @Nullable Path validation;
-
-  @Option(
-      names = "--base",
-      paramLabel = "DIR",
-      description =
-          "Folder of the run's --model on this machine, if it differs from the coordinator's; or"
-              + " org/name.")
-  @Nullable Path base;
-
-  @Option(
-      names = "--device",
-      paramLabel = "D",
-      description = "auto, cpu or cuda:N; several: cuda:0,cuda:1 or cuda:*.")
-  @Nullable String device;
+  @Mixin WorkerOptions machine = new WorkerOptions();
 
   @Option(
       names = "--key",
@@ -170,28 +133,11 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
     if (parent != null) {
       exitWithParent(parent);
     }
-    if (workers != null) {
-      TrainingOptions.atLeast(1, "--workers", workers);
-    }
     Map<String, String> overrides = new LinkedHashMap<>(TrainingOptions.parse(set));
     if (parent != null) {
       overrides.put("cluster.rejoin-within", "0s"); // Its launcher replaces it.
     }
-    if (data != null) {
-      overrides.put("data.path", TrainingOptions.absolute(data));
-    }
-    if (validation != null) {
-      overrides.put("data.validation", TrainingOptions.absolute(validation));
-    }
-    if (base != null) {
-      overrides.put("model.init", TrainingOptions.nameOrPath(StoredModel.pinned(base)));
-    }
-    if (device != null) {
-      overrides.put("device", TrainingOptions.quoted(device));
-    }
-    if (threads != null) {
-      overrides.put("compute.threads", threads.toString());
-    }
+    machine.addTo(overrides);
     if (keys != null) {
       overrides.put("security.keys", TrainingOptions.absolute(keys));
     }
@@ -239,7 +185,7 @@ final class NodeCommand implements Callable<Integer>, TrainingProgram.Owner {
 
   /** 0 if the run is to decide, which knows nothing about the needs of a program. */
   private int workers() {
-    return workers != null ? workers : program.given() ? 1 : 0;
+    return machine.workers != null ? machine.workers : program.given() ? 1 : 0;
   }
 
   /** The training processes, whose output goes next to this node's log. */

@@ -2,81 +2,196 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
-import java.nio.ByteBuffer;
+import com.typesafe.config.ConfigUtil;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.estafette.actor.config.ConfigException;
+import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.discovery.AddressAliases;
 import org.estafette.actor.discovery.HostPort;
-import org.estafette.actor.discovery.ProbeResult;
-import org.estafette.actor.discovery.ProbeResult.Kind;
+import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.files.FileSource;
+import org.estafette.actor.files.FileSurvey;
+import org.estafette.actor.gateway.GuestLink;
+import org.estafette.actor.https.Dialer;
+import org.estafette.actor.https.PortLimits;
 import org.estafette.actor.protocol.ProtocolVersions;
 import org.estafette.actor.protocol.RunDescription;
-import org.estafette.actor.transport.ChannelSettings;
+import org.estafette.actor.record.PlainText;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.security.KeyFolder;
+import org.estafette.actor.security.TlsProbe;
 import org.estafette.actor.wire.UpdateCodec;
-import org.estafette.channel.ChannelConfig;
-import org.estafette.channel.ChannelListener;
-import org.estafette.channel.DropReason;
-import org.estafette.channel.Endpoint;
-import org.estafette.channel.FrameHeader;
-import org.estafette.channel.SendOutcome;
-import org.estafette.channel.TensorChannel;
-import org.estafette.memory.Lease;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks, without joining, whether a node could join a coordinator: that it answers, that the
- * releases are compatible, and that tensors get through.
+ * Takes the steps of a join with the code of a node, up to the start of its workers. It neither
+ * enters the cluster nor registers, so the run does not change.
  */
 public final class JoinCheck {
   private static final Duration ASK_TIMEOUT = Duration.ofSeconds(8);
   private static final int PROBE_MILLIS = 2000;
-  // No worker has this slot: the coordinator logs and drops the frame.
-  private static final long UNUSED_SLOT = Long.MAX_VALUE;
+  private static final int LINE = 2000;
 
-  private JoinCheck() {}
+  private final Listener listener;
+
+  /** What a failure is about. */
+  private String step = "gateway";
+
+  private boolean entered;
+
+  /** Receives the findings as they are made. */
+  public interface Listener {
+    void report(boolean ok, String what, String found);
+  }
+
+  private JoinCheck(Listener listener) {
+    this.listener = listener;
+  }
 
   /**
-   * @param target address at which a node's port is open
-   * @param host address of this node
+   * Checks a join, and stops at the first step that fails. Files that the node lacks are fetched
+   * into its cache, because only they tell how much memory the model needs.
+   *
+   * @param plan with an invitation, or with one {@code HOST:PORT} and this node's address
    */
-  public static List<ProbeResult> of(HostPort target, String host, RunConfig own) {
-    ActorSystem<Void> system =
-        NodeActorSystem.start(Behaviors.empty(), own, host, 0, List.of("worker"));
-    try {
-      return ask(system, target, host, own);
-    } finally {
-      system.terminate();
+  public static void run(WorkerRole.Plan plan, Listener listener) {
+    JoinCheck check = new JoinCheck(listener);
+    try (RouteChoice choice = new RouteChoice(plan)) {
+      RouteChoice.Way way = choice.choose();
+      if (way instanceof RouteChoice.AsMember member) {
+        try {
+          check.asMember(member.plan());
+        } catch (RuntimeException e) {
+          way = choice.after(member, check.entered, e);
+        }
+      }
+      if (way instanceof RouteChoice.AsGuest guest) {
+        check.asGuest(guest, plan);
+      }
+    } catch (IOException | RuntimeException e) {
+      check.report(false, Objects.requireNonNullElse(e.getMessage(), e.toString()));
     }
   }
 
-  private static List<ProbeResult> ask(
+  private void report(boolean ok, String found) {
+    listener.report(ok, step, PlainText.line(found, LINE));
+  }
+
+  private void asMember(WorkerRole.Plan plan) {
+    step = "coordinator";
+    Map<String, String> settings = new HashMap<>(plan.overrides());
+    settings.put("cluster.host", ConfigUtil.quoteString(plan.host()));
+    RunConfig own = ConfigReader.read(null, settings);
+    ActorSystem<Void> system =
+        NodeActorSystem.start(
+            Behaviors.empty(), own, plan.host(), plan.port(), List.of(WorkerRole.CLUSTER_ROLE));
+    try {
+      RunDescription run =
+          describe(system, HostPort.parse(plan.join()).orElseThrow(), plan.host(), own);
+      entered = true;
+      report(true, run.title() + " answers as " + run.address() + " and reaches " + plan.host());
+      release(run);
+      step = "keys";
+      String keys = KeyDifference.between(run.keys(), own.security(), plan.join());
+      if (!keys.isEmpty()) {
+        throw new ConfigException(keys);
+      }
+      report(
+          true,
+          own.security().keys().isEmpty() ? "the run has none either" : "the run accepts them");
+      step = "route";
+      MemberRoute.Found route = MemberRoute.find(system, run, plan.route(), own);
+      report(true, route.text());
+      step = "tensors";
+      report(true, TensorTrial.run(run, route.channel(run, settings, plan.key()), own));
+      step = "files";
+      FileSource files = MemberFiles.find(system, () -> Objects.requireNonNull(run.address()));
+      parts(run, plan.with(settings), files, route.packet() > 0);
+    } finally {
+      NodeActorSystem.end(system);
+    }
+  }
+
+  private void asGuest(RouteChoice.AsGuest guest, WorkerRole.Plan plan) throws IOException {
+    step = "route";
+    report(true, guest.describe());
+    Dialer gateway = guest.dialer();
+    step = "gateway";
+    RunDescription run = GuestLink.describe(gateway);
+    if (!entered) {
+      report(true, run.title() + " admits this node");
+      release(run);
+    }
+    step = "tensors";
+    // A path that loses full segments passes small requests.
+    gateway.call(DirectCalls.OFFER, new byte[PortLimits.REQUEST_BYTES / 2]);
+    gateway.connect().close();
+    report(true, "a WebSocket opens, and a large request arrives");
+    parts(run, plan, gateway.files(), false);
+  }
+
+  private void release(RunDescription run) {
+    step = "release";
+    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
+    if (!refusal.isEmpty()) {
+      throw JoinException.permanent(refusal);
+    }
+    report(true, "its release " + run.release() + " is compatible with this one");
+  }
+
+  private void parts(
+      RunDescription run, WorkerRole.Plan plan, @Nullable FileSource files, boolean ownDriver) {
+    step = "files";
+    List<FileSurvey.Finding> findings =
+        JoinedParts.survey(run, plan.overrides(), files, plan.notices());
+    findings.forEach(finding -> report(finding.ok(), finding.text()));
+    if (!findings.stream().allMatch(FileSurvey.Finding::ok)) {
+      return;
+    }
+    step = "model";
+    if (ConfigReader.parse(run.config(), plan.overrides(), key -> {}).model().external()) {
+      report(
+          true,
+          "not checked: this run's workers are your own program, which `node` needs after --");
+      return;
+    }
+    try (TrainingParts parts = JoinedParts.open(run, plan, files, ownDriver)) {
+      report(true, "it loads on this machine: " + LocalFacts.of(parts, "", false).hardware());
+    }
+  }
+
+  /**
+   * @throws JoinException if the coordinator does not answer; it says why
+   */
+  private static RunDescription describe(
       ActorSystem<Void> system, HostPort target, String host, RunConfig own) {
     List<CompletableFuture<RunDescription>> answers = new ArrayList<>();
     for (HostPort name : AddressAliases.of(List.of(target), true)) {
       answers.add(DescriptionActor.ask(system, name, ASK_TIMEOUT).toCompletableFuture());
     }
     RunDescription run = firstOf(answers);
-    if (run == null) {
-      return List.of(AddressAliases.unanswered(target, host, PROBE_MILLIS));
+    if (run != null) {
+      return run;
     }
-    List<ProbeResult> all = new ArrayList<>();
-    all.add(ProbeResult.ok(run.title() + " answers as " + run.address() + " and reaches " + host));
-    String refusal = ProtocolVersions.own(UpdateCodec.VERSION).refusal(run.versions());
-    all.add(
-        refusal.isEmpty()
-            ? ProbeResult.ok("its release " + run.release() + " is compatible with this one")
-            : new ProbeResult(Kind.OTHER_RELEASE, refusal, "", ""));
-    if (refusal.isEmpty()) {
-      all.add(tensors(run, own));
-    }
-    return all;
+    throw JoinException.temporary(
+        TlsProbe.probe(
+                KeyFolder.of(own.security()).orElse(null),
+                InetSocketAddress.createUnresolved(target.host(), target.port()),
+                PROBE_MILLIS)
+            .orElseGet(() -> AddressAliases.unanswered(target, host, PROBE_MILLIS).sentence()));
   }
 
   private static @Nullable RunDescription firstOf(List<CompletableFuture<RunDescription>> answers) {
@@ -92,64 +207,5 @@ public final class JoinCheck {
       Thread.currentThread().interrupt();
       return null;
     }
-  }
-
-  /** Sends an empty frame to an unused slot. Sending succeeds only if the other side responds. */
-  private static ProbeResult tensors(RunDescription run, RunConfig own) {
-    Endpoint to = run.server();
-    if (to.udp() == null || to.onThisMachine()) {
-      return ProbeResult.ok("tensors go through shared memory");
-    }
-    ChannelConfig config =
-        ChannelSettings.own(own, run.run(), "doctor-" + ProcessHandle.current().pid());
-    CompletableFuture<SendOutcome> outcome = new CompletableFuture<>();
-    try (TensorChannel channel = TensorChannel.open(config, new IgnoringListener())) {
-      channel.send(
-          to,
-          new FrameHeader(run.run(), UNUSED_SLOT, 1, 1, UNUSED_SLOT),
-          new byte[0],
-          null,
-          0,
-          (o, detail) -> outcome.complete(o));
-      if (outcome.get(30, TimeUnit.SECONDS) == SendOutcome.SENT) {
-        return ProbeResult.ok("tensors reach " + to.udp() + " by UDP");
-      }
-    } catch (ExecutionException | TimeoutException e) {
-      // Reported below.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return new ProbeResult(
-        Kind.NO_TENSORS,
-        "no answer by UDP from " + to.udp() + ", where the coordinator receives tensors",
-        "UDP open in both directions",
-        "open that UDP port there (pin it with channel.port) and this node's own channel.port;"
-            + " check that its channel.host is reachable from here, or behind NAT set"
-            + " channel.advertise to the reachable address; channel.mtu must fit the network"
-            + " (1408)");
-  }
-
-  private static final class IgnoringListener implements ChannelListener {
-    @Override
-    public @Nullable Lease lease(FrameHeader header, long payloadBytes) {
-      return null;
-    }
-
-    @Override
-    public void received(
-        FrameHeader header, ByteBuffer meta, @Nullable Lease payload, long payloadBytes) {
-      if (payload != null) {
-        payload.close();
-      }
-    }
-
-    @Override
-    public void refused(@Nullable FrameHeader header, DropReason reason, String detail) {}
-
-    @Override
-    public void peerLost(Endpoint peer, String why) {}
-
-    @Override
-    public void channelLost(String why, @Nullable Throwable cause) {}
   }
 }

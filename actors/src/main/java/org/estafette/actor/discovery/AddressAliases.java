@@ -61,6 +61,6 @@ public final class AddressAliases {
             + " cluster.bind-host, bind-port for its local address). It must also be able to reach"
             + " this node: --host "
             + host
-            + " --port N, open for TCP");
+            + " --port N, open for TCP. If it cannot, join with an invitation (`train --invite`)");
   }
 }

@@ -32,11 +32,7 @@ public record ProbeResult(Kind kind, String seen, String expected, String remedy
     /** The node advertises another address than the one at which it was reached. */
     OTHER_ADDRESS,
     /** It listens, but does not answer. */
-    NO_ANSWER,
-    /** Its release is not compatible with this one. */
-    OTHER_RELEASE,
-    /** Its port for tensors does not answer. */
-    NO_TENSORS
+    NO_ANSWER
   }
 
   /** A check that has passed. */

@@ -1,0 +1,70 @@
+package org.estafette.actor.cli;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** What the workers of a joining machine use: options of {@code node} and {@code doctor --join}. */
+final class WorkerOptions {
+  @Option(
+      names = "--workers",
+      paramLabel = "N",
+      description =
+          "Workers on this machine. Default: chosen from the model, cores, GPUs and memory.")
+  @Nullable Integer workers;
+
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Threads of each worker. Default: the cores, divided among the workers.")
+  @Nullable Integer threads;
+
+  @Option(
+      names = "--data",
+      paramLabel = "PATH",
+      description = "Path of the run's data on this machine, if it differs from the coordinator's.")
+  @Nullable Path data;
+
+  @Option(
+      names = "--validation",
+      paramLabel = "PATH",
+      description = "The same for the run's validation data.")
+  @Nullable Path validation;
+
+  @Option(
+      names = "--base",
+      paramLabel = "DIR",
+      description =
+          "Folder of the run's --model on this machine, if it differs from the coordinator's; or"
+              + " org/name.")
+  @Nullable Path base;
+
+  @Option(
+      names = "--device",
+      paramLabel = "D",
+      description = "auto, cpu or cuda:N; several: cuda:0,cuda:1 or cuda:*.")
+  @Nullable String device;
+
+  /** Checks the options, and adds their settings. */
+  void addTo(Map<String, String> overrides) {
+    if (workers != null) {
+      TrainingOptions.atLeast(1, "--workers", workers);
+    }
+    if (data != null) {
+      overrides.put("data.path", TrainingOptions.absolute(data));
+    }
+    if (validation != null) {
+      overrides.put("data.validation", TrainingOptions.absolute(validation));
+    }
+    if (base != null) {
+      overrides.put("model.init", TrainingOptions.nameOrPath(StoredModel.pinned(base)));
+    }
+    if (device != null) {
+      overrides.put("device", TrainingOptions.quoted(device));
+    }
+    if (threads != null) {
+      overrides.put("compute.threads", threads.toString());
+    }
+  }
+}
