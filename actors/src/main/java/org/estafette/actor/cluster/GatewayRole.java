@@ -140,6 +140,7 @@ final class GatewayRole extends Role {
     port = HttpsPort.start(here.system(), host, number, admitted, PortLimits.DEFAULT, services);
     gateway = guests;
     invitations = admitted;
+    RevokedMembers.remove(here.system(), admitted::valid);
     bound.complete(port.port());
     here.system()
         .scheduler()

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RouteChoice implements AutoCloseable {
   private static final Duration DIAL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration ON_DEMAND_PATIENCE = Duration.ofSeconds(5);
 
   /** How long an invited node tries to enter a cluster that it has found to be reachable. */
   private static final String ENTRY_TIMEOUT = "20s";
@@ -79,12 +80,27 @@ public final class RouteChoice implements AutoCloseable {
       case AsGuest guest -> {
         plan.notices().accept("  route     " + guest.describe());
         yield new RoutedNode.Attempt(
-            GuestNode.start(plan, guest.dialer()),
+            GuestNode.start(guestPlan(), guest.dialer()),
             failure -> {
               throw failure;
             });
       }
     };
+  }
+
+  /**
+   * A gateway that was opened on demand ends with its process. So a node that has the cluster's
+   * address soon stops dialing it, and its next attempt asks there again.
+   */
+  private WorkerRole.Plan guestPlan() {
+    Duration patience = ConfigReader.read(null, plan.overrides()).cluster().rejoinWithin();
+    if (plan.route().invitation() != null || patience.compareTo(ON_DEMAND_PATIENCE) <= 0) {
+      return plan;
+    }
+    Map<String, String> settings = new HashMap<>(plan.overrides());
+    settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.rejoin-within"));
+    settings.put("cluster.rejoin-within", ON_DEMAND_PATIENCE.toSeconds() + "s");
+    return plan.with(settings);
   }
 
   /** The way to try first. With an invitation it waits for the gateway. */
@@ -93,12 +109,15 @@ public final class RouteChoice implements AutoCloseable {
     if (invitation == null) {
       return new AsMember(plan);
     }
+    Dialer gateway = dial(invitation);
+    // A member knows the standbys from its cluster, and one of them may have the gateway now.
+    plan.joined().servers().forEach(server -> gateway.alsoTry(server.host()));
     RunConfig own = ConfigReader.read(null, plan.overrides());
     long began = System.nanoTime();
     String lastReported = "";
     while (true) {
       try {
-        return invited(dial(invitation), own);
+        return invited(gateway, own);
       } catch (NotAdmittedException e) {
         throw JoinException.permanent(String.valueOf(e.getMessage()));
       } catch (IOException e) {
