@@ -61,7 +61,8 @@ final class DoctorCommand implements Callable<Integer> {
   @Option(
       names = "--port",
       paramLabel = "N",
-      description = "A port to check as well; may be repeated. With --join, a single one is the node's.")
+      description =
+          "A port to check as well; may be repeated. With --join, a single one is the node's.")
   List<Integer> ports = new ArrayList<>();
 
   @Option(names = "--keys", paramLabel = "DIR", description = "A key folder to check.")
@@ -99,13 +100,14 @@ final class DoctorCommand implements Callable<Integer> {
   private int problems;
 
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     Map<String, String> settings = TrainingOptions.parse(set);
     if (keys != null) {
       settings.put("security.keys", TrainingOptions.absolute(keys));
     }
     machine.addTo(settings);
-    boolean joins = join != null || !System.getenv().getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
+    boolean joins =
+        join != null || !System.getenv().getOrDefault(GivenInvitation.VARIABLE, "").isBlank();
     if (!joins && (machine.workers != null || route.mode != RouteRequest.Mode.AUTO)) {
       throw new ConfigException("--workers and --route describe a join (expected --join too)");
     }
@@ -129,7 +131,8 @@ final class DoctorCommand implements Callable<Integer> {
     if (target != null) {
       int port = ports.size() == 1 ? ports.getFirst() : 0;
       int workers = Objects.requireNonNullElse(machine.workers, 0);
-      new JoinDiagnostics(host, port, workers, route.mode, this::report).diagnose(target, conf, settings);
+      new JoinDiagnostics(host, port, workers, route.mode, this::report)
+          .diagnose(target, conf, settings);
     }
     System.out.println(
         problems == 0 ? "all well" : problems + (problems == 1 ? " problem" : " problems"));

@@ -1,5 +1,6 @@
 package org.estafette.actor.cli;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ final class WorkerOptions {
   @Nullable String device;
 
   /** Checks the options, and adds their settings. */
-  void addTo(Map<String, String> overrides) {
+  void addTo(Map<String, String> overrides) throws IOException {
     if (workers != null) {
       TrainingOptions.atLeast(1, "--workers", workers);
     }

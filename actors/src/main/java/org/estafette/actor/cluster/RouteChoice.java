@@ -98,7 +98,9 @@ public final class RouteChoice implements AutoCloseable {
       return plan;
     }
     Map<String, String> settings = new HashMap<>(plan.overrides());
-    settings.keySet().removeIf(key -> ConfigReader.currentName(key).equals("cluster.rejoin-within"));
+    settings
+        .keySet()
+        .removeIf(key -> ConfigReader.currentName(key).equals("cluster.rejoin-within"));
     settings.put("cluster.rejoin-within", ON_DEMAND_PATIENCE.toSeconds() + "s");
     return plan.with(settings);
   }
