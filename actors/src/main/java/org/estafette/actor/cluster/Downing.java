@@ -162,7 +162,11 @@ final class Downing {
    * @param silence of the heartbeat file; empty if this node has none
    */
   private void withoutAnchor(List<Member> silent, Optional<Duration> silence) {
-    if (silence.isEmpty()) {
+    if (silence.isEmpty() && cluster.selfMember().hasRole(FailoverNotice.SERVER)) {
+      if (cutOff.compareTo(patience) >= 0) {
+        keepMajority(silent);
+      }
+    } else if (silence.isEmpty()) {
       boolean standby =
           FailoverNotice.candidates(context.getSystem())
               .anyMatch(m -> !unreachable.containsKey(m.uniqueAddress()));
@@ -176,6 +180,18 @@ final class Downing {
       } else if (silence.get().compareTo(HeartbeatFile.FRESH) < 0) {
         down(cluster.selfMember(), "it cannot reach the coordinator, whose heartbeats go on");
       }
+    }
+  }
+
+  /** For the standby of a release that writes no heartbeats, and keeps the majority itself. */
+  private void keepMajority(List<Member> silent) {
+    List<Member> all = NodeActorSystem.members(context.getSystem()).filter(m -> !isDown(m)).toList();
+    int lead = all.size() - 2 * silent.size();
+    // Members are sorted by address, and the lowest breaks a tie.
+    if (lead > 0 || (lead == 0 && !silent.contains(all.getFirst()))) {
+      silent.forEach(m -> down(m, "it cannot be reached by the majority"));
+    } else {
+      down(cluster.selfMember(), "it cannot reach the majority");
     }
   }
 

@@ -35,7 +35,7 @@ final class JoinedParts {
    */
   static TrainingParts open(
       RunDescription run, WorkerRole.Plan plan, @Nullable FileSource source, boolean ownDriver) {
-    return plan.joined().parts(run, () -> load(run, plan, source, ownDriver));
+    return plan.joined().parts(run, source, () -> load(run, plan, source, ownDriver));
   }
 
   /**

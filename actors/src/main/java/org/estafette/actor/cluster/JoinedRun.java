@@ -1,5 +1,7 @@
 package org.estafette.actor.cluster;
 
+import org.estafette.actor.files.FileSource;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +27,9 @@ public final class JoinedRun implements AutoCloseable {
 
   private @Nullable TrainingParts kept;
 
+  /** Of the coordinator's files, which may have been changed before a resume; null if unknown. */
+  private @Nullable String stamps;
+
   private JoinedRun(boolean keeps, boolean anyRun) {
     this.keeps = keeps;
     this.anyRun = anyRun;
@@ -45,12 +50,13 @@ public final class JoinedRun implements AutoCloseable {
   }
 
   /**
-   * The parts for a run: those of the last attempt if run and configuration are the same, otherwise
+   * The parts for a run: those of the last attempt if run, configuration and files are the same, otherwise
    * new ones. The caller closes them either way.
    *
+   * @param files the run's; null if its coordinator serves none
    * @throws JoinException if it is not this node's run
    */
-  synchronized TrainingParts parts(RunDescription found, Supplier<TrainingParts> open) {
+  synchronized TrainingParts parts(RunDescription found, @Nullable FileSource files, Supplier<TrainingParts> open) {
     RunDescription before = run;
     boolean same = before != null && before.identity() == found.identity();
     if (before != null && !same && !anyRun) {
@@ -61,7 +67,13 @@ public final class JoinedRun implements AutoCloseable {
               + before.title()
               + "); start the node again to join it, or with --stay to join every run");
     }
-    if (before == null || !same || !before.config().equals(found.config())) {
+    boolean reusable = before != null && same && before.config().equals(found.config());
+    if (keeps && (before == null || before.run() != found.run())) {
+      String former = stamps;
+      stamps = stamps(files);
+      reusable &= former != null && former.equals(stamps);
+    }
+    if (!reusable) {
       close(); // First, because there may not be memory for both.
     }
     run = found;
@@ -72,6 +84,14 @@ public final class JoinedRun implements AutoCloseable {
     }
     back();
     return parts;
+  }
+
+  private static @Nullable String stamps(@Nullable FileSource files) {
+    try {
+      return files == null ? "" : files.stamps();
+    } catch (IOException e) {
+      return null; // Loading tries harder, and explains a failure.
+    }
   }
 
   /** Whether the node has found a run. */

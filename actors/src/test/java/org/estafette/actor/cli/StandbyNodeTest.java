@@ -208,12 +208,17 @@ final class StandbyNodeTest {
 
   /**
    * As when the whole machine dies: the launcher, its server and its standby process die together.
-   * The cluster ends with its oldest node, and the standby node begins another.
    */
   @Test
   @Tag("acceptance")
   void shouldContinueWhenALauncherWithItsServersIsKilled() throws Exception {
     assertFailover(List.of("--processes", "--standby"));
+  }
+
+  @Test
+  @Tag("nightly")
+  void shouldBeginAnotherClusterIfTheFirstEndsWithItsOldestNode() throws Exception {
+    assertFailover(List.of(), "--set", "cluster.survivors=oldest");
     assertThat(output("standby")).contains("no heartbeat for ", "the run continues here");
   }
 

@@ -1,5 +1,8 @@
 package org.estafette.actor.cluster;
 
+import java.nio.file.StandardOpenOption;
+import java.nio.file.Files;
+import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -43,12 +46,18 @@ final class RejoinTest {
   private static final String HOST = "127.0.0.9";
 
   @TempDir Path dir;
+  private Path text = Path.of("");
   private final List<Joiner> nodes = new ArrayList<>();
 
   private record Joiner(RejoinLoop loop, FutureTask<Boolean> ended, Queue<String> notices) {
     long said(String start) {
       return notices.stream().filter(line -> line.strip().startsWith(start)).count();
     }
+  }
+
+  @BeforeEach
+  void writeText() throws Exception {
+    text = TinyRuns.text(dir);
   }
 
   @AfterEach
@@ -63,7 +72,7 @@ final class RejoinTest {
     all.addAll(List.of("management.enabled", "false", "evaluation.sample", "0"));
     all.addAll(List.of("akka.remote.artery.advanced.test-mode", "on"));
     all.addAll(List.of(more));
-    return TinyRuns.parts(TinyRuns.text(dir), all.toArray(String[]::new));
+    return TinyRuns.parts(text, all.toArray(String[]::new));
   }
 
   private StateCheckpoints checkpoints(TrainingParts parts, String run) throws IOException {
@@ -174,6 +183,12 @@ final class RejoinTest {
           .isNotNull();
       awaitTraining(resumed, 1);
       assertThat(node.said("memory")).as("times that it has loaded the model").isOne();
+    }
+    Files.writeString(text, "another line\n", StandardOpenOption.APPEND);
+    try (TrainingParts parts = parts();
+        Coordinator resumed = start(parts, "run")) {
+      awaitTraining(resumed, 1);
+      assertThat(node.said("memory")).as("it reads data that has changed").isEqualTo(2);
     }
     try (TrainingParts parts = parts("cluster.port", address.replaceFirst(".*:", ""));
         Coordinator other = start(parts, "other")) {

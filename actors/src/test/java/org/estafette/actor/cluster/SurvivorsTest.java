@@ -1,5 +1,8 @@
 package org.estafette.actor.cluster;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import com.typesafe.config.Config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -17,7 +20,7 @@ import org.estafette.actor.config.RunConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clusters whose oldest node always survives, as with {@code train --standby}. */
+/** The settings that say which side of a partition survives. */
 @Timeout(60)
 final class SurvivorsTest {
   private static final RunConfig OLDEST =
@@ -43,6 +46,35 @@ final class SurvivorsTest {
       } finally {
         NodeActorSystem.end(node);
       }
+    }
+  }
+
+  /** Release 0.1.0 compares these two, and joins no cluster in which they differ from its own. */
+  @Test
+  void theDefaultShouldLookLikeKeepMajorityToOtherNodes() {
+    ActorSystem<Void> node =
+        NodeActorSystem.start(Behaviors.empty(), ConfigReader.read(null, Map.of()), "127.0.0.1", 0, List.of("worker"));
+    try {
+      assertThat(Downing.enabled(node)).isTrue();
+      assertThat(Downing.patience(node)).isEqualTo(Duration.ofSeconds(20));
+      Config cluster = node.settings().config().getConfig("akka.cluster");
+      assertThat(cluster.getString("downing-provider-class")).isEqualTo("akka.cluster.sbr.SplitBrainResolverProvider");
+      assertThat(cluster.getString("split-brain-resolver.active-strategy")).isEqualTo("keep-majority");
+    } finally {
+      NodeActorSystem.end(node);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cluster.survivors, majority", "akka.cluster.split-brain-resolver.active-strategy, down-all"})
+  void aChosenStrategyShouldBeLeftToAkka(String key, String value) {
+    ActorSystem<Void> node =
+        NodeActorSystem.start(Behaviors.empty(), ConfigReader.read(null, Map.of(key, value)), "127.0.0.1", 0, List.of("worker"));
+    try {
+      assertThat(Downing.enabled(node)).isFalse();
+      assertThat(node.settings().config().getDuration("akka.cluster.split-brain-resolver.stable-after")).isEqualTo(Duration.ofSeconds(20));
+    } finally {
+      NodeActorSystem.end(node);
     }
   }
 
