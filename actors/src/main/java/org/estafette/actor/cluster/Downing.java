@@ -185,7 +185,8 @@ final class Downing {
 
   /** For the standby of a release that writes no heartbeats, and keeps the majority itself. */
   private void keepMajority(List<Member> silent) {
-    List<Member> all = NodeActorSystem.members(context.getSystem()).filter(m -> !isDown(m)).toList();
+    List<Member> all =
+        NodeActorSystem.members(context.getSystem()).filter(m -> !isDown(m)).toList();
     int lead = all.size() - 2 * silent.size();
     // Members are sorted by address, and the lowest breaks a tie.
     if (lead > 0 || (lead == 0 && !silent.contains(all.getFirst()))) {

@@ -1,6 +1,5 @@
 package org.estafette.actor.cluster;
 
-import org.estafette.actor.files.FileSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.estafette.actor.discovery.HostPort;
 import org.estafette.actor.discovery.JoinException;
+import org.estafette.actor.files.FileSource;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.TrainingParts;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +50,14 @@ public final class JoinedRun implements AutoCloseable {
   }
 
   /**
-   * The parts for a run: those of the last attempt if run, configuration and files are the same, otherwise
-   * new ones. The caller closes them either way.
+   * The parts for a run: those of the last attempt if run, configuration and files are the same,
+   * otherwise new ones. The caller closes them either way.
    *
    * @param files the run's; null if its coordinator serves none
    * @throws JoinException if it is not this node's run
    */
-  synchronized TrainingParts parts(RunDescription found, @Nullable FileSource files, Supplier<TrainingParts> open) {
+  synchronized TrainingParts parts(
+      RunDescription found, @Nullable FileSource files, Supplier<TrainingParts> open) {
     RunDescription before = run;
     boolean same = before != null && before.identity() == found.identity();
     if (before != null && !same && !anyRun) {

@@ -221,6 +221,9 @@ public final class RejoinLoop implements AutoCloseable {
     if (invited) {
       return; // Each attempt begins by dialling the gateway.
     }
+    if (own.management().enabled() && !own.management().host().equals("127.0.0.1")) {
+      return; // Only a running node answers the probes of Kubernetes.
+    }
     try (AddressSource source = AddressSources.parse(plan.join(), own.source())) {
       while (!left() && !overdue() && !answers(source)) {
         leaveRequested.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);

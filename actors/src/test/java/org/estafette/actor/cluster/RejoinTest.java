@@ -1,8 +1,5 @@
 package org.estafette.actor.cluster;
 
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Files;
-import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +11,9 @@ import akka.remote.testkit.Blackhole;
 import akka.remote.testkit.Direction;
 import akka.remote.testkit.SetThrottle;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +32,7 @@ import org.estafette.actor.run.TinyRuns;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.server.RunActor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,8 +1,5 @@
 package org.estafette.actor.cluster;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import com.typesafe.config.Config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -12,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.MemberStatus;
 import akka.cluster.typed.Cluster;
 import akka.cluster.typed.JoinSeedNodes;
+import com.typesafe.config.Config;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +17,8 @@ import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The settings that say which side of a partition survives. */
 @Timeout(60)
@@ -53,26 +53,45 @@ final class SurvivorsTest {
   @Test
   void theDefaultShouldLookLikeKeepMajorityToOtherNodes() {
     ActorSystem<Void> node =
-        NodeActorSystem.start(Behaviors.empty(), ConfigReader.read(null, Map.of()), "127.0.0.1", 0, List.of("worker"));
+        NodeActorSystem.start(
+            Behaviors.empty(),
+            ConfigReader.read(null, Map.of()),
+            "127.0.0.1",
+            0,
+            List.of("worker"));
     try {
       assertThat(Downing.enabled(node)).isTrue();
       assertThat(Downing.patience(node)).isEqualTo(Duration.ofSeconds(20));
       Config cluster = node.settings().config().getConfig("akka.cluster");
-      assertThat(cluster.getString("downing-provider-class")).isEqualTo("akka.cluster.sbr.SplitBrainResolverProvider");
-      assertThat(cluster.getString("split-brain-resolver.active-strategy")).isEqualTo("keep-majority");
+      assertThat(cluster.getString("downing-provider-class"))
+          .isEqualTo("akka.cluster.sbr.SplitBrainResolverProvider");
+      assertThat(cluster.getString("split-brain-resolver.active-strategy"))
+          .isEqualTo("keep-majority");
     } finally {
       NodeActorSystem.end(node);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"cluster.survivors, majority", "akka.cluster.split-brain-resolver.active-strategy, down-all"})
+  @CsvSource({
+    "cluster.survivors, majority",
+    "akka.cluster.split-brain-resolver.active-strategy, down-all"
+  })
   void aChosenStrategyShouldBeLeftToAkka(String key, String value) {
     ActorSystem<Void> node =
-        NodeActorSystem.start(Behaviors.empty(), ConfigReader.read(null, Map.of(key, value)), "127.0.0.1", 0, List.of("worker"));
+        NodeActorSystem.start(
+            Behaviors.empty(),
+            ConfigReader.read(null, Map.of(key, value)),
+            "127.0.0.1",
+            0,
+            List.of("worker"));
     try {
       assertThat(Downing.enabled(node)).isFalse();
-      assertThat(node.settings().config().getDuration("akka.cluster.split-brain-resolver.stable-after")).isEqualTo(Duration.ofSeconds(20));
+      assertThat(
+              node.settings()
+                  .config()
+                  .getDuration("akka.cluster.split-brain-resolver.stable-after"))
+          .isEqualTo(Duration.ofSeconds(20));
     } finally {
       NodeActorSystem.end(node);
     }
