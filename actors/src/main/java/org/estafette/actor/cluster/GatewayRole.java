@@ -29,6 +29,7 @@ import org.estafette.actor.invitation.Invitations;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.record.Metric;
+import org.estafette.actor.security.InvitedPeers;
 import org.estafette.actor.server.RunResult;
 import org.estafette.actor.transport.TensorPort;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +90,9 @@ final class GatewayRole extends Role {
     serving.complete(new Serving(guardian.getSystem(), run));
     if (config.gateway().enabled()) {
       Thread.ofPlatform().name("estafette-gateway").daemon().start(() -> openFor(folder, log));
+    } else {
+      // An earlier run with the same --keys may have certified nodes that were invited only to it.
+      InvitedPeers.of(guardian.getSystem().classicSystem()).admitOnly(_ -> false);
     }
   }
 
