@@ -125,7 +125,7 @@ final class GuestTest {
 
       assertThat(
               control
-                  .fault("kind=corrupt, probability=0.5, seconds=2", "test")
+                  .fault("kind=corrupt, probability=0.1, seconds=600", "test")
                   .toCompletableFuture()
                   .get())
           .isInstanceOf(RunControl.Reply.Done.class);
