@@ -1,0 +1,211 @@
+package org.estafette.actor.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import akka.actor.testkit.typed.javadsl.ActorTestKit;
+import akka.actor.testkit.typed.javadsl.TestProbe;
+import akka.actor.typed.ActorRef;
+import com.typesafe.config.ConfigFactory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.https.Caller;
+import org.estafette.actor.protocol.RunDescription;
+import org.estafette.actor.protocol.ServerMessage;
+import org.estafette.actor.protocol.WorkerMessage;
+import org.estafette.actor.run.PortPlan;
+import org.estafette.actor.transport.ChannelSettings;
+import org.estafette.actor.transport.Frame;
+import org.estafette.actor.transport.TensorPort;
+import org.estafette.actor.wire.Payloads;
+import org.estafette.actor.wire.UpdateCodec;
+import org.estafette.algorithm.ExchangeTag;
+import org.estafette.algorithm.Header;
+import org.estafette.algorithm.NeighbourModel;
+import org.estafette.algorithm.PeerId;
+import org.estafette.algorithm.Update;
+import org.estafette.channel.FrameHeader;
+import org.estafette.channel.SendCallback;
+import org.estafette.memory.Layout;
+import org.estafette.memory.Lease;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What the run's actor gets to see of a guest that sends whatever it likes. */
+@Timeout(120)
+final class GatewayTest {
+  private static final long RUN = System.nanoTime();
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final ActorTestKit KIT =
+      ActorTestKit.create(
+          ConfigFactory.parseString("akka.actor.provider = local")
+              .withFallback(ConfigFactory.defaultReference()));
+  private static final TensorPort PORT =
+      new TensorPort(
+          ChannelSettings.own(
+              ConfigReader.read(null, Map.of("channel.term", "512KiB")), RUN, "gateway"),
+          "",
+          null,
+          new Payloads(Layout.of("x", 128), List.of()),
+          PortPlan.holding(8),
+          lost -> {});
+
+  private final TestProbe<ServerMessage> server = KIT.createTestProbe();
+  private final Pipe control = new Pipe();
+  private final Pipe bulk = new Pipe();
+  private Gateway gateway;
+  private ActorRef<WorkerMessage> standIn;
+
+  @AfterEach
+  void closeGateway() {
+    gateway.close();
+    server.expectTerminated(standIn, PATIENCE);
+    assertThat(PORT.leased()).isZero();
+  }
+
+  @AfterAll
+  static void close() {
+    PORT.close();
+    KIT.shutdownTestKit();
+  }
+
+  /** Links the guest "laptop", whose worker gets slot 3 in its second incarnation. */
+  private void link(Duration tick) throws IOException {
+    RunDescription run =
+        new RunDescription(RUN, 1, "", PORT.endpoint(), null, null, null, null, 1, 0);
+    gateway =
+        new Gateway(
+            KIT.system(),
+            run,
+            PORT,
+            CompletableFuture.completedFuture(server.ref()),
+            id -> true,
+            tick);
+    Caller caller = new Caller("id", InetAddress.getLoopbackAddress());
+    gateway.accept(caller, control.otherEnd());
+    gateway.accept(caller, bulk.otherEnd());
+    tell(0, new LinkMessage.Hello(RUN, "laptop"));
+    tell(1, new LinkMessage.Enrol("laptop", false, null));
+    String ticket = next(LinkMessage.Welcome.class).ticket();
+    Handshake.send(bulk, ControlCodec.FROM_GUEST, new LinkMessage.Attach(ticket));
+    standIn = server.expectMessageClass(ServerMessage.Register.class, PATIENCE).worker();
+    standIn.tell(new WorkerMessage.Registered(3, 2, 1, PORT.endpoint(), null, true));
+    next(WorkerMessage.Registered.class);
+  }
+
+  private void tell(int worker, Object message) {
+    control.send(ByteBuffer.wrap(ControlCodec.FROM_GUEST.write(new Envelope(worker, message))));
+  }
+
+  private <M> M next(Class<M> type) throws IOException {
+    while (true) {
+      ByteBuffer bytes = control.receive();
+      Object message =
+          bytes.hasRemaining()
+              ? ControlCodec.FROM_GATEWAY.read(bytes).orElseThrow().message()
+              : null;
+      if (type.isInstance(message)) {
+        return type.cast(message);
+      }
+    }
+  }
+
+  private void assertGone(String why) {
+    ServerMessage.Deregister gone =
+        server.expectMessageClass(ServerMessage.Deregister.class, PATIENCE);
+    assertThat(gone.slot()).isEqualTo(3);
+    assertThat(gone.failure()).contains(why);
+  }
+
+  @Test
+  void aGuestShouldSpeakOnlyForItsOwnWorker() throws IOException {
+    link(Duration.ofMinutes(1));
+    tell(0, new ServerMessage.Deregister(0, 1, null));
+    tell(0, new ServerMessage.Deregister(3, 3, null));
+    tell(0, new ServerMessage.Died("local-0", 9));
+    tell(0, new ServerMessage.StopRun("by a guest"));
+    tell(0, new ServerMessage.WorkerPaused(3, 2, 1));
+    server.expectMessage(PATIENCE, new ServerMessage.WorkerPaused(3, 2, 1));
+
+    tell(2, new LinkMessage.Enrol("local-0", false, null));
+    assertGone("not that of its node");
+  }
+
+  @Test
+  void aGuestShouldPushOnlyForItsOwnWorker() throws IOException {
+    link(Duration.ofMinutes(1));
+    Queue<Update> arrived = new ConcurrentLinkedQueue<>();
+    PORT.register(PeerId.SERVER, arrived::add);
+    send(0, 2, 0, 2);
+    send(3, 2, 0, 2);
+    send(3, 2, 3, 9);
+    send(3, 2, 3, 2);
+    await().atMost(PATIENCE).until(() -> !arrived.isEmpty());
+    assertThat(arrived).singleElement().extracting(Update::header).isEqualTo(header(3, 2));
+    arrived.forEach(Update::discard);
+  }
+
+  private static Header header(int slot, int incarnation) {
+    return new Header(RUN, PeerId.worker(slot), incarnation, 1, 1, 0, 0);
+  }
+
+  /** Sends a model whose frame may name another sender than its own header does. */
+  private void send(int frameSlot, int frameIncarnation, int slot, int incarnation)
+      throws IOException {
+    try (Lease vector = PORT.lease()) {
+      byte[] meta =
+          UpdateCodec.write(
+              new NeighbourModel(header(slot, incarnation), ExchangeTag.MODEL, vector));
+      FrameHeader frame =
+          new FrameHeader(RUN, frameSlot, frameIncarnation, 1, PeerId.SERVER.slot());
+      new FrameWriter(bulk).write(new Frame(frame, meta, vector, 512, -1, SendCallback.IGNORE));
+    }
+  }
+
+  @Test
+  void aFrameLongerThanTheModelShouldEndTheLink() throws IOException {
+    link(Duration.ofMinutes(1));
+    bulk.send(ByteBuffer.allocate(FrameWriter.HEADER_BYTES).putLong(5 * Long.BYTES, 513));
+    assertGone("513 bytes (expected at most 512)");
+  }
+
+  @Test
+  void aMessageThatWouldFailInTheRunsActorShouldEndTheLink() throws IOException {
+    link(Duration.ofMinutes(1));
+    tell(0, new ServerMessage.Rewired(3, 2, 1, null));
+    assertGone("Rewired lacks a field");
+  }
+
+  @Test
+  void aSilentGuestShouldLoseItsWorkers() throws IOException {
+    link(Duration.ofMillis(100));
+    assertGone("no sign of life for 2 s");
+  }
+
+  @Test
+  void aGuestShouldLearnNoAddressOfItsNeighbours() throws IOException {
+    link(Duration.ofMinutes(1));
+    TestProbe<WorkerMessage> neighbour = KIT.createTestProbe();
+    standIn.tell(
+        new WorkerMessage.LiveWorkers(
+            1, List.of(new WorkerMessage.Address(0, 1, neighbour.ref(), PORT.endpoint()))));
+    assertThat(next(LinkMessage.Peers.class).live()).containsExactly(new LinkMessage.Peer(0, 1));
+
+    WorkerMessage.NeighbourPull own = new WorkerMessage.NeighbourPull(RUN, 3, 2, 1, 1, 0, 0, 1);
+    tell(
+        0,
+        new LinkMessage.ToNeighbour(0, new WorkerMessage.NeighbourPull(RUN, 4, 2, 1, 1, 0, 0, 1)));
+    tell(0, new LinkMessage.ToNeighbour(0, own));
+    neighbour.expectMessage(PATIENCE, own);
+  }
+}
