@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -51,6 +52,7 @@ public final class Gateway implements AutoCloseable {
   /** The keys of the workers that the coordinator starts itself. */
   private static final Pattern RESERVED = Pattern.compile("(local|process)(-[0-9]+)?");
 
+  private static final AtomicLong STAND_INS = new AtomicLong();
   private static final Duration FAREWELL = Duration.ofSeconds(2);
   private static final Logger LOG = LoggerFactory.getLogger(Gateway.class);
 
@@ -228,7 +230,6 @@ public final class Gateway implements AutoCloseable {
   private final class Host implements GuestSession.Host {
     private final Set<String> keys = new HashSet<>();
     private int live;
-    private long started;
 
     @Override
     public long run() {
@@ -258,7 +259,7 @@ public final class Gateway implements AutoCloseable {
       }
       keys.add(key);
       live++;
-      return new StandIn(system, "guest-" + ++started + "-" + key, key, forward);
+      return new StandIn(system, "guest-" + STAND_INS.incrementAndGet() + "-" + key, key, forward);
     }
 
     @Override

@@ -133,7 +133,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
         LinkMessage.Refused refusal = refused;
         refused = null;
         if (refusal != null) {
-          why = check(refusal).getMessage();
+          why = String.valueOf(check(refusal).getMessage());
           Thread.sleep(plan.tick().multipliedBy(Link.MAX_SILENT_TICKS));
         }
         listener.lost(why);
