@@ -132,7 +132,7 @@ public final class GuestNode implements JoinedNode {
         throw e;
       }
       resources = open;
-      NodeFacts facts = LocalFacts.of(parts, ROUTE, plan.overrides().containsKey("data.path"));
+      NodeFacts facts = LocalFacts.of(parts, ROUTE, parts.ownData());
       system.tell(() -> {
         if (leaving == null && !result.isDone()) {
           workers.start(guardian.resultNow(), plan, open, facts);

@@ -2,7 +2,6 @@ package org.estafette.actor.cluster;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
-import akka.actor.typed.ChildFailed;
 import akka.actor.typed.PostStop;
 import akka.actor.typed.Terminated;
 import akka.actor.typed.javadsl.AbstractBehavior;
@@ -17,8 +16,6 @@ import akka.cluster.typed.Cluster;
 import akka.cluster.typed.Subscribe;
 import akka.japi.function.Function;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +32,6 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.wire.UpdateCodec;
-import org.estafette.actor.worker.WorkerSetup;
 import org.estafette.actor.worker.WorkerSpawner;
 import org.jspecify.annotations.Nullable;
 
@@ -51,18 +47,16 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   private final DowningWait downing;
   private final TimerScheduler<NodeMessage> timers;
   private final ClusterSearch search;
-  private final List<ActorRef<WorkerMessage>> workers = new ArrayList<>();
+  private final NodeWorkers workers = new NodeWorkers();
   private Set<ActorRef<ServerMessage>> reachable = Set.of();
   private boolean asked;
   private boolean leaving;
-  private int running;
   private long run;
   // Other threads read it too.
   private volatile @Nullable ActorRef<ServerMessage> server;
   private @Nullable Thread contactCheck;
   private @Nullable String over;
   private @Nullable Thread opener;
-  private @Nullable Throwable failure;
 
   static Behavior<NodeMessage> create(
       WorkerRole owner, WorkerRole.Plan plan, RunConfig config, AddressSource source) {
@@ -321,21 +315,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
             m.parts().training(),
             LocalFacts.route(m.parts().port().endpoint(), m.run().server()),
             m.parts().training().ownData());
-    for (int i = 0; i < m.parts().workers(); i++) {
-      String key = m.parts().workers() == 1 ? plan.key() : plan.key() + "-" + i;
-      WorkerSetup worker =
-          new WorkerSetup(
-              key,
-              plan.firstIndex() + i,
-              m.parts().run(),
-              m.parts().training(),
-              m.parts().port(),
-              owner.threads(),
-              facts,
-              plan.listener());
-      workers.add(WorkerSpawner.spawn(getContext(), worker));
-      running++;
-    }
+    workers.start(getContext(), plan, m.parts(), facts);
     return this;
   }
 
@@ -344,7 +324,7 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   /** Workers end by themselves, because a script may still have work to do after its loop. */
   private Behavior<NodeMessage> onRunOver(String reason) {
     over = reason;
-    return running == 0 ? ended() : this;
+    return workers.anyRunning() ? this : ended();
   }
 
   private Behavior<NodeMessage> ended() {
@@ -355,12 +335,12 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
   }
 
   private Behavior<NodeMessage> onLeave() {
-    if (running == 0) {
+    if (!workers.anyRunning()) {
       return Behaviors.stopped();
     }
     if (!leaving) {
       leaving = true;
-      workers.forEach(w -> w.tell(new WorkerMessage.Stop()));
+      workers.leave();
       timers.startSingleTimer(new NodeMessage.LeaveNow(), config.cluster().leaveWithin());
     }
     return this;
@@ -368,13 +348,11 @@ final class JoiningActor extends AbstractBehavior<NodeMessage> {
 
   /** Workers end by themselves when the run is over. Failures are reported. */
   private Behavior<NodeMessage> onWorkerEnded(Terminated ended) {
-    if (ended instanceof ChildFailed failed) {
-      failure = failed.cause();
-    }
-    running--;
-    if (running > 0) {
+    workers.ended(ended);
+    if (workers.anyRunning()) {
       return this;
     }
+    Throwable failure = workers.failure();
     return failure == null ? ended() : fail(failure);
   }
 
