@@ -1,18 +1,50 @@
 package org.estafette.actor.files;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.estafette.format.chat.VisibleText;
+import org.estafette.format.model.KnownDigests;
 
 /** Compares a copy on this disk with a part of a manifest, reading as little as it can. */
 final class CopyCheck {
+  /** The files that decide which token gets which ID; a tokenizer of one file has no name. */
+  private static final Set<String> VOCABULARY =
+      Set.of("", "tokenizer.json", "vocab.json", "merges.txt", "tokenizer.model");
+
   private CopyCheck() {}
+
+  /** Whether a path has the content of a listed file. */
+  static boolean has(Path path, ListedFile file) throws InterruptedIOException {
+    try {
+      return Files.isRegularFile(path)
+          && Files.size(path) == file.size()
+          && KnownDigests.of(path, _ -> {}).equals(file.sha256());
+    } catch (IOException unreadable) {
+      Retries.checkInterrupt();
+      return false;
+    }
+  }
+
+  /** The name of a file that gives a copy of a tokenizer another vocabulary; empty if none does. */
+  static String otherVocabulary(ListedPart listed, Path copy) throws InterruptedIOException {
+    for (ListedFile file : listed.files()) {
+      Path own = copy.resolve(file.name());
+      if (VOCABULARY.contains(file.name()) && Files.isRegularFile(own) && !has(own, file)) {
+        return VisibleText.of(listed.nameOf(file));
+      }
+    }
+    return "";
+  }
 
   /** How the copy differs, safe to print; empty if it does not. */
   static String difference(

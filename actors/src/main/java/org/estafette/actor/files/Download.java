@@ -21,7 +21,6 @@ import java.util.function.Consumer;
 import org.estafette.actor.config.ConfigException;
 import org.estafette.format.chat.VisibleText;
 import org.estafette.format.hub.Hub;
-import org.estafette.format.model.KnownDigests;
 import org.estafette.kernel.Flock;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +92,7 @@ final class Download {
       List<Integer> missing = new ArrayList<>();
       long bytes = 0;
       for (int index = 0; index < listed.files().size(); index++) {
-        if (!has(target(index), file(index)) && !copy(index, similar)) {
+        if (!CopyCheck.has(target(index), file(index)) && !copy(index, similar)) {
           missing.add(index);
           bytes += Math.max(0, file(index).size() - entry.partial(index).toFile().length());
         }
@@ -119,22 +118,11 @@ final class Download {
     return entry.root(listed).resolve(file(index).name());
   }
 
-  private static boolean has(Path path, ListedFile file) throws InterruptedIOException {
-    try {
-      return Files.isRegularFile(path)
-          && Files.size(path) == file.size()
-          && KnownDigests.of(path, _ -> {}).equals(file.sha256());
-    } catch (IOException unreadable) {
-      Retries.checkInterrupt();
-      return false;
-    }
-  }
-
   /** Copies a file if this disk has it. A link would change when the user's file does. */
   private boolean copy(int index, @Nullable Path similar) throws InterruptedIOException {
     ListedFile file = file(index);
     Path from = similar == null ? null : similar.resolve(file.name());
-    if (from == null || !has(from, file)) {
+    if (from == null || !CopyCheck.has(from, file)) {
       from = part.isData() || file.size() < HUB_BYTES ? null : Hub.cachedFile(file.sha256());
     }
     if (from == null) {

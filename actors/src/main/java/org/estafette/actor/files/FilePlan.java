@@ -137,6 +137,15 @@ final class FilePlan {
       String text = differs + ", so this node uses it as its own; it stays on this machine";
       return new Step(part, Action.OWN, text, listed, found);
     }
+    // A folder that only lacks the tokenizer, or has other settings for it, is completed instead.
+    String vocabulary =
+        named && part == Part.TOKENIZER && found != null
+            ? CopyCheck.otherVocabulary(listed, found)
+            : "";
+    if (!vocabulary.isEmpty()) {
+      String text = copy + " is not " + run + " (" + vocabulary + " differs)" + remedy(listed);
+      return new Step(part, Action.REFUSE, text, listed, found);
+    }
     if (named && part != Part.TOKENIZER) {
       String text = part.option + " " + differs + remedy(listed);
       return new Step(part, Action.REFUSE, text, listed, found);
@@ -151,7 +160,7 @@ final class FilePlan {
           part, Action.REFUSE, missing(part, listed, found == null ? "" : differs), listed, found);
     }
     moveToCache(part, listed);
-    String text = found == null && !named ? "" : differs + ", and is passed over";
+    String text = found == null && !named ? "" : differs + ", so the run's is used instead";
     return new Step(part, Action.FETCH, text, listed, found);
   }
 

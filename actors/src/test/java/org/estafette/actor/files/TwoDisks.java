@@ -1,0 +1,131 @@
+package org.estafette.actor.files;
+
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ProtocolException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+
+/** A coordinator's disk in the folder {@code a}, and a node's in {@code b}, with the same paths. */
+final class TwoDisks {
+  /** Stands between a node and the files. */
+  @FunctionalInterface
+  interface Link {
+    InputStream carry(InputStream in, long from) throws IOException;
+  }
+
+  final Path a;
+  final Path b;
+  final List<String> notices = new CopyOnWriteArrayList<>();
+
+  /** The bytes of files that were sent. */
+  final AtomicLong sent = new AtomicLong();
+
+  volatile Link link = (in, from) -> in;
+  long bound = 1L << 30;
+  long free = 1L << 40;
+  Duration patience = Duration.ofSeconds(30);
+
+  TwoDisks(Path dir) throws IOException {
+    this.a = Files.createDirectories(dir.resolve("a"));
+    this.b = Files.createDirectories(dir.resolve("b"));
+  }
+
+  static Path noise(Path file, int bytes, int seed) throws IOException {
+    byte[] content = new byte[bytes];
+    new Random(seed).nextBytes(content);
+    Files.createDirectories(file.resolveSibling(""));
+    return Files.write(file, content);
+  }
+
+  /** A run; in its settings, "@" stands for the coordinator's disk. */
+  Run run(String... settings) {
+    RunConfig config = ConfigReader.read(null, settings(a, settings));
+    return new Run(config, new ServedFiles(config, false, false, a.resolve("out")));
+  }
+
+  private static Map<String, String> settings(Path disk, String... pairs) {
+    Map<String, String> settings = new HashMap<>();
+    for (int i = 0; i < pairs.length; i += 2) {
+      settings.put(pairs[i], pairs[i + 1].replaceFirst("^@", disk.toString()));
+    }
+    return settings;
+  }
+
+  FileCache cache() {
+    return new FileCache(b.resolve("cache"), bound, _ -> free);
+  }
+
+  /** Its files as they come over the link. */
+  final class Run implements FileSource {
+    final RunConfig config;
+    final ServedFiles served;
+
+    /** Whether a node has asked for the manifest. */
+    volatile boolean asked;
+
+    Run(RunConfig config, ServedFiles served) {
+      this.config = config;
+      this.served = served;
+    }
+
+    /** What a node makes of the configuration; in its settings, "@" stands for its disk. */
+    RunConfig onNode(String... settings) {
+      String text = ConfigReader.renderForNodes(config).replace(a.toString(), b.toString());
+      return ConfigReader.parse(text, settings(b, settings), _ -> {});
+    }
+
+    NodeFiles join(String... settings) throws IOException {
+      return obtain(onNode(settings), false);
+    }
+
+    NodeFiles joinOnSameDisk() throws IOException {
+      return obtain(
+          ConfigReader.parse(ConfigReader.renderForNodes(config), Map.of(), _ -> {}), true);
+    }
+
+    private NodeFiles obtain(RunConfig own, boolean sameMachine) throws IOException {
+      Retries retries = new Retries(patience, ProtocolException.class, notices::add);
+      return NodeFiles.obtain(own, this, sameMachine, cache(), retries, notices::add);
+    }
+
+    FileManifest listed() throws IOException {
+      return Manifests.await(served, new Retries(patience, IOException.class, _ -> {}), _ -> {});
+    }
+
+    @Override
+    public byte[] manifest() throws IOException {
+      byte[] json = served.manifest();
+      asked = true;
+      return json;
+    }
+
+    @Override
+    public String stamps() {
+      return served.stamps();
+    }
+
+    @Override
+    public InputStream open(String sha256, long from) throws IOException {
+      InputStream in = link.carry(served.open(sha256, from), from);
+      return new FilterInputStream(in) {
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+          int count = in.read(into, offset, length);
+          sent.addAndGet(Math.max(0, count));
+          return count;
+        }
+      };
+    }
+  }
+}

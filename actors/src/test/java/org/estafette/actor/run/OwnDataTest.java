@@ -1,0 +1,63 @@
+package org.estafette.actor.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.estafette.actor.config.ConfigReader;
+import org.estafette.actor.config.RunConfig;
+import org.estafette.algorithm.train.DeviceTrainer;
+import org.estafette.algorithm.train.TrainOrder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node that has other data than its run. */
+final class OwnDataTest {
+  @TempDir Path dir;
+
+  private static double loss(TrainingParts parts, int worker, int shard) {
+    try (DeviceTrainer trainer = parts.trainers().newTrainer(worker, null)) {
+      trainer.load(parts.model().initialParameters());
+      return trainer.train(new TrainOrder(1, shard, 0, 0, 1), () -> false).meanLoss();
+    }
+  }
+
+  @Test
+  void shouldDivideAllOfItAmongItsOwnWorkersWhateverShardsTheyAreGiven() throws IOException {
+    Path text = TinyRuns.text(dir);
+    RunConfig config = ConfigReader.read(null, TinyRuns.settings(text, "workers.count", "8"));
+    try (TrainingParts all = TinyRuns.parts(text, "workers.count", "1");
+        TrainingParts own = TrainingParts.openOwnData(config, 2, false, _ -> {}, null)) {
+      assertThat(own.ownData()).isTrue();
+      assertThat(own.dataset().shardTokens(0) + own.dataset().shardTokens(1))
+          .isEqualTo(all.dataset().shardTokens(0));
+      assertThat(loss(own, 0, 7)).isEqualTo(loss(own, 0, 4)).isNotEqualTo(loss(own, 1, 7));
+    }
+  }
+
+  private RunConfig onChats(String... settings) throws IOException {
+    StringBuilder chats = new StringBuilder();
+    for (int i = 0; i < 20; i++) {
+      chats.append("{\"prompt\": \"").append(i).append("\", \"completion\": \"yes\"}\n");
+    }
+    var all = TinyRuns.settings(Files.writeString(dir.resolve("chats.jsonl"), chats), settings);
+    all.put("model.context", "64");
+    return ConfigReader.read(null, all);
+  }
+
+  @Test
+  void shouldRefuseChatsInARunThatHandsOutTheStepsOfOthers() throws IOException {
+    RunConfig config = onChats("epochs", "1", "data.size", "12345");
+    assertThatThrownBy(() -> TrainingParts.openOwnData(config, 1, false, _ -> {}, null))
+        .hasMessageContainingAll("a run by epochs", "--tokens N");
+  }
+
+  @Test
+  void shouldRefuseChatsInARunOnPreferences() throws IOException {
+    RunConfig config = onChats();
+    assertThatThrownBy(() -> TrainingParts.openOwnData(config, 1, true, _ -> {}, null))
+        .hasMessageContaining("this node's data is not preferences");
+  }
+}
