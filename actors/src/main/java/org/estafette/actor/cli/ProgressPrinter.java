@@ -64,7 +64,7 @@ final class ProgressPrinter {
 
   private static String describe(WorkerMachine machine) {
     if (machine.hardware() == null) {
-      return "its release does not describe the machine";
+      return "its release neither describes the machine nor checks its files against the run's";
     }
     return machine.hardware()
         + "; over "

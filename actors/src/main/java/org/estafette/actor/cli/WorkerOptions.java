@@ -24,7 +24,8 @@ final class WorkerOptions {
   @Option(
       names = "--data",
       paramLabel = "PATH",
-      description = "Path of the run's data on this machine, if it differs from the coordinator's.")
+      description =
+          "A copy of the run's data, or data of this node's own. Default: fetched from the run.")
   @Nullable Path data;
 
   @Option(
@@ -37,8 +38,7 @@ final class WorkerOptions {
       names = "--base",
       paramLabel = "DIR",
       description =
-          "Folder of the run's --model on this machine, if it differs from the coordinator's; or"
-              + " org/name.")
+          "A copy of the run's --model: a folder, or org/name. Default: fetched from the run.")
   @Nullable Path base;
 
   @Option(

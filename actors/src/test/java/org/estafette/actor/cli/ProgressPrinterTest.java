@@ -49,7 +49,8 @@ final class ProgressPrinterTest {
             "  worker-2 (laptop) joined: 8 cores, 32 GB; over TLS; its own data",
             "  worker-2 (laptop) lost: no sign of life for 20 s",
             "  worker-2 (laptop) rejoined: 8 cores, 32 GB; over TLS; its own data",
-            "  worker-2 (10.0.0.7:2551) joined: its release does not describe the machine",
+            "  worker-2 (10.0.0.7:2551) joined: its release neither describes the machine nor"
+                + " checks its files against the run's",
             "  failed to join: pi: no memory");
   }
 
