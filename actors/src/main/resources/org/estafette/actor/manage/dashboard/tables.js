@@ -19,8 +19,7 @@ const COLUMNS = [
   { head: 'rounds', number: true },
   { head: 'staleness', number: true, title: 'mean / max' },
   { head: 'share', number: true, title: 'of all that was applied' },
-  { head: 'loss', number: true, title: 'of its newest round' },
-  { head: 'last push', number: true },
+  { head: 'loss', number: true, title: 'of its newest round, and when it last pushed' },
 ];
 
 /** A cell with a second line. */
@@ -55,8 +54,7 @@ function workerRow(w, now) {
       count(w.accepted) + ' accepted, ' + count(w.merged) + ' merged' + (refused > 0 ? '; refused: ' + reasons(w.refused) : '')),
     w.accepted + w.merged > 0 ? w.staleness.mean.toFixed(2) + ' / ' + w.staleness.max : '–',
     two(percent(w.contribution), el('meter', { min: 0, max: 1, value: w.contribution, 'aria-hidden': 'true' })),
-    loss(w.loss),
-    w.last_seconds == null ? '–' : duration(Math.max(0, now - w.last_seconds)) + ' ago',
+    two(loss(w.loss), w.last_seconds == null ? '' : duration(Math.max(0, now - w.last_seconds)) + ' ago'),
   ];
 }
 
