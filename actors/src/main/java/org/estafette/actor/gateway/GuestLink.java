@@ -41,6 +41,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
   private final Plan plan;
   private final Listener listener;
   private final CompletableFuture<String> outcome = new CompletableFuture<>();
+  private final CompletableFuture<Void> firstLink = new CompletableFuture<>();
   private final Thread thread;
   private volatile @Nullable RunProxy proxy;
   private volatile @Nullable TensorPort port;
@@ -99,8 +100,13 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     return runOver;
   }
 
-  /** Tells the run why this guest gives up, if it is linked. */
+  /** Tells the run why this guest gives up. A quick failure has to wait for the first link. */
   public void report(ServerMessage.NodeFailed failure) {
+    try {
+      endsWithin(CompletableFuture.anyOf(firstLink, outcome), Handshake.TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
     RunProxy linked = proxy;
     if (linked != null) {
       linked.tell(failure);
@@ -123,6 +129,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
       while (true) {
         RunProxy linked = dial(why);
         proxy = linked;
+        firstLink.complete(null);
         if (!why.isEmpty()) {
           listener.back();
         }
@@ -160,7 +167,7 @@ public final class GuestLink implements Tunnel, AutoCloseable {
     return ended.join();
   }
 
-  private static boolean endsWithin(CompletableFuture<String> ended, Duration time)
+  private static boolean endsWithin(CompletableFuture<?> ended, Duration time)
       throws InterruptedException {
     try {
       ended.get(time.toNanos(), TimeUnit.NANOSECONDS);
