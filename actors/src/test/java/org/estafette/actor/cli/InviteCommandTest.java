@@ -143,6 +143,17 @@ final class InviteCommandTest {
   }
 
   @Test
+  void shouldSayThatASimulationHasNoGateway() throws IOException {
+    List<String> args =
+        new ArrayList<>(List.of("simulate", "--out", dir.resolve("run").toString()));
+    TinyRuns.settings(TinyRuns.text(dir), "tokens", "320", "gateway.enabled", "true")
+        .forEach((k, v) -> args.addAll(List.of("--set", k + "=" + v)));
+    assertThat(InProcessCli.call(args.toArray(String[]::new)).out())
+        .contains("no effect in this run: gateway.*");
+    assertRefused(invite(), "has no gateway");
+  }
+
+  @Test
   void shouldNotQuoteAnInvitationInTheWrongPlace() throws IOException {
     List<GatewayAddress> here = List.of(GatewayAddress.of("127.0.0.1", 9));
     String text = Invitations.inMemory().issue(here, null, "").text();
