@@ -14,11 +14,14 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.record.PlainText;
 import org.estafette.actor.transport.ChannelSettings;
 import org.estafette.channel.ChannelConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Decides how the tensors of a node travel once it can talk to the coordinator as a member. */
 final class MemberRoute {
   static final String FORCED = "of --route tls";
 
+  private static final Logger LOG = LoggerFactory.getLogger(MemberRoute.class);
   private static final String OPEN_UDP =
       "allow UDP between both machines (channel.port pins the port of each, and channel.advertise"
           + " gives its address behind NAT)";
@@ -60,7 +63,10 @@ final class MemberRoute {
       return new Found(0, "shared memory");
     }
     try {
+      long began = System.nanoTime();
       PacketSize size = PacketSize.find(system, run, own);
+      LOG.info(
+          "probed the packet size in {} ms: {}", (System.nanoTime() - began) / 1_000_000, size);
       if (size.bytes() == 0) {
         throw throughGateway(system, run, request, size.note());
       }

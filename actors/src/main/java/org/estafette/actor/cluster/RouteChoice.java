@@ -15,6 +15,7 @@ import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.invitation.Invitation;
 import org.estafette.actor.invitation.NodeKeys;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Chooses how a node reaches its run, and starts it that way. One instance serves all attempts of a
@@ -185,7 +186,12 @@ public final class RouteChoice implements AutoCloseable {
         try {
           gateway.call(DirectCalls.OFFER, new byte[0]);
         } catch (IOException e) {
-          throw MemberRoute.noRoute(reason, String.valueOf(e.getMessage()));
+          LoggerFactory.getLogger(RouteChoice.class).info("no gateway: {}", e.getMessage());
+          throw MemberRoute.noRoute(
+              reason,
+              "the TLS port that the coordinator has opened, "
+                  + gateway.address()
+                  + ", cannot be reached either (gateway.port pins it)");
         }
       }
       return new AsGuest(gateway, reason);
