@@ -54,7 +54,7 @@ final class DialException extends IOException {
         switch (status) {
           case 502, 503, 504 ->
               "it does not reach the gateway; check that the run is active, and that the proxy"
-                  + " forwards to its port with HTTPS and TLS 1.3";
+                  + " forwards to its port with HTTPS";
           case 401, 403 -> "it must let requests through without a login of its own";
           case 429 -> "its limit on requests is too low";
           default -> "check that it forwards " + address.prefix() + "/ to the gateway";

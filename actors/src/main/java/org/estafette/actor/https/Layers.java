@@ -23,6 +23,7 @@ import akka.util.ByteString;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
@@ -56,6 +57,14 @@ final class Layers {
           """
               .formatted(PortLimits.REQUEST_BYTES, Unauthorized.class.getName()));
 
+  private static final List<String> CIPHERS =
+      List.of(
+          "TLS_AES_256_GCM_SHA384",
+          "TLS_AES_128_GCM_SHA256",
+          "TLS_CHACHA20_POLY1305_SHA256",
+          "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",
+          "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
+
   private final BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> http;
   private final Requests requests;
 
@@ -80,10 +89,7 @@ final class Layers {
   Flow<ByteString, ByteString, NotUsed> tcp(Connection connection, SSLContext tls) {
     // A silent connection gets neither an engine nor buffers.
     Flow<ByteString, ByteString, ?> secured =
-        Flow.lazyFlow(() ->
-            TLS.create(() -> engine(tls), TLSClosing.eagerClose())
-                .reversed()
-                .join(http(connection)));
+        Flow.lazyFlow(() -> tls(tls).reversed().join(http(connection)));
     var counted =
         Flow.<ByteString>create()
             .map(bytes -> {
@@ -125,10 +131,21 @@ final class Layers {
             }));
   }
 
-  private static SSLEngine engine(SSLContext tls) {
-    SSLEngine engine = tls.createSSLEngine();
+  /** Nodes speak TLS 1.3, but nginx before 1.23.4 does so only if it is told. */
+  private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls(
+      SSLContext context) {
+    SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(false);
-    engine.setEnabledProtocols(new String[] {"TLSv1.3"});
-    return engine;
+    engine.setEnabledProtocols(new String[] {"TLSv1.3", "TLSv1.2"});
+    engine.setEnabledCipherSuites(CIPHERS.toArray(String[]::new));
+    return TLS.create(
+        () -> engine,
+        session -> {
+          // Otherwise one connection could ask for handshake after handshake.
+          if (session.getProtocol().equals("TLSv1.2")) {
+            engine.setEnabledCipherSuites(new String[0]);
+          }
+        },
+        TLSClosing.eagerClose());
   }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.ssl.SSLSocket;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
@@ -35,9 +36,18 @@ final class TestPort implements AutoCloseable, FileSource {
 
   static final int LENGTH = 1_000_003;
 
+  static final String UPGRADE =
+      "Upgrade: websocket\r\nConnection: upgrade\r\nSec-WebSocket-Version: 13\r\n"
+          + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
+
   /** Long enough for a busy machine. */
   static final HttpsDialer.Timeouts PATIENT =
       new HttpsDialer.Timeouts(Duration.ofMinutes(1), Duration.ofMinutes(1), Duration.ofMinutes(1));
+
+  /** The defaults, with time for a busy machine. */
+  static final PortLimits UNHURRIED = limits(Duration.ofMinutes(2), Duration.ofMinutes(2));
+
+  private static final Network PLAIN = Network.of(Map.of());
 
   final Invitations invitations;
   final Invitation invitation;
@@ -46,10 +56,6 @@ final class TestPort implements AutoCloseable, FileSource {
   final AtomicInteger calls = new AtomicInteger();
   final AtomicInteger openFiles = new AtomicInteger();
   final AtomicLong bytesRead = new AtomicLong();
-
-  TestPort(ActorSystem system) {
-    this(system, PortLimits.DEFAULT);
-  }
 
   TestPort(ActorSystem system, PortLimits limits) {
     this(system, limits, Invitations.inMemory(), 0);
@@ -72,6 +78,19 @@ final class TestPort implements AutoCloseable, FileSource {
                 """)
             .withFallback(ConfigFactory.parseResources("estafette-akka.conf"))
             .withFallback(ConfigFactory.load()));
+  }
+
+  static PortLimits limits(Duration patience, Duration idle) {
+    PortLimits usual = PortLimits.DEFAULT;
+    return new PortLimits(
+        usual.admitted(),
+        usual.downloads(),
+        usual.waiting(),
+        usual.waitingPerAddress(),
+        patience,
+        idle,
+        usual.failures(),
+        usual.requests());
   }
 
   private Services services() {
@@ -113,16 +132,15 @@ final class TestPort implements AutoCloseable, FileSource {
         invitation, environment.isEmpty() ? PLAIN : Network.of(environment), PATIENT);
   }
 
-  private static final Network PLAIN = Network.of(Map.of());
-
   Socket tcp() throws IOException {
     return new Socket(InetAddress.ofLiteral(HOST), port.port());
   }
 
-  Socket tls() throws IOException {
-    return PinnedTrust.context(invitation, null)
-        .getSocketFactory()
-        .createSocket(tcp(), HOST, port.port(), true);
+  SSLSocket tls() throws IOException {
+    return (SSLSocket)
+        PinnedTrust.context(invitation, null)
+            .getSocketFactory()
+            .createSocket(tcp(), HOST, port.port(), true);
   }
 
   /** Sends a text as it is, and returns all that comes back until the port closes. */
@@ -131,6 +149,13 @@ final class TestPort implements AutoCloseable, FileSource {
       socket.getOutputStream().write(bytes(request));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
     }
+  }
+
+  /** A WebSocket whose frames the caller writes. */
+  Socket upgraded() throws IOException {
+    Socket socket = tls();
+    socket.getOutputStream().write(bytes(head("GET", "/v1/socket") + UPGRADE + "\r\n"));
+    return socket;
   }
 
   /** The head of a request with the invitation, without its empty last line. */
