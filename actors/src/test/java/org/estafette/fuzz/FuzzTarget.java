@@ -3,6 +3,10 @@ package org.estafette.fuzz;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.checkpoint.SafetensorsFuzz;
+import org.estafette.actor.files.ManifestFuzz;
+import org.estafette.actor.https.HttpsFuzz;
+import org.estafette.actor.invitation.InvitationFuzz;
+import org.estafette.actor.invitation.NodeKeysFuzz;
 import org.estafette.actor.manage.HttpFuzz;
 import org.estafette.channel.FrameFuzz;
 
@@ -13,7 +17,11 @@ public enum FuzzTarget {
   PUSH(PushFuzz.class, PushFuzz::fuzzerTestOneInput, PushFuzz::seeds),
   SAFETENSORS(SafetensorsFuzz.class, SafetensorsFuzz::fuzzerTestOneInput, SafetensorsFuzz::seeds),
   CONFIG(ConfigFuzz.class, ConfigFuzz::fuzzerTestOneInput, ConfigFuzz::seeds),
-  HTTP(HttpFuzz.class, HttpFuzz::fuzzerTestOneInput, HttpFuzz::seeds);
+  HTTP(HttpFuzz.class, HttpFuzz::fuzzerTestOneInput, HttpFuzz::seeds),
+  INVITATION(InvitationFuzz.class, InvitationFuzz::fuzzerTestOneInput, InvitationFuzz::seeds),
+  HTTPS(HttpsFuzz.class, HttpsFuzz::fuzzerTestOneInput, HttpsFuzz::seeds),
+  MANIFEST(ManifestFuzz.class, ManifestFuzz::fuzzerTestOneInput, ManifestFuzz::seeds),
+  KEYS(NodeKeysFuzz.class, NodeKeysFuzz::fuzzerTestOneInput, NodeKeysFuzz::seeds);
 
   /** Accepts any bytes; throws only if it finds a bug. */
   @FunctionalInterface

@@ -58,28 +58,28 @@ final class AcceptedSocket implements MessageSocket {
   }
 
   private void start(CompletionStage<Done> received) {
-    connection.carries(this);
+    connection.upgraded(this::close);
     var _ = received.whenComplete((_, _) -> finish());
     var _ = connection.aborted().thenAccept(waits::end);
   }
 
   private static Source<ByteBuffer, ?> whole(Message message, Connection connection)
       throws IOException {
-    try {
-      if (message.isText()) {
-        throw MessageBuffer.text();
-      }
-      BinaryMessage binary = message.asBinaryMessage();
-      return binary.isStrict()
-          ? Source.single(add(new MessageBuffer(), binary.getStrictData(), connection).take())
-          : binary
-              .getStreamedData()
-              .fold(new MessageBuffer(), (buffer, part) -> add(buffer, part, connection))
-              .map(MessageBuffer::take);
-    } catch (IOException e) {
-      connection.abort(String.valueOf(e.getMessage()));
-      throw e;
+    if (message.isText()) {
+      throw abort(connection, MessageBuffer.text());
     }
+    BinaryMessage binary = message.asBinaryMessage();
+    return binary.isStrict()
+        ? Source.single(add(new MessageBuffer(), binary.getStrictData(), connection).take())
+        : binary
+            .getStreamedData()
+            .fold(new MessageBuffer(), (buffer, part) -> add(buffer, part, connection))
+            .map(MessageBuffer::take);
+  }
+
+  private static IOException abort(Connection connection, IOException why) {
+    connection.abort(String.valueOf(why.getMessage()));
+    return why;
   }
 
   private static MessageBuffer add(MessageBuffer buffer, ByteString part, Connection connection)
@@ -88,8 +88,7 @@ final class AcceptedSocket implements MessageSocket {
       buffer.add(part.asByteBuffer());
       return buffer;
     } catch (IOException e) {
-      connection.abort(String.valueOf(e.getMessage()));
-      throw e;
+      throw abort(connection, e);
     }
   }
 
@@ -119,7 +118,11 @@ final class AcceptedSocket implements MessageSocket {
 
   @Override
   public void close() {
-    waits.end(Waits.CLOSED_HERE);
+    close(Waits.CLOSED_HERE);
+  }
+
+  private void close(String reason) {
+    waits.end(reason);
     in.cancel();
     finish();
   }

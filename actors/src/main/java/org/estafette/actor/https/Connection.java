@@ -1,13 +1,17 @@
 package org.estafette.actor.https;
 
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One TCP connection to the port, which carries one request. Thread-safe. */
 final class Connection {
+  private static final long GRACE = Duration.ofSeconds(2).toNanos();
+
   private final InetAddress address;
   private final LongSupplier clock;
   private final long opened;
@@ -18,8 +22,9 @@ final class Connection {
   private volatile boolean spoke;
   private volatile boolean refused;
   private volatile @Nullable String invitation;
-  private volatile @Nullable MessageSocket socket;
+  private volatile @Nullable Consumer<String> closeSocket;
   private long receivedWaiting;
+  private @Nullable Long uninvitedAt;
 
   /**
    * @param clock in nanoseconds
@@ -87,17 +92,32 @@ final class Connection {
     active = clock.getAsLong();
   }
 
-  void carries(MessageSocket upgraded) {
-    socket = upgraded;
+  /** It has become a WebSocket, which is closed with this and a reason. */
+  void upgraded(Consumer<String> close) {
+    closeSocket = close;
+  }
+
+  /**
+   * Its invitation has ended. The owner of a WebSocket gets a moment to tell the node so itself.
+   * Called by one thread only.
+   */
+  void uninvited() {
+    long now = clock.getAsLong();
+    if (uninvitedAt == null) {
+      uninvitedAt = now;
+    }
+    if (closeSocket == null || now - uninvitedAt >= GRACE) {
+      close("its invitation has expired or was revoked");
+    }
   }
 
   /** Ends it, but lets a WebSocket deliver what was sent. */
   void close(String reason) {
-    MessageSocket carried = socket;
+    Consumer<String> carried = closeSocket;
     if (carried == null) {
       abort(reason);
     } else {
-      carried.close();
+      carried.accept(reason);
     }
   }
 

@@ -179,7 +179,7 @@ final class Connections {
     for (Connection connection : endLateOnes()) {
       String invitation = connection.invitation();
       if (invitation != null && !verdicts.computeIfAbsent(invitation, valid::test)) {
-        connection.close("its invitation has expired or was revoked");
+        connection.uninvited();
       }
     }
   }

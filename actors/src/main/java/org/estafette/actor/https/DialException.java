@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.estafette.actor.invitation.GatewayAddress;
+import org.estafette.format.chat.VisibleText;
 import org.jspecify.annotations.Nullable;
 
 /** One address of a gateway does not work. The message says why, and what to do. */
@@ -145,7 +146,6 @@ final class DialException extends IOException {
 
   /** Makes one short line without terminal escapes of a text from another machine. */
   static String printable(String text) {
-    String start = text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text;
-    return start.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", " ");
+    return VisibleText.of(text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "…" : text);
   }
 }

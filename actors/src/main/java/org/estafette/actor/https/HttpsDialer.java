@@ -17,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.estafette.actor.config.GatewaySection;
+import org.estafette.actor.files.FileManifest;
 import org.estafette.actor.files.FileSource;
 import org.estafette.actor.https.DialException.Kind;
 import org.estafette.actor.invitation.GatewayAddress;
@@ -27,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /** Dials the gateway of an invitation, at whichever of its addresses answers. It needs no Akka. */
 public final class HttpsDialer implements Dialer {
-  /** The longest manifest or answer to a call. */
-  static final int MAX_ANSWER_BYTES = 32 << 20;
+  /** No answer to a call is longer than a manifest. */
+  private static final int MAX_ANSWER_BYTES = FileManifest.MAX_BYTES;
 
   private static final int MAX_STANDBYS = 16;
   private static final byte[] NOTHING = {};

@@ -73,7 +73,7 @@ class HttpsPortTest {
   void aRefusalShouldArriveAsOneLineOfTextAndAFailureShouldRevealNothing() {
     assertThatThrownBy(() -> dialer.call("refuse", bytes("né\u001b[2J\nin")))
         .isExactlyInstanceOf(IOException.class)
-        .hasMessage("né [2J in");
+        .hasMessage("né\\u001b[2J\\nin");
     assertThatThrownBy(() -> dialer.call("fail", new byte[0]))
         .hasMessage("the gateway has failed; its log says why");
     assertThatThrownBy(() -> dialer.call("other", new byte[0]))
