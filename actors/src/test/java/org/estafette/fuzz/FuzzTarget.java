@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.checkpoint.SafetensorsFuzz;
 import org.estafette.actor.files.ManifestFuzz;
+import org.estafette.actor.gateway.ControlFuzz;
+import org.estafette.actor.gateway.GuestFrameFuzz;
 import org.estafette.actor.https.HttpsFuzz;
 import org.estafette.actor.invitation.InvitationFuzz;
 import org.estafette.actor.invitation.NodeKeysFuzz;
@@ -21,7 +23,9 @@ public enum FuzzTarget {
   INVITATION(InvitationFuzz.class, InvitationFuzz::fuzzerTestOneInput, InvitationFuzz::seeds),
   HTTPS(HttpsFuzz.class, HttpsFuzz::fuzzerTestOneInput, HttpsFuzz::seeds),
   MANIFEST(ManifestFuzz.class, ManifestFuzz::fuzzerTestOneInput, ManifestFuzz::seeds),
-  KEYS(NodeKeysFuzz.class, NodeKeysFuzz::fuzzerTestOneInput, NodeKeysFuzz::seeds);
+  KEYS(NodeKeysFuzz.class, NodeKeysFuzz::fuzzerTestOneInput, NodeKeysFuzz::seeds),
+  CONTROL(ControlFuzz.class, ControlFuzz::fuzzerTestOneInput, ControlFuzz::seeds),
+  GUESTFRAME(GuestFrameFuzz.class, GuestFrameFuzz::fuzzerTestOneInput, GuestFrameFuzz::seeds);
 
   /** Accepts any bytes; throws only if it finds a bug. */
   @FunctionalInterface

@@ -93,7 +93,9 @@ public final class HttpsFuzz {
     }
     String text = answer.toString().replaceFirst("Date: .*\r\n", "");
     boolean invited = new String(data, StandardCharsets.ISO_8859_1).contains(SECRET);
-    if (text.startsWith("HTTP/1.1 5") || !(invited || text.isEmpty() || text.equals(REFUSAL))) {
+    // The answer to HEAD has no length.
+    var forStrangers = List.of("", REFUSAL, REFUSAL.replace("Content-Length: 0\r\n", ""));
+    if (text.startsWith("HTTP/1.1 5") || !(invited || forStrangers.contains(text))) {
       throw new IllegalStateException("answered with " + text);
     }
   }
