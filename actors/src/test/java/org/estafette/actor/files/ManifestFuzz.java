@@ -57,7 +57,13 @@ public final class ManifestFuzz {
         Stream.of(names).skip(1).map(name -> new ListedFile(name, 1, "a".repeat(64))).toList();
     var served =
         new ListedPart(
-            Part.MODEL.key, Offer.SERVED, "", names[0], files.size(), ListedPart.digest(files), files);
+            Part.MODEL.key,
+            Offer.SERVED,
+            "",
+            names[0],
+            files.size(),
+            ListedPart.digest(files),
+            files);
     var withheld = ListedPart.withheld(Part.DATA, "it is private", 5, "b".repeat(64));
     return FileManifest.of(List.of(served, withheld), false).json();
   }

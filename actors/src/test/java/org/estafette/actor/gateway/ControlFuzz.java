@@ -86,7 +86,9 @@ public final class ControlFuzz {
   private static Object sample(Type type) {
     if (type instanceof ParameterizedType generic) {
       Type[] of = generic.getActualTypeArguments();
-      return generic.getRawType() == Map.class ? Map.of("1", sample(of[1])) : List.of(sample(of[0]));
+      return generic.getRawType() == Map.class
+          ? Map.of("1", sample(of[1]))
+          : List.of(sample(of[0]));
     }
     Class<?> plain = (Class<?>) type;
     if (plain == Endpoint.class) {

@@ -2,7 +2,10 @@ package org.estafette.actor.https;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,6 +116,22 @@ class ConnectionsTest {
                 + " invitation",
             "the gateway refused 300 connections, the last one from 192.0.2.1: it showed no valid"
                 + " invitation");
+  }
+
+  @Test
+  void theSecurityPageShouldStateTheLimits() throws IOException {
+    String rate = "| %,d at once, then %.0f a second |";
+    assertThat(Files.readString(Path.of(System.getProperty("estafette.root"), "SECURITY.md")))
+        .contains(
+            "| %,d, of which %,d from".formatted(LIMITS.waiting(), LIMITS.waitingPerAddress()),
+            "| %,d, of which %,d downloads".formatted(LIMITS.admitted(), LIMITS.downloads()),
+            "| %d s and %d KiB |"
+                .formatted(LIMITS.patience().toSeconds(), PortLimits.WAITING_BYTES >> 10),
+            "| %d s |".formatted(LIMITS.idle().toSeconds()),
+            "| %d KiB |".formatted(PortLimits.REQUEST_BYTES >> 10),
+            "| %d KiB |".formatted(MessageSocket.MAX_BYTES >> 10),
+            rate.formatted(LIMITS.failures().burst(), LIMITS.failures().perSecond()),
+            rate.formatted(LIMITS.requests().burst(), LIMITS.requests().perSecond()));
   }
 
   private void pass(Duration time) {

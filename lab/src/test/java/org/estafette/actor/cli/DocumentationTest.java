@@ -269,7 +269,7 @@ final class DocumentationTest {
       for (Markdown.Block block : page.blocks()) {
         assertThat(block.language())
             .as(block.toString())
-            .isIn("", "console", "hocon", "java", "json", "yaml", "message", "python");
+            .isIn("", "console", "hocon", "java", "json", "yaml", "message", "python", "nginx");
       }
     }
   }
