@@ -68,7 +68,7 @@ final class Connections {
     if (own != null && own.size() >= limits.waitingPerAddress()) {
       displace(own);
     } else if (waitingCount >= limits.waiting()) {
-      displace(waiting.values().stream().max(Comparator.comparing(Set::size)).orElseThrow());
+      displace(waiting.values().stream().max(Comparator.comparingInt(Set::size)).orElseThrow());
     }
     Connection connection = new Connection(address, clock);
     waiting.computeIfAbsent(origin, _ -> new LinkedHashSet<>()).add(connection);

@@ -8,6 +8,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
 import java.net.http.WebSocketHandshakeException;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +18,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.estafette.actor.invitation.GatewayAddress;
 import org.estafette.actor.invitation.Invitation;
@@ -120,13 +123,17 @@ final class Exchanges implements AutoCloseable {
     DialedSocket.Receiver receiver = new DialedSocket.Receiver();
     CompletableFuture<WebSocket> opening = builder.buildAsync(uri, receiver);
     try {
-      WebSocket opened = opening.get();
+      // The JDK's timeout does not cover the body of a refusal.
+      WebSocket opened = opening.get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
       MessageSocket socket = new DialedSocket(opened, receiver, () -> open.remove(opened));
       keep(opened, socket::close);
       return socket;
     } catch (InterruptedException e) {
       var _ = opening.thenAccept(WebSocket::abort);
       throw Waits.interrupted();
+    } catch (TimeoutException e) {
+      var _ = opening.thenAccept(WebSocket::abort);
+      throw DialException.of(new HttpTimeoutException("no answer"), proxy);
     } catch (ExecutionException e) {
       if (!(e.getCause() instanceof WebSocketHandshakeException refusal)) {
         throw DialException.of(e, proxy);

@@ -225,7 +225,7 @@ public final class HttpsDialer implements Dialer {
       List<GatewayAddress> all, Map<GatewayAddress, DialException> failures) {
     Map<String, List<String>> byReason = new LinkedHashMap<>();
     failures.entrySet().stream()
-        .sorted(Comparator.comparing(failure -> all.indexOf(failure.getKey())))
+        .sorted(Comparator.comparingInt(failure -> all.indexOf(failure.getKey())))
         .forEach(failure ->
             byReason
                 .computeIfAbsent(

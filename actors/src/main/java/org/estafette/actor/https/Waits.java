@@ -24,6 +24,7 @@ final class Waits {
   private final AtomicReference<@Nullable String> reason = new AtomicReference<>();
 
   /** Starts an operation unless the socket has ended, and waits for it. */
+  @SuppressWarnings("CollectionUndefinedEquality") // Identity is meant.
   <T> T await(Supplier<? extends CompletionStage<T>> operation) throws IOException {
     CompletableFuture<T> result = new CompletableFuture<>();
     blocked.add(result);

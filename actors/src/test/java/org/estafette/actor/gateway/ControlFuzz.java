@@ -44,7 +44,9 @@ public final class ControlFuzz {
           throw new IllegalStateException("travels in the wrong direction: " + message);
         }
         Sender.of(message);
-        codec.read(ByteBuffer.wrap(codec.write(read.get()))).orElseThrow();
+        if (codec.read(ByteBuffer.wrap(codec.write(read.get()))).isEmpty()) {
+          throw new IllegalStateException("cannot be passed on: " + message);
+        }
       }
     }
     try {

@@ -93,7 +93,7 @@ class HttpsDialerTest {
         new HttpsDialer.Timeouts(Duration.ofMillis(100), Duration.ofHours(1), Duration.ofHours(1));
     Dialer dialer =
         kept(new HttpsDialer(port.invitation.at(List.of(silent())), Network.of(Map.of()), quick));
-    assertThatThrownBy(dialer::connect).hasMessageContaining("no connection in time");
+    assertThatThrownBy(dialer::connect).hasMessageContaining(" in time");
     assertThatThrownBy(dialer.files()::manifest).hasMessageContaining("no connection in time");
   }
 
@@ -220,7 +220,7 @@ class HttpsDialerTest {
 
   private GatewayAddress refusing() throws IOException {
     Socket bound = kept(new Socket());
-    bound.bind(new InetSocketAddress(HOST, 0));
+    bound.bind(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0));
     return GatewayAddress.of(HOST, bound.getLocalPort());
   }
 
@@ -246,7 +246,7 @@ class HttpsDialerTest {
     return accept(
         ServerSocketFactory.getDefault(),
         near -> {
-          Socket far = kept(new Socket(HOST, to));
+          Socket far = kept(new Socket(InetAddress.ofLiteral(HOST), to));
           near.getOutputStream().write(bytes("HTTP/1.1 200 OK\r\n\r\n"));
           inBackground(far, _ -> far.getInputStream().transferTo(near.getOutputStream()));
           near.getInputStream().transferTo(far.getOutputStream());

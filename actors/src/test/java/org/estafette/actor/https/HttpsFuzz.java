@@ -9,6 +9,7 @@ import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import com.typesafe.config.ConfigFactory;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -30,8 +31,13 @@ import org.estafette.actor.invitation.Invitations;
 public final class HttpsFuzz {
   /** All that a stranger gets, apart from the date. */
   static final String REFUSAL =
-      "HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: Bearer\r\nConnection: close\r\n"
-          + "Content-Length: 0\r\n\r\n";
+      """
+      HTTP/1.1 401 Unauthorized\r
+      WWW-Authenticate: Bearer\r
+      Connection: close\r
+      Content-Length: 0\r
+      \r
+      """;
 
   private static final String SECRET = "s3cret";
 
@@ -76,13 +82,13 @@ public final class HttpsFuzz {
   /** A request, and after an upgrade the frames of its WebSocket. */
   public static void fuzzerTestOneInput(byte[] data) throws Exception {
     Connection connection = Shared.CONNECTIONS.open(InetAddress.getLoopbackAddress());
-    StringBuffer answer = new StringBuffer();
+    var answer = new ByteArrayOutputStream();
     try {
       Source.<TLSProtocol.SslTlsInbound>single(
               new TLSProtocol.SessionBytes(Shared.SESSION, ByteString.fromArray(data)))
           .via(Shared.LAYERS.http(connection))
           .collectType(TLSProtocol.SendBytes.class)
-          .toMat(Sink.foreach(sent -> answer.append(sent.bytes().utf8String())), Keep.right())
+          .toMat(Sink.foreach(sent -> answer.write(sent.bytes().toArray())), Keep.right())
           .run(Shared.STREAMS)
           .toCompletableFuture()
           .get(15, TimeUnit.SECONDS);
@@ -91,7 +97,7 @@ public final class HttpsFuzz {
     } finally {
       connection.ended().complete(true);
     }
-    String text = answer.toString().replaceFirst("Date: .*\r\n", "");
+    String text = answer.toString(StandardCharsets.ISO_8859_1).replaceFirst("Date: .*\r\n", "");
     boolean invited = new String(data, StandardCharsets.ISO_8859_1).contains(SECRET);
     // The answer to HEAD has no length.
     var forStrangers = List.of("", REFUSAL, REFUSAL.replace("Content-Length: 0\r\n", ""));

@@ -37,8 +37,12 @@ final class TestPort implements AutoCloseable, FileSource {
   static final int LENGTH = 1_000_003;
 
   static final String UPGRADE =
-      "Upgrade: websocket\r\nConnection: upgrade\r\nSec-WebSocket-Version: 13\r\n"
-          + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
+      """
+      Upgrade: websocket\r
+      Connection: upgrade\r
+      Sec-WebSocket-Version: 13\r
+      Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+      """;
 
   /** Long enough for a busy machine. */
   static final HttpsDialer.Timeouts PATIENT =
