@@ -123,6 +123,9 @@ class HttpsDialerTest {
 
   @Test
   void aStandbyShouldBeTriedAtTheGatewaysPort() throws Exception {
+    // The former server's machine, where nothing listens.
+    kept(new Socket())
+        .bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), port.port.port()));
     Dialer dialer = dialer(Map.of(), GatewayAddress.of("127.0.0.2", port.port.port()));
     dialer.alsoTry(HOST);
     assertThat(dialer.files().manifest()).asString().isEqualTo("{}");

@@ -78,9 +78,8 @@ class PortLimitsTest {
     try (TestPort port = new TestPort(system, TestPort.limits(Duration.ofMillis(200), LONG));
         Socket silent = port.tcp();
         Socket slow = port.tcp()) {
-      slow.getOutputStream().write(START_OF_HANDSHAKE);
+      awaitEnd(slow, START_OF_HANDSHAKE);
       awaitEnd(silent);
-      awaitEnd(slow);
     }
   }
 
@@ -172,12 +171,13 @@ class PortLimitsTest {
     }
   }
 
-  private static void awaitEnd(Socket socket) throws IOException {
+  private static void awaitEnd(Socket socket, byte... sentFirst) throws IOException {
     socket.setSoTimeout(60_000);
     try {
+      socket.getOutputStream().write(sentFirst);
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (SocketException reset) {
-      assertThat(reset).hasMessageContaining("reset");
+      assertThat(reset).hasMessageFindingMatch("reset|Broken pipe");
     }
   }
 }
