@@ -50,7 +50,9 @@ public final class HttpsPort implements AutoCloseable {
       Services services) {
     Refusals refusals = new Refusals(System::nanoTime, LOG::info);
     SSLContext tls = invitations.tls();
-    this.connections = new Connections(limits, System::nanoTime, refusals);
+    this.connections =
+        new Connections(
+            limits.within(Runtime.getRuntime().maxMemory()), System::nanoTime, refusals);
     this.materializer = materializer(system);
     Layers layers =
         new Layers(system, new Requests(invitations::admit, connections, services, materializer));

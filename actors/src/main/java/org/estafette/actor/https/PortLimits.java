@@ -41,6 +41,16 @@ public record PortLimits(
   /** What a waiting connection may send, including the TLS handshake. */
   static final int WAITING_BYTES = 2 * REQUEST_BYTES;
 
+  /** Four times what a waiting connection can hold: the buffers of TLS, and a request's head. */
+  private static final long HEAP_PER_WAITING = 768 << 10;
+
+  /** With fewer waiting connections if strangers could otherwise fill a heap of so many bytes. */
+  PortLimits within(long heap) {
+    int fit = Math.clamp(heap / HEAP_PER_WAITING, 1, waiting);
+    return new PortLimits(
+        admitted, downloads, fit, waitingPerAddress, patience, idle, failures, requests);
+  }
+
   /** A sustained rate, and how many may come at once. */
   public record Rate(double perSecond, int burst) {}
 }

@@ -43,6 +43,13 @@ class ConnectionsTest {
   }
 
   @Test
+  void aSmallHeapShouldLetFewerConnectionsWait() {
+    assertThat(LIMITS.within(768 << 20)).isEqualTo(LIMITS);
+    assertThat(LIMITS.within(Long.MAX_VALUE)).isEqualTo(LIMITS);
+    assertThat(LIMITS.within(192 << 20).waiting()).isEqualTo(256);
+  }
+
+  @Test
   void anIpv6NetworkShouldCountAsOneAddress() {
     List<Connection> crowd =
         IntStream.range(0, 1000).mapToObj(i -> open("2001:db8::" + i)).toList();
