@@ -54,6 +54,7 @@ final class Downing {
   record Tick() {}
 
   private Downing(ActorContext<Tick> context, Supplier<Optional<Duration>> heartbeat) {
+    context.setLoggerName(Downing.class);
     this.context = context;
     this.cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
     this.heartbeat = heartbeat;
