@@ -37,7 +37,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   volatile BooleanSupplier streamsBlocked = () -> false;
 
   final ChannelCounters counters = new ChannelCounters();
-  private final SuspendAwareClock clientClock;
+  private final SuspendAwareClock clock;
   private final AdaptiveIdleStrategy idle;
   private final Queue<OutgoingFrame> incoming = new ManyToOneConcurrentLinkedQueue<>();
   private final Queue<Endpoint> forgotten = new ManyToOneConcurrentLinkedQueue<>();
@@ -68,7 +68,7 @@ final class ChannelAgent implements Runnable, ErrorHandler {
     this.listener = listener;
     this.hooks = hooks;
     this.idle = new AdaptiveIdleStrategy(config.idle());
-    this.clientClock = new SuspendAwareClock(config);
+    this.clock = new SuspendAwareClock(config);
   }
 
   /**
@@ -109,18 +109,21 @@ final class ChannelAgent implements Runnable, ErrorHandler {
             .clientName(config.name())
             .useConductorAgentInvoker(true)
             .driverTimeoutMs(config.driverTimeout().toMillis())
-            .epochClock(SteadyClock.INSTANCE)
-            .nanoClock(clientClock)
+            .epochClock(clock)
+            .nanoClock(clock)
             .errorHandler(this)
             .subscriberErrorHandler(this);
     if (config.driver() != ChannelConfig.Driver.ELSEWHERE) {
-      EmbeddedDriver embedded = EmbeddedDriver.launch(config, hooks, this);
+      EmbeddedDriver embedded = EmbeddedDriver.launch(config, hooks, clock, this);
       driver = embedded;
       driverInvoker = embedded.invoker();
       context.driverAgentInvoker(driverInvoker);
     }
     Aeron client = Aeron.connect(context);
     aeron = client;
+    if (driverInvoker != null) {
+      clock.protect(client);
+    }
     Path control = context.cncFile().toPath();
     controlFile = control;
     // Correlation ids are unique per driver, so channels in the same directory never share a stream
@@ -294,9 +297,6 @@ final class ChannelAgent implements Runnable, ErrorHandler {
   }
 
   private int runConductors(Aeron client) {
-    if (driverInvoker != null && controlFile != null) {
-      clientClock.beforeDutyCycle(controlFile);
-    }
     int work = client.conductorAgentInvoker().invoke();
     if (driverInvoker != null) {
       // One duty cycle of the driver moves one datagram per stream: repeat while there is work.

@@ -13,6 +13,7 @@ import org.agrona.IoUtil;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.EpochClock;
 import org.jspecify.annotations.Nullable;
 
 /** An Aeron media driver inside this JVM. */
@@ -31,9 +32,11 @@ final class EmbeddedDriver implements AutoCloseable {
   /**
    * Starts a driver in {@code config.directory()}.
    *
+   * @param clock for heartbeats; it must agree with {@link SteadyClock}
    * @throws ChannelException if the directory is in use or too small, or the driver cannot start
    */
-  static EmbeddedDriver launch(ChannelConfig config, ChannelHooks hooks, ErrorHandler onError) {
+  static EmbeddedDriver launch(
+      ChannelConfig config, ChannelHooks hooks, EpochClock clock, ErrorHandler onError) {
     StaleDirectories.sweep();
     ShmCheck space = ShmCheck.of(config);
     if (!space.enough()) {
@@ -42,7 +45,7 @@ final class EmbeddedDriver implements AutoCloseable {
     DirectoryLock lock = DirectoryLock.acquire(config.directory());
     boolean launched = false;
     try {
-      MediaDriver.Context context = context(config).errorHandler(onError);
+      MediaDriver.Context context = context(config).epochClock(clock).errorHandler(onError);
       hooks.driver(context);
       EmbeddedDriver driver = new EmbeddedDriver(lock, MediaDriver.launch(context));
       // Before any stream exists, so that other users can never read tensors.
@@ -81,7 +84,6 @@ final class EmbeddedDriver implements AutoCloseable {
         .threadingMode(ownThread ? ThreadingMode.SHARED : ThreadingMode.INVOKER)
         .sharedIdleStrategy(new BackoffIdleStrategy(10, 20, 1_000, 1_000_000))
         .driverTimeoutMs(config.driverTimeout().toMillis())
-        .epochClock(SteadyClock.INSTANCE)
         .mtuLength(config.udpMtu())
         .ipcMtuLength(config.ipcMtu())
         .publicationTermBufferLength(config.termLength())

@@ -26,6 +26,7 @@ public final class SharedDriver implements AutoCloseable {
     return EmbeddedDriver.launch(
         config,
         ChannelHooks.NONE,
+        SteadyClock.INSTANCE,
         e -> ChannelLog.LOG.warn("media driver in {}: {}", config.directory(), e.toString()));
   }
 

@@ -1,22 +1,29 @@
 package org.estafette.channel;
 
+import io.aeron.Aeron;
 import io.aeron.CncFileDescriptor;
+import io.aeron.status.HeartbeatTimestamp;
 import java.nio.MappedByteBuffer;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
+import org.agrona.concurrent.status.CountersReader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a channel with an embedded driver alive after the whole process was suspended: by Ctrl+Z, a
  * debugger, or a paused container or virtual machine. Aeron's client and driver would consider each
- * other dead, because neither has sent a heartbeat.
+ * other dead, because neither has sent a heartbeat. A suspension can come anywhere in a duty cycle,
+ * so it is made up for whenever one of them reads the time.
  */
-final class SuspendAwareClock implements NanoClock {
+final class SuspendAwareClock implements NanoClock, EpochClock {
   private final long maxCycleNanos;
+  private @Nullable Aeron client;
   private long last;
-  private boolean started;
   private long suspendedNanos;
 
   /** A duty cycle longer than half of the shorter timeout counts as a suspension. */
@@ -25,27 +32,47 @@ final class SuspendAwareClock implements NanoClock {
         Math.min(config.clientTimeout().toNanos(), config.driverTimeout().toNanos()) / 2;
   }
 
-  /** The client's time, without suspensions. */
-  @Override
-  public long nanoTime() {
-    return System.nanoTime() - suspendedNanos;
+  /** Begins to look out for suspensions. The client's thread must also run its driver. */
+  synchronized void protect(Aeron own) {
+    client = own;
+    last = System.nanoTime();
   }
 
-  /**
-   * To be called before each duty cycle of the client, which is followed by one of the driver.
-   *
-   * @param controlFile of the driver
-   */
-  void beforeDutyCycle(Path controlFile) {
+  /** The client's time, without suspensions. */
+  @Override
+  public synchronized long nanoTime() {
+    long now = now();
+    return now - suspendedNanos;
+  }
+
+  /** The time of heartbeats, that of {@link SteadyClock}. */
+  @Override
+  public synchronized long time() {
+    return TimeUnit.NANOSECONDS.toMillis(now());
+  }
+
+  private long now() {
     long now = System.nanoTime();
-    long elapsed = started ? now - last : 0;
+    long elapsed = now - last;
     last = now;
-    started = true;
-    if (elapsed > maxCycleNanos) {
-      // What is left is enough for the client to send its own heartbeat.
+    if (elapsed > maxCycleNanos && client != null && !client.isClosed()) {
       suspendedNanos += elapsed - maxCycleNanos;
-      writeDriverHeartbeat(controlFile);
+      writeDriverHeartbeat(client.context().cncFile().toPath());
+      writeClientHeartbeat(client);
       ChannelLog.LOG.info("this process was suspended for {} s", elapsed / 1_000_000_000);
+    }
+    return now;
+  }
+
+  private static void writeClientHeartbeat(Aeron client) {
+    CountersReader counters = client.countersReader();
+    int id =
+        HeartbeatTimestamp.findCounterIdByRegistrationId(
+            counters, HeartbeatTimestamp.HEARTBEAT_TYPE_ID, client.clientId());
+    if (id != CountersReader.NULL_COUNTER_ID) {
+      counters
+          .valuesBuffer()
+          .putLongVolatile(CountersReader.counterOffset(id), SteadyClock.INSTANCE.time());
     }
   }
 

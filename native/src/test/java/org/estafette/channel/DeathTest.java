@@ -2,6 +2,7 @@ package org.estafette.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.aeron.driver.MediaDriver;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,6 +55,33 @@ class DeathTest {
       assertThat(host.arrivals).isEmpty();
       host.send(host, TestNode.header(1, 0), NO_META, new byte[100_000]);
       host.awaitArrivals(1);
+    }
+  }
+
+  /** The driver then looks at the client's heartbeat before the client has run again. */
+  @Test
+  void shouldSurviveASuspensionInTheDriversDutyCycle() {
+    Duration timeout = Duration.ofSeconds(2);
+    AtomicBoolean suspend = new AtomicBoolean();
+    ChannelHooks hooks =
+        new ChannelHooks() {
+          @Override
+          public void driver(MediaDriver.Context context) {
+            context.nanoClock(() -> {
+              if (suspend.getAndSet(false)) {
+                sleep(timeout.plusSeconds(1));
+              }
+              return System.nanoTime();
+            });
+          }
+        };
+    try (TestNode node =
+        TestNode.open(TestNode.config().clientTimeout(timeout).driverTimeout(timeout), hooks)) {
+      suspend.set(true);
+      Await.until(() -> !suspend.get(), node::toString);
+      sleep(timeout.multipliedBy(2)); // A client notices its end with its next heartbeat.
+      node.send(node, TestNode.header(1, 0), NO_META, new byte[100_000]);
+      node.awaitArrivals(1);
     }
   }
 

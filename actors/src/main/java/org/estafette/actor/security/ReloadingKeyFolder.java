@@ -10,6 +10,7 @@ import javax.net.ssl.SSLContext;
 import org.estafette.actor.config.ConfigException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** A key folder that is read again when its files have changed. */
 final class ReloadingKeyFolder {
@@ -48,10 +49,12 @@ final class ReloadingKeyFolder {
             path,
             loaded.folder().certificate().fingerprint());
       } catch (ConfigException e) {
-        LOG.error(
-            "{} has changed and cannot be used; keeping the previous keys: {}",
-            path,
-            e.getMessage());
+        // A node that rejoins deletes its former keys while their connections are still closing.
+        LOG.atLevel(Files.exists(path) ? Level.ERROR : Level.WARN)
+            .log(
+                "{} has changed and cannot be used; keeping the previous keys: {}",
+                path,
+                e.getMessage());
       }
     }
     return loaded;
