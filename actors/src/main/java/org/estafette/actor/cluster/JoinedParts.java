@@ -15,6 +15,7 @@ import org.estafette.actor.https.NotAdmittedException;
 import org.estafette.actor.process.Processes;
 import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.run.Placement;
+import org.estafette.actor.run.RunData;
 import org.estafette.actor.run.Saving;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.actor.run.WorkerChoice;
@@ -134,14 +135,15 @@ final class JoinedParts {
     Placement placement = placement(config, plan);
     Consumer<String> notices = TrainingParts.once(plan.notices());
     try {
-      if (!files.ownData()) {
+      RunData run = files.run();
+      if (run == null) {
         return TrainingParts.open(config, ReadProgress.NONE, notices, processes)
             .placed(placement, ownDriver);
       }
       // Each worker has a share of the data, and only the opened parts tell how many fit in memory.
       for (int workers = placement.workers().count(); ; ) {
         TrainingParts parts =
-            TrainingParts.openOwnData(config, workers, files.preferences(), notices, processes)
+            TrainingParts.openOwnData(config, workers, run, notices, processes)
                 .placed(placement, ownDriver);
         if (parts.threads().workers() >= workers || processes != null) {
           return parts;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.List;
+import org.estafette.actor.run.RunData;
 import org.estafette.format.chat.VisibleText;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,8 @@ public final class FileManifest {
    * The JSON. Later releases may add fields and parts.
    *
    * @param unread bytes that the coordinator has yet to read; until that is 0 there are no parts
-   * @param preferences whether the data is pairs of a chosen and a rejected answer
    */
-  record Content(long unread, boolean preferences, List<ListedPart> parts) {
+  record Content(long unread, RunData data, List<ListedPart> parts) {
     Content {
       parts = List.copyOf(parts);
       if (unread < 0
@@ -52,13 +52,13 @@ public final class FileManifest {
     this.content = content;
   }
 
-  static FileManifest of(List<ListedPart> parts, boolean preferences) {
-    return new FileManifest(new Content(0, preferences, parts));
+  static FileManifest of(List<ListedPart> parts, RunData data) {
+    return new FileManifest(new Content(0, data, parts));
   }
 
   /** Stands in while the digests are being computed. */
-  static FileManifest pending(long unread) {
-    return new FileManifest(new Content(Math.max(1, unread), false, List.of()));
+  static FileManifest pending(long unread, RunData data) {
+    return new FileManifest(new Content(Math.max(1, unread), data, List.of()));
   }
 
   /**
@@ -99,8 +99,8 @@ public final class FileManifest {
     return content.unread();
   }
 
-  boolean preferences() {
-    return content.preferences();
+  RunData data() {
+    return content.data();
   }
 
   /** Null if the run's workers do not read such a part. */

@@ -12,6 +12,7 @@ import org.estafette.actor.config.ConfigException;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.FilePlan.Action;
 import org.estafette.actor.files.FilePlan.Step;
+import org.estafette.actor.run.RunData;
 import org.estafette.format.chat.VisibleText;
 import org.jspecify.annotations.Nullable;
 
@@ -19,13 +20,17 @@ import org.jspecify.annotations.Nullable;
  * The files of a run on a node that joins it: copies that were checked, or what it has fetched.
  *
  * @param config the configuration that points to them
- * @param ownData whether the node trains on data of its own
- * @param preferences whether the run's data is preferences; known only with {@code ownData}
+ * @param run null unless the node trains on data of its own
  * @param release lets the cache remove them, once the node no longer reads them
  */
-public record NodeFiles(RunConfig config, boolean ownData, boolean preferences, Runnable release) {
+public record NodeFiles(RunConfig config, @Nullable RunData run, Runnable release) {
   /** A longer silence ends this attempt to join; the next one goes on with what has arrived. */
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** Whether the node trains on data of its own. */
+  public boolean ownData() {
+    return run != null;
+  }
 
   /**
    * Checks and fetches all that the run's workers read. This may take hours.
@@ -68,7 +73,7 @@ public record NodeFiles(RunConfig config, boolean ownData, boolean preferences, 
       List<String> cautions = onSameDisk(config, retries.get(source::stamps), sameMachine);
       if (cautions != null) {
         cautions.forEach(notices);
-        return new NodeFiles(config, false, false, () -> {});
+        return new NodeFiles(config, null, () -> {});
       }
     }
     FileManifest manifest = Manifests.await(source, retries, notices);
@@ -92,7 +97,7 @@ public record NodeFiles(RunConfig config, boolean ownData, boolean preferences, 
               .run(step.found());
         }
       }
-      return new NodeFiles(plan.config(), plan.ownData(), manifest.preferences(), release);
+      return new NodeFiles(plan.config(), plan.ownData() ? manifest.data() : null, release);
     } catch (IOException | RuntimeException e) {
       release.run();
       throw e;
@@ -107,7 +112,7 @@ public record NodeFiles(RunConfig config, boolean ownData, boolean preferences, 
           "  note      the coordinator's release serves no files, so this node reads its own"
               + " copies, which were not checked against the run's");
     }
-    return new NodeFiles(config, false, false, () -> {});
+    return new NodeFiles(config, null, () -> {});
   }
 
   /**

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.actor.files.ListedPart.Offer;
-import org.estafette.actor.run.ConfiguredLoss;
+import org.estafette.actor.run.RunData;
 import org.estafette.actor.run.TrainingParts;
 import org.estafette.format.model.KnownDigests;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   private record Index(byte[] manifest, Map<String, Served> byDigest) {}
 
   private final RunConfig config;
-  private final boolean preferences;
+  private final RunData data;
   private final List<Path> secretPlaces = new ArrayList<>();
   private final Map<Part, LocalFiles> parts = new EnumMap<>(Part.class);
   private final List<ListedPart> unlisted = new ArrayList<>();
@@ -69,15 +69,12 @@ public final class ServedFiles implements FileSource, AutoCloseable {
    */
   public static ServedFiles of(TrainingParts parts, Path folder) {
     return new ServedFiles(
-        parts.config(),
-        parts.model().needsReference(),
-        ConfiguredLoss.isPreferences(parts.dataset()),
-        folder);
+        parts.config(), parts.model().needsReference(), RunData.of(parts), folder);
   }
 
-  ServedFiles(RunConfig config, boolean reference, boolean preferences, Path folder) {
+  ServedFiles(RunConfig config, boolean reference, RunData data, Path folder) {
     this.config = config;
-    this.preferences = preferences;
+    this.data = data;
     secretPlaces.add(folder);
     for (String key : List.of("security.keys", "management.password-file")) {
       String path = config.source().getString("estafette." + key);
@@ -121,7 +118,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
   @Override
   public byte[] manifest() throws IOException {
     Index ready = await();
-    return ready == null ? FileManifest.pending(unread.get()).json() : ready.manifest();
+    return ready == null ? FileManifest.pending(unread.get(), data).json() : ready.manifest();
   }
 
   @Override
@@ -191,7 +188,7 @@ public final class ServedFiles implements FileSource, AutoCloseable {
           byDigest.put(one.files().get(i).sha256(), new Served(files.nameOf(file), file));
         }
       });
-      index.complete(new Index(FileManifest.of(listed, preferences).json(), byDigest));
+      index.complete(new Index(FileManifest.of(listed, data).json(), byDigest));
     } catch (RuntimeException e) {
       LOG.error("cannot make the manifest of the run's files", e);
       index.completeExceptionally(e);

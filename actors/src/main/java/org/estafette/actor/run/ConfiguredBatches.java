@@ -123,6 +123,6 @@ final class ConfiguredBatches {
     BatchSource source = counted != null ? counted : dataset::fill;
     BatchSource local = (batch, _, step) -> source.fill(batch, index % dataset.shards(), step);
     trainer.trainOn(
-        shared() ? source.dealtTo(shards()) : own ? local : source, transform(), config.seed());
+        own ? local : shared() ? source.dealtTo(shards()) : source, transform(), config.seed());
   }
 }

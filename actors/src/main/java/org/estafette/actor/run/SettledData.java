@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * A run's data, and its configuration with the settings that follow from the data. They are settled
  * once and recorded, so that nodes and a resumed run only read them.
  *
- * @param own whether a node has brought other data than the run's
+ * @param run null unless a node has brought other data than the run's
  */
-record SettledData(RunConfig config, Dataset dataset, boolean own) {
+record SettledData(RunConfig config, Dataset dataset, @Nullable RunData run) {
   SettledData(RunConfig config, Dataset dataset) {
-    this(config, dataset, false);
+    this(config, dataset, null);
   }
 
   /** Opens the data of a configuration. */
@@ -44,35 +44,6 @@ record SettledData(RunConfig config, Dataset dataset, boolean own) {
   static SettledData recorded(RunConfig config, Opener opener, Consumer<String> notices)
       throws UnreadableDataException {
     Dataset dataset = opener.open(config, null);
-    checkEpochs(config, dataset, "", notices);
-    return new SettledData(config, dataset);
-  }
-
-  /**
-   * The data that a node has brought.
-   *
-   * @param preferences whether the run's data is preferences
-   * @throws ConfigException if the run hands out the steps of other examples, or has another loss
-   */
-  static SettledData own(
-      RunConfig config, Dataset dataset, boolean preferences, Consumer<String> notices) {
-    if (ConfiguredLoss.isPreferences(dataset) != preferences) {
-      throw new ConfigException(
-          preferences
-              ? "this node's data is not preferences (expected records with the fields chosen and"
-                  + " rejected, as the run has)"
-              : "this node's data is preferences (expected chats or text, as the run has)");
-    }
-    checkEpochs(
-        config,
-        dataset,
-        "; leave out --data, or start the run with --tokens N for nodes with data of their own",
-        notices);
-    return new SettledData(config, dataset, true);
-  }
-
-  private static void checkEpochs(
-      RunConfig config, Dataset dataset, String remedy, Consumer<String> notices) {
     long size = ConfiguredBatches.size(config, dataset);
     if (EpochRules.apply(config) && size != config.data().size()) {
       String difference =
@@ -83,10 +54,32 @@ record SettledData(RunConfig config, Dataset dataset, boolean own) {
               size,
               config.data().size());
       if (dataset instanceof ExampleDataset) {
-        throw new ConfigException(difference + remedy);
+        throw new ConfigException(difference);
       }
-      notices.accept("caution   " + difference + remedy);
+      notices.accept("caution   " + difference);
     }
+    return new SettledData(config, dataset);
+  }
+
+  /**
+   * The data that a node has brought.
+   *
+   * @throws ConfigException if it needs another loss than the run's
+   */
+  static SettledData own(RunConfig config, Dataset dataset, RunData run, Consumer<String> notices) {
+    if (ConfiguredLoss.isPreferences(dataset) != run.preferences()) {
+      throw new ConfigException(
+          run.preferences()
+              ? "this node's data is not preferences (expected records with the fields chosen and"
+                  + " rejected, as the run has)"
+              : "this node's data is preferences (expected chats or text, as the run has)");
+    }
+    if (EpochRules.apply(config)) {
+      notices.accept(
+          "  caution   the run goes by epochs, so each step on this node's data takes the place of"
+              + " one on the run's, whose samples are left out");
+    }
+    return new SettledData(config, dataset, run);
   }
 
   /**

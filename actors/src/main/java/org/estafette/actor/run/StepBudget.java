@@ -52,6 +52,19 @@ public final class StepBudget {
     this.sharedSteps = shared == null ? 0 : countSteps(shared, tokens);
   }
 
+  /** On a node with data of its own, whose steps may be of another size than the run's. */
+  StepBudget(RunConfig config, RunData run) {
+    this.tokens = config.tokens();
+    this.measuresTokens = false;
+    this.batchSize = config.model().stepBatch();
+    this.shared = null;
+    this.round = 1;
+    this.padded = true;
+    this.size = 0;
+    this.tokensPerStep = Math.nextUp((double) tokens / run.steps()); // Steps are rounded up.
+    this.sharedSteps = 0;
+  }
+
   /** Counting packs every epoch of examples, so an endless run gets an estimate. */
   private long countSteps(CountedEpochs data, long ofTokens) {
     return wholeRounds(

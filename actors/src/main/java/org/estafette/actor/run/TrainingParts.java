@@ -61,10 +61,10 @@ public final class TrainingParts implements AutoCloseable {
       WorkerDevices devices,
       Consumer<String> notices,
       @Nullable Processes processes,
-      boolean ownData) {
+      @Nullable RunData run) {
     this.config = config;
     this.here = config;
-    this.ownData = ownData;
+    this.ownData = run != null;
     this.dataset = dataset;
     this.devices = devices;
     this.processes = processes;
@@ -74,7 +74,8 @@ public final class TrainingParts implements AutoCloseable {
     this.model = new ConfiguredModel(config, dataset, devices.of(0), this.notices);
     ConfiguredMethods.checkGradients(config, model::inspect);
     this.batches = new ConfiguredBatches(config, dataset, ownData);
-    this.budget = new StepBudget(config, dataset, batches);
+    this.budget =
+        run == null ? new StepBudget(config, dataset, batches) : new StepBudget(config, run);
     this.privacy = new PrivacyBudget(config, budget::steps);
     this.codecs = new ConfiguredCodecs(config, model.layout(), devices.of(0));
     this.trainers =
@@ -183,12 +184,11 @@ public final class TrainingParts implements AutoCloseable {
    * among themselves, whichever shards the run gives them.
    *
    * @param workers of this node
-   * @param preferences whether the run's data is preferences
    */
   public static TrainingParts openOwnData(
       RunConfig config,
       int workers,
-      boolean preferences,
+      RunData run,
       Consumer<String> notices,
       @Nullable Processes processes)
       throws UnreadableDataException {
@@ -197,14 +197,12 @@ public final class TrainingParts implements AutoCloseable {
         config,
         notices,
         processes,
-        () -> {
-          int shards = EpochRules.apply(config) ? 1 : workers;
-          return SettledData.own(
-              config,
-              dataset(config, shards, null, false, ReadProgress.NONE, notices),
-              preferences,
-              notices);
-        });
+        () ->
+            SettledData.own(
+                config,
+                dataset(config, workers, null, false, ReadProgress.NONE, notices),
+                run,
+                notices));
   }
 
   /**
@@ -276,7 +274,7 @@ public final class TrainingParts implements AutoCloseable {
       SettledData data = reader.read();
       UnusedKeys.report(config, data.dataset(), notices);
       return new TrainingParts(
-          data.config(), data.dataset(), devices, notices, processes, data.own());
+          data.config(), data.dataset(), devices, notices, processes, data.run());
     } catch (IllegalArgumentException e) {
       devices.close();
       throw new ConfigException(String.valueOf(e.getMessage()));

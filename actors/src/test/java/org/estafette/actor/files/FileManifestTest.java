@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.estafette.actor.run.RunData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,7 +36,8 @@ final class FileManifestTest {
             "files",
             files);
     return new ObjectMapper()
-        .writeValueAsString(Map.of("unread", 0, "preferences", false, "parts", List.of(part)));
+        .writeValueAsString(
+            Map.of("unread", 0, "data", new RunData(false, 9), "parts", List.of(part)));
   }
 
   private static void assertRefused(String json, String reason) {
@@ -85,7 +87,13 @@ final class FileManifestTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "null", "[]", "{}", "{\"unread\":0,\"preferences\":true,\"parts\":[null]}"})
+      strings = {
+        "",
+        "null",
+        "[]",
+        "{}",
+        "{\"unread\":0,\"data\":{\"preferences\":true,\"steps\":1},\"parts\":[null]}"
+      })
   void shouldRefuseOtherJson(String json) {
     assertRefused(json, "");
   }

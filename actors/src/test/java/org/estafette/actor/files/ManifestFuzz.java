@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.estafette.actor.files.ListedPart.Offer;
+import org.estafette.actor.run.RunData;
 
 /** Manifests: refused in plain text, or read into names that stay inside their folder. */
 public final class ManifestFuzz {
@@ -65,7 +66,7 @@ public final class ManifestFuzz {
             ListedPart.digest(files),
             files);
     var withheld = ListedPart.withheld(Part.DATA, "it is private", 5, "b".repeat(64));
-    return FileManifest.of(List.of(served, withheld), false).json();
+    return FileManifest.of(List.of(served, withheld), new RunData(false, 9)).json();
   }
 
   /** Valid manifests, and names. */
@@ -73,7 +74,7 @@ public final class ManifestFuzz {
     return List.of(
         withNames("model", "config.json", "a/é.safetensors"),
         withNames("text.txt", ""),
-        FileManifest.pending(7).json(),
+        FileManifest.pending(7, new RunData(true, 1)).json(),
         "model\na/b\nc.d".getBytes(StandardCharsets.UTF_8),
         "model\na/../../b".getBytes(StandardCharsets.UTF_8));
   }

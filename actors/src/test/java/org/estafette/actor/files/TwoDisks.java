@@ -15,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
+import org.estafette.actor.run.RunData;
 
 /** A coordinator's disk in the folder {@code a}, and a node's in {@code b}, with the same paths. */
 final class TwoDisks {
@@ -51,7 +52,8 @@ final class TwoDisks {
   /** A run; in its settings, "@" stands for the coordinator's disk. */
   Run run(String... settings) {
     RunConfig config = ConfigReader.read(null, settings(a, settings));
-    return new Run(config, new ServedFiles(config, false, false, a.resolve("out")));
+    return new Run(
+        config, new ServedFiles(config, false, new RunData(false, 100), a.resolve("out")));
   }
 
   private static Map<String, String> settings(Path disk, String... pairs) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.config.RunConfig;
 import org.estafette.algorithm.train.DeviceTrainer;
@@ -29,7 +31,8 @@ final class OwnDataTest {
     Path text = TinyRuns.text(dir);
     RunConfig config = ConfigReader.read(null, TinyRuns.settings(text, "workers.count", "8"));
     try (TrainingParts all = TinyRuns.parts(text, "workers.count", "1");
-        TrainingParts own = TrainingParts.openOwnData(config, 2, false, _ -> {}, null)) {
+        TrainingParts own =
+            TrainingParts.openOwnData(config, 2, new RunData(false, 400), _ -> {}, null)) {
       assertThat(own.ownData()).isTrue();
       assertThat(own.dataset().shardTokens(0) + own.dataset().shardTokens(1))
           .isEqualTo(all.dataset().shardTokens(0));
@@ -48,16 +51,24 @@ final class OwnDataTest {
   }
 
   @Test
-  void shouldRefuseChatsInARunThatHandsOutTheStepsOfOthers() throws IOException {
+  void shouldKeepTheRunsScheduleAndWarnThatItsEpochsLoseSamples() throws IOException {
     RunConfig config = onChats("epochs", "1", "data.size", "12345");
-    assertThatThrownBy(() -> TrainingParts.openOwnData(config, 1, false, _ -> {}, null))
-        .hasMessageContainingAll("a run by epochs", "--tokens N");
+    for (long steps : new long[] {1, 7, 49, 12_799}) {
+      List<String> notices = new ArrayList<>();
+      try (TrainingParts own =
+          TrainingParts.openOwnData(config, 2, new RunData(false, steps), notices::add, null)) {
+        assertThat(own.budget().steps()).isEqualTo(steps);
+        assertThat(loss(own, 1, 0)).isPositive();
+        assertThat(notices).anyMatch(line -> line.contains("the run goes by epochs"));
+      }
+    }
   }
 
   @Test
   void shouldRefuseChatsInARunOnPreferences() throws IOException {
     RunConfig config = onChats();
-    assertThatThrownBy(() -> TrainingParts.openOwnData(config, 1, true, _ -> {}, null))
+    assertThatThrownBy(
+            () -> TrainingParts.openOwnData(config, 1, new RunData(true, 400), _ -> {}, null))
         .hasMessageContaining("this node's data is not preferences");
   }
 }
