@@ -37,7 +37,7 @@ public final class MachineAddresses {
     try {
       for (NetworkInterface device :
           NetworkInterface.networkInterfaces()
-              .sorted(Comparator.comparing(NetworkInterface::getIndex))
+              .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
               .toList()) {
         if (device.isUp()) {
           device.inetAddresses().forEach(a -> all.add(new Found(device.getName(), unscoped(a))));
@@ -58,7 +58,7 @@ public final class MachineAddresses {
         routes.stream()
             .map(line -> line.split("\\s+"))
             .filter(f -> f.length > 7 && f[1].equals("00000000") && f[7].equals("00000000"))
-            .min(Comparator.comparing(f -> Long.parseLong(f[6])))
+            .min(Comparator.comparingLong(f -> Long.parseLong(f[6])))
             .map(f -> f[0])
             .orElse("");
     Set<String> shortLived =
