@@ -28,6 +28,9 @@ import org.estafette.actor.protocol.RunDescription;
 import org.estafette.actor.protocol.ServerMessage;
 import org.estafette.actor.protocol.WorkerMessage;
 import org.estafette.actor.run.TinyRuns;
+import org.estafette.actor.run.TrainingParts;
+import org.estafette.actor.transport.ChannelSettings;
+import org.estafette.actor.transport.TensorPort;
 import org.estafette.actor.wire.UpdateCodec;
 import org.estafette.channel.Endpoint;
 import org.junit.jupiter.api.Test;
@@ -78,11 +81,21 @@ final class ReleaseCompatibilityTest {
   }
 
   private RunDescription described(RunConfig config, int newest, int oldest, String more) {
+    return described(
+        config,
+        newest,
+        oldest,
+        more,
+        new Endpoint("another machine", "/dev/shm/elsewhere", 1001, "127.0.0.1:9"));
+  }
+
+  private RunDescription described(
+      RunConfig config, int newest, int oldest, String more, Endpoint server) {
     return new RunDescription(
         1,
         UpdateCodec.VERSION,
         ConfigReader.render(config) + more,
-        new Endpoint("another machine", "/dev/shm/elsewhere", 1001, "127.0.0.1:9"),
+        server,
         null,
         "theirs",
         "127.0.0.1:1",
@@ -134,15 +147,31 @@ final class ReleaseCompatibilityTest {
   @Test
   void shouldJoinACompatibleNewerReleaseAndIgnoreItsNewKeys() throws Exception {
     RunConfig config = config();
-    ActorSystem<Void> coordinator =
-        coordinator(
-            config,
-            described(config, 9, 1, "\nestafette.outer.brand-new { one = 1, two = [2] }\n"));
-    try (Node node = join(coordinator)) {
-      await().atMost(Duration.ofSeconds(60)).until(() -> !hellos.isEmpty());
-      assertThat(notices).anyMatch(n -> n.contains("9.3.1") && n.contains("outer.brand-new"));
-    } finally {
-      end(coordinator);
+    // A node registers only if its tensors can reach the server.
+    try (TrainingParts parts = TinyRuns.parts(TinyRuns.text(dir));
+        TensorPort port =
+            new TensorPort(
+                ChannelSettings.own(config, 1, "newer-" + ProcessHandle.current().pid()),
+                "",
+                null,
+                parts.codecs().payloads(),
+                parts.servers().port(0, 1),
+                why -> {})) {
+      ActorSystem<Void> coordinator =
+          coordinator(
+              config,
+              described(
+                  config,
+                  9,
+                  1,
+                  "\nestafette.outer.brand-new { one = 1, two = [2] }\n",
+                  port.endpoint()));
+      try (Node node = join(coordinator)) {
+        await().atMost(Duration.ofSeconds(60)).until(() -> !hellos.isEmpty());
+        assertThat(notices).anyMatch(n -> n.contains("9.3.1") && n.contains("outer.brand-new"));
+      } finally {
+        end(coordinator);
+      }
     }
   }
 
