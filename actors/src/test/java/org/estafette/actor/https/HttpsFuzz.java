@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,7 @@ public final class HttpsFuzz {
 
   private HttpsFuzz() {}
 
-  /** Started by the first input. */
+  /** Started only if this target runs. */
   private static final class Shared {
     static final ActorSystem SYSTEM =
         ActorSystem.create(
@@ -77,6 +78,12 @@ public final class HttpsFuzz {
                     new Files(),
                     (_, socket) -> Thread.startVirtualThread(() -> echo(socket))),
                 STREAMS));
+  }
+
+  /** Jazzer calls this first. Instrumenting Akka may take longer than it allows for an input. */
+  public static void fuzzerInitialize() throws Exception {
+    Objects.requireNonNull(Shared.LAYERS);
+    fuzzerTestOneInput(seeds().getFirst());
   }
 
   /** A request, and after an upgrade the frames of its WebSocket. */
