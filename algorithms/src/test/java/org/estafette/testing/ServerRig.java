@@ -59,6 +59,12 @@ public final class ServerRig implements AutoCloseable {
     return plan(budget, ServerPlan.BY_SPEED, new StalenessPolicy.Constant(), 0, steps, grace);
   }
 
+  /** A plan that adds up the workers' steps. */
+  public static ServerPlan bySteps(long budget, LocalSteps steps) {
+    return plan(
+        budget, ServerPlan.BY_STEPS, new StalenessPolicy.Constant(), 0, steps, GraceWindow.NONE);
+  }
+
   private static ServerPlan plan(
       long budget,
       double weight,

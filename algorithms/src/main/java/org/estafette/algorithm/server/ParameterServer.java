@@ -11,6 +11,7 @@ import org.estafette.algorithm.PeerId;
 import org.estafette.algorithm.PseudoGradient;
 import org.estafette.algorithm.Pull;
 import org.estafette.algorithm.Refusal;
+import org.estafette.algorithm.codec.EncodedVector;
 import org.estafette.algorithm.outer.OuterOptimizer;
 import org.estafette.memory.FlatVector;
 
@@ -121,7 +122,9 @@ public final class ParameterServer extends AbstractServer {
       }
       if (plan.weighsBySteps()) {
         double steps = push.report().steps() * knownWorkers.stepsPerStepOf(member);
-        weight = StepWeight.of(steps, knownWorkers.shareOfFastest());
+        boolean compressed = EncodedVector.encoding(push.delta()) != null;
+        int delay = StepWeight.delay(knownWorkers.live(), member.overlaps, compressed);
+        weight = StepWeight.of(steps * delay, knownWorkers.shareOfFastest());
       }
       member.lastSequence = push.header().sequence();
       pushes[admitted.size()] = push.delta().vector();

@@ -16,6 +16,16 @@ public final class StepWeight {
   private StepWeight() {}
 
   /**
+   * The rounds for which a worker's steps and those of the others do not see each other. Overlap
+   * adds one. On a link that is slow enough for it, a codec also holds back much of each push and
+   * answer for later rounds. Two workers were measured to learn best at the full weight all the
+   * same.
+   */
+  static int delay(int workers, boolean overlapped, boolean compressed) {
+    return workers <= 2 || !overlapped ? 1 : compressed ? 4 : 2;
+  }
+
+  /**
    * The weight, from {@code mean} to 1.
    *
    * @param steps that all workers together take during the push's round

@@ -2,19 +2,25 @@ package org.estafette.algorithm.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import org.estafette.algorithm.Assignment;
 import org.estafette.algorithm.Decision;
 import org.estafette.algorithm.PseudoGradient;
+import org.estafette.algorithm.codec.EncodedVector;
+import org.estafette.algorithm.codec.TwoBitProvider;
 import org.estafette.algorithm.outer.LinearOuter;
 import org.estafette.algorithm.outer.Rules;
 import org.estafette.algorithm.pace.GraceWindow;
 import org.estafette.algorithm.pace.LocalSteps;
 import org.estafette.algorithm.train.TrainOrder;
 import org.estafette.memory.Float64Vector;
+import org.estafette.memory.Lease;
 import org.estafette.memory.Precision;
 import org.estafette.testing.ServerRig;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rounds that are assigned together with the one before them. */
 class OverlappedOrdersTest {
@@ -96,6 +102,25 @@ class OverlappedOrdersTest {
       rig.give(rig.push(0, 3, 0.1));
       assertThat(of(rig, 0).order().steps()).isEqualTo(1);
       assertThat(of(rig, 0).overlapped()).isNotNull();
+    }
+  }
+
+  /** Four equal workers take one step each. */
+  @ParameterizedTest
+  @CsvSource({"false, false, 1", "false, true, 1", "true, false, 0.7071", "true, true, 0.5"})
+  void stepsThatAreAddedUpShouldWeighLessTheLaterTheOthersSeeThem(
+      boolean overlap, boolean compressed, double weight) {
+    ServerPlan plan = ServerRig.bySteps(1000, new LocalSteps.Fixed(1)).withOverlap(overlap);
+    try (ServerRig rig =
+        new ServerRig(
+            new ParameterServer(plan, Float64Vector.zeros(ServerRig.DIMENSION), outer()))) {
+      PseudoGradient push = rig.start(4).push(0, 2, 1);
+      Lease delta =
+          compressed
+              ? EncodedVector.arrived(push.delta(), new TwoBitProvider().encoding())
+              : push.delta();
+      rig.give(new PseudoGradient(push.header(), delta, push.report()));
+      assertThat(rig.parameters()[0]).isCloseTo(-weight, within(1e-4));
     }
   }
 
