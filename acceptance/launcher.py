@@ -47,9 +47,9 @@ class Command:
         """What a command with --json printed."""
         return json.loads(self.stdout)
 
-    def until(self, condition: Callable[[], Any], what: str) -> Any:
+    def until(self, condition: Callable[[], Any], what: str, timeout: float = TIMEOUT) -> Any:
         """Waits for a true value while the command runs, and returns it."""
-        deadline = time.monotonic() + TIMEOUT
+        deadline = time.monotonic() + timeout
         while True:
             running = self.process.poll() is None
             if value := condition():
@@ -58,9 +58,9 @@ class Command:
             assert time.monotonic() < deadline, f"timed out before {what}: {self}"
             time.sleep(0.05)
 
-    def wait(self, status: int | None = 0) -> Command:
+    def wait(self, status: int | None = 0, timeout: float = TIMEOUT) -> Command:
         """Waits for the end, which must have that exit status unless it is None."""
-        self.until(lambda: self.process.poll() is not None, "its end")
+        self.until(lambda: self.process.poll() is not None, "its end", timeout)
         assert status in (None, self.process.returncode), f"expected status {status}: {self}"
         return self
 

@@ -22,6 +22,8 @@ from launcher import Estafette
 LAN = "10.77.0"
 #: The bridge's own address. As the default route it swallows what is meant for other networks.
 NOWHERE = f"{LAN}.254"
+#: Bytes of Ethernet, IP and TCP with timestamps in each packet.
+HEADERS = 66
 _NETWORKS = itertools.count()
 
 # An empty file system hides all disks; the machine's own is put back from the shell's working
@@ -85,10 +87,9 @@ class _Wiring:
     own: Namespace
     router: Namespace | None
     hub: Namespace
-
-    @property
-    def port(self) -> str:
-        return f"port{self.number}"
+    port: str
+    #: A process on the machine.
+    holder: int
 
 
 class Machine(Estafette):
@@ -140,10 +141,11 @@ class Machine(Estafette):
         self.signal(signal.SIGCONT)
 
     def traffic(self) -> tuple[int, int]:
-        """The bytes that the machine has received and sent."""
-        lines = self._wiring.own.run("cat /proc/net/dev").splitlines()
-        fields = next(line for line in lines if "eth0:" in line).partition(":")[2].split()
-        return int(fields[0]), int(fields[8])
+        """The bytes that the machine has received and sent, less the headers of TCP packets."""
+        lines = Path(f"/proc/{self._wiring.holder}/net/dev").read_text().splitlines()
+        row = next(line for line in lines if "eth0:" in line).partition(":")[2]
+        counts = list(map(int, row.split()))
+        return counts[0] - HEADERS * counts[1], counts[8] - HEADERS * counts[9]
 
     def _drop(self, name: str, *matches: str) -> None:
         port = self._wiring.port
@@ -177,21 +179,22 @@ class Network:
         """
         number = len(self._machines) + 1
         router = self._add_namespace(f"{number}-router") if behind_router else None
-        wiring = _Wiring(number, self._add_namespace(str(number)), router, self._hub)
-        self._plug_in(router or wiring.own, wiring.port, link)
+        own, port = self._add_namespace(str(number)), f"port{number}"
+        self._plug_in(router or own, port, link)
         if router:
-            _masquerade(router, wiring.own, f"192.168.{number}.1")
+            _masquerade(router, own, f"192.168.{number}.1")
         disk = self._disks / name
         (disk / "home").mkdir(parents=True)
         for jdks in filter(Path.exists, [Path.home() / ".sdkman", Path.home() / ".jdks"]):
             (disk / "home" / jdks.name).symlink_to(jdks)
         boot = ["unshare", "--mount", "--uts", "sh", "-c", _BOOT, "sh", str(disk)]
-        holder = self._start_helper([*wiring.own.prefix(), *boot], disk)
+        holder = self._start_helper([*own.prefix(), *boot], disk)
         prefix = [
             *([] if core is None else ["taskset", "--cpu-list", str(core)]),
             "nsenter", f"--target={holder}", "--mount", "--net", "--uts", "--wd",
             "env", *_environment(disk / "home", models),
         ]
+        wiring = _Wiring(number, own, router, self._hub, port, holder)
         self._machines.append(Machine(disk, prefix, wiring))
         return self._machines[-1]
 

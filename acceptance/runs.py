@@ -12,12 +12,15 @@ Metric = dict[str, Any]
 class RunFolder:
     def __init__(self, path: Path) -> None:
         self.path = path
+        self._parsed: dict[str, Metric] = {}
 
     def metrics(self) -> list[Metric]:
         """The complete lines of metrics.jsonl so far."""
         file = self.path / "metrics.jsonl"
         lines = file.read_text().split("\n")[:-1] if file.exists() else []
-        return [json.loads(line) for line in lines]
+        # Tests ask many times a second, and would take the cores from the run.
+        self._parsed.update((line, json.loads(line)) for line in lines if line not in self._parsed)
+        return [self._parsed[line] for line in lines]
 
     def pushes(self, since: int = 0) -> list[Metric]:
         """The pushes that were used, from that line of the metrics on."""

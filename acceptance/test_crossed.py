@@ -22,6 +22,7 @@ import transformers
 import bigram
 import pairwise
 import samples
+from joining import join_line
 from launcher import Command, Estafette, settings
 from machines import Machine, Network
 from pairwise import Row
@@ -29,7 +30,7 @@ from runs import RunFolder
 
 FACTORS = {
     "model": ["own", "pretrained", "lora-on-chats", "pytorch"],
-    "place": ["jvm", "processes", "namespaces"],
+    "place": ["jvm", "processes", "namespaces", "guests"],
     "strategy": ["async", "sync", "relay", "gossip"],
     "codec": ["none", "8-bit", "fragments"],
     "ending": ["finish", "interrupt", "kill-worker", "kill-server"],
@@ -81,7 +82,10 @@ class Scenario:
             and row["strategy"] not in SERVERLESS
         )
         self.nodes: list[Command] = []
-        for machine in [coordinator, *machines]:
+        self.guests = row["place"] == "guests"
+        # Guests get the files from the run; only a PyTorch script reads its own.
+        copies = machines if not self.guests or row["model"] == "pytorch" else []
+        for machine in [coordinator, *copies]:
             samples.write_text(machine.folder / "text.txt")
             samples.write_chats(machine.folder / "chats.jsonl")
             shutil.copytree(samples.STORIES, machine.folder / "base")
@@ -119,7 +123,9 @@ class Scenario:
 
     def start(self, tokens: int, *options: str) -> None:
         place = {"jvm": [], "processes": ["--processes"]}.get(self.row["place"])
-        if isinstance(self.coordinator, Machine):
+        if self.guests:
+            place = ["--nodes-only", "--invite"]
+        elif isinstance(self.coordinator, Machine):
             place = ["--nodes-only", "--host", self.coordinator.address, "--port", "25520"]
         self.train = self.coordinator.start(
             "train", "--plain", "--out", self.folder.path, "--tokens", tokens, *options,
@@ -129,6 +135,9 @@ class Scenario:
 
     def _join(self, machine: Machine) -> Command:
         assert isinstance(self.coordinator, Machine)
+        if self.guests:
+            join = join_line(self.train)
+            return machine.start(*join, "--key", machine.name, "--workers", 1, *self._program())
         return machine.start(
             "node", "--join", f"{self.coordinator.address}:25520", "--key", machine.folder.name,
             "--workers", 1,
@@ -188,9 +197,10 @@ class Scenario:
 
 @pytest.fixture
 def scenario(row: Row, estafette: Estafette, request: pytest.FixtureRequest) -> Iterator[Scenario]:
-    if row["place"] == "namespaces":
+    if row["place"] in ("namespaces", "guests"):
         network: Network = request.getfixturevalue("network")
-        yield Scenario(row, network.add("a"), [network.add("b"), network.add("c")])
+        coordinator, hidden = network.add("a"), row["place"] == "guests"
+        yield Scenario(row, coordinator, [network.add(n, behind_router=hidden) for n in "bc"])
     else:
         yield Scenario(row, estafette, [])
 
