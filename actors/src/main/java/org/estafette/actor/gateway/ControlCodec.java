@@ -147,7 +147,7 @@ public final class ControlCodec {
       throw new ProtocolException(type.getSimpleName() + " cannot be read");
     }
     if (!complete(record)) {
-      throw new ProtocolException(type.getSimpleName() + " lacks a field");
+      throw new ProtocolException(type.getSimpleName() + " lacks a field, or has broken text");
     }
     return record;
   }
@@ -156,7 +156,10 @@ public final class ControlCodec {
     return switch (value) {
       case null -> false;
       case List<?> list -> list.stream().allMatch(ControlCodec::complete);
-      case Map<?, ?> map -> map.values().stream().allMatch(ControlCodec::complete);
+      case Map<?, ?> map ->
+          map.entrySet().stream().allMatch(e -> complete(e.getKey()) && complete(e.getValue()));
+      // Jackson reads half a surrogate pair, but would fail to write it for the next node.
+      case String text -> StandardCharsets.UTF_8.newEncoder().canEncode(text);
       case Record record ->
           Fields.of(record.getClass()).stream()
               .allMatch(field -> {

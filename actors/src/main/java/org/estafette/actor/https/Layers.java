@@ -7,9 +7,11 @@ import akka.http.javadsl.Http;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.Attributes;
 import akka.stream.FlowShape;
 import akka.stream.KillSwitches;
 import akka.stream.TLSClosing;
+import akka.stream.TLSProtocol.SendBytes;
 import akka.stream.TLSProtocol.SslTlsInbound;
 import akka.stream.TLSProtocol.SslTlsOutbound;
 import akka.stream.javadsl.BidiFlow;
@@ -57,6 +59,12 @@ final class Layers {
           """
               .formatted(PortLimits.REQUEST_BYTES, Unauthorized.class.getName()));
 
+  private static final Attributes SILENT =
+      Attributes.createLogLevels(
+          Attributes.logLevelOff(), Attributes.logLevelOff(), Attributes.logLevelOff());
+
+  private static final ByteString SERVER_ERROR = ByteString.fromString("HTTP/1.1 5");
+
   private static final List<String> CIPHERS =
       List.of(
           "TLS_AES_256_GCM_SHA384",
@@ -82,7 +90,14 @@ final class Layers {
   /** Answers the decrypted bytes of a connection. */
   Flow<SslTlsInbound, SslTlsOutbound, NotUsed> http(Connection connection) {
     return http.reversed()
-        .join(Flow.<HttpRequest>create().mapAsync(1, r -> requests.answer(connection, r)));
+        .join(Flow.<HttpRequest>create().mapAsync(1, r -> requests.answer(connection, r)))
+        // Some malformed requests make Akka itself fail. It would answer 500, with a stack trace.
+        .takeWhile(sent -> connection.invitation() != null || !isServerError(sent))
+        .addAttributes(SILENT);
+  }
+
+  private static boolean isServerError(SslTlsOutbound sent) {
+    return sent instanceof SendBytes send && send.bytes().startsWith(SERVER_ERROR, 0);
   }
 
   /** Answers the bytes of a TCP connection, and tells the connection when it has ended. */

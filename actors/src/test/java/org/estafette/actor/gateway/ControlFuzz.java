@@ -81,6 +81,9 @@ public final class ControlFuzz {
                   .put(fields)
                   .array());
         });
+    // Found by fuzzing: bytes that Jackson reads as half a surrogate pair.
+    seeds.add(
+        "\0\0\0\1\7RunOver\241freasond\366\200\200\200".getBytes(StandardCharsets.ISO_8859_1));
     return seeds;
   }
 

@@ -150,6 +150,8 @@ public final class HttpsFuzz {
             "POST /v1/calls/call" + rest + "Content-Length: 2\r\nExpect: 100-continue\r\n\r\nab",
             "POST /v1/calls/call" + rest + "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n",
             "HEAD /estafette/run HTTP/1.0\r\nHost: [::1]:1\r\nContent-Type: a/b; c=d\r\n\r\n",
+            // Found by fuzzing: Akka's own model of a request throws.
+            "POST / HTTP/1.0\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
             "GET /v1/socket" + rest + TestPort.UPGRADE + "\r\n" + frames)
         .flatMap(request -> Stream.of(request, request.replace(SECRET, "guess")))
         .distinct()

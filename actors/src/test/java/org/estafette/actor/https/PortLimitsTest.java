@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import static org.estafette.actor.https.TestPort.bytes;
 
 import akka.actor.ActorSystem;
+import akka.event.Logging;
+import akka.testkit.javadsl.TestKit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -70,6 +72,17 @@ class PortLimitsTest {
       }
       assertThat(port.calls).hasValue(0);
       assertThat(port.sockets).isEmpty();
+    }
+  }
+
+  @Test
+  void aRequestOnWhichAkkaFailsShouldGetNoAnswerAndNoErrorInTheLog() throws IOException {
+    TestKit errors = new TestKit(system);
+    system.getEventStream().subscribe(errors.getRef(), Logging.Error.class);
+    try (TestPort port = new TestPort(system, TestPort.UNHURRIED)) {
+      assertThat(port.ask("POST / HTTP/1.0\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"))
+          .isEmpty();
+      errors.expectNoMessage(Duration.ofMillis(100));
     }
   }
 
