@@ -20,7 +20,6 @@ from test_real_model import NAME
 INTERRUPTED = 130
 CHECK_FAILED = 1
 USAGE = 2
-JOIN_FAILED = 8
 #: The loss of stories260K on the samples is below this, and that of other weights far above.
 SAME_BASE = 4.0
 
@@ -182,27 +181,16 @@ def test_a_laptop_comes_back_after_sleep_and_with_a_new_address(
     assert run.folder.checkpoints()
 
 
-def test_an_invited_node_takes_the_way_that_works(network: Network) -> None:
+@pytest.mark.parametrize("invited", [True, False], ids=["invitation", "address"])
+def test_a_node_takes_the_way_that_works(network: Network, invited: bool) -> None:
     a, office, vpn = network.add("a"), network.add("office"), network.add("vpn")
     office.drop_udp()
     vpn.limit_packets(1280)
-    run = Run(a, "--invite")
-    for machine, way in (office, "TLS"), (vpn, "UDP"):
+    run = Run(a, *(["--invite"] if invited else without_invitation(a)))
+    for machine, way in (office, "TLS"), (vpn, "UDP, packets of 1248 bytes"):
         node = machine.start(*run.join, "--workers", 1)
         run.until_pushed(node)
-        assert route(node) == way
+        assert f"as {worker_of(node)}, over {way}" in node.screen
         node.signal(signal.SIGTERM)
-
-
-def test_without_a_gateway_a_node_finds_the_packet_size_or_says_that_udp_is_blocked(
-    network: Network,
-) -> None:
-    a, office, vpn = network.add("a"), network.add("office"), network.add("vpn")
-    office.drop_udp()
-    vpn.limit_packets(1280)
-    run = Run(a, *without_invitation(a))
-    blocked = office.start(*run.join)
-    run.until_pushed(vpn.start(*run.join, "--workers", 1))
-    vpn.signal(signal.SIGTERM)
-    assert "UDP" in blocked.wait(JOIN_FAILED).screen
-    assert "UDP" in run.doctor(office, CHECK_FAILED)
+    if not invited:
+        assert "1248" in run.doctor(vpn, 0)
