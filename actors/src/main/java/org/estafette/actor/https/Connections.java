@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
@@ -130,7 +131,10 @@ final class Connections {
     String exceeded = null;
     if (!take(requests, invitation, limits.requests())) {
       exceeded =
-          "%.0f requests a second for one invitation".formatted(limits.requests().perSecond());
+          String.format(
+              Locale.ROOT,
+              "%.0f requests a second for one invitation",
+              limits.requests().perSecond());
     } else if (admitted.size() >= limits.admitted()) {
       exceeded = limits.admitted() + " connections";
     } else if (download && downloads.size() >= limits.downloads()) {

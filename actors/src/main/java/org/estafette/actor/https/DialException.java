@@ -74,8 +74,11 @@ final class DialException extends IOException {
         ? direct
         : new DialException(
             direct.kind,
-            "%s (tried through the proxy %s of HTTPS_PROXY; NO_PROXY can exempt the address)"
-                .formatted(direct.getMessage(), proxy.getHost()));
+            String.format(
+                Locale.ROOT,
+                "%s (tried through the proxy %s of HTTPS_PROXY; NO_PROXY can exempt the address)",
+                direct.getMessage(),
+                proxy.getHost()));
   }
 
   private static DialException of(Throwable e) {

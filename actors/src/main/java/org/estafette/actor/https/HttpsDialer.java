@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.BlockingQueue;
@@ -81,8 +82,12 @@ public final class HttpsDialer implements Dialer {
     }
     if (request.length > PortLimits.REQUEST_BYTES) {
       throw new IOException(
-          "the call %s has %d bytes (expected at most %d)"
-              .formatted(name, request.length, PortLimits.REQUEST_BYTES));
+          String.format(
+              Locale.ROOT,
+              "the call %s has %d bytes (expected at most %d)",
+              name,
+              request.length,
+              PortLimits.REQUEST_BYTES));
     }
     return whole(route, request);
   }

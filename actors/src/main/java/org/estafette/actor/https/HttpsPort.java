@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -99,13 +100,22 @@ public final class HttpsPort implements AutoCloseable {
   private static RuntimeException bindFailure(String host, int port, Throwable e) {
     if (String.valueOf(e.getMessage()).contains("already in use")) {
       return new PortInUseException(
-          "port %d on %s is in use (expected a free one for the gateway); choose another with"
-                  .formatted(port, host)
+          String.format(
+                  Locale.ROOT,
+                  "port %d on %s is in use (expected a free one for the gateway); choose another"
+                      + " with",
+                  port,
+                  host)
               + " --set gateway.port=N");
     }
     return new ConfigException(
-        "the gateway cannot listen on %s, port %d: %s (expected an address of this machine, and a port that this user may open)"
-            .formatted(host, port, e.getMessage()));
+        String.format(
+            Locale.ROOT,
+            "the gateway cannot listen on %s, port %d: %s (expected an address of this machine, and"
+                + " a port that this user may open)",
+            host,
+            port,
+            e.getMessage()));
   }
 
   /** Only this older interface sets the defaults, which the streams of Akka's WebSockets use. */

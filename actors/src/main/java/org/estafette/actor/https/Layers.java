@@ -26,6 +26,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import javax.net.ssl.SSLContext;
@@ -39,25 +40,28 @@ final class Layers {
   /** On top of Akka's defaults, so that a run's settings for the management change nothing here. */
   private static final Config SETTINGS =
       ConfigFactory.parseString(
-          """
-          akka.http.server {
-            server-header = ""
-            request-timeout = infinite
-            linger-timeout = infinite
-            parsing {
-              max-uri-length = 512
-              max-header-count = 48
-              max-header-value-length = 1k
-              max-content-length = %d
-              max-chunk-size = %<d
-              modeled-header-parsing = off
-              illegal-header-warnings = off
-              header-cache { default = 0, User-Agent = 0 }
-              error-handler = "%s"
-            }
-          }
-          """
-              .formatted(PortLimits.REQUEST_BYTES, Unauthorized.class.getName()));
+          String.format(
+              Locale.ROOT,
+              """
+              akka.http.server {
+                server-header = ""
+                request-timeout = infinite
+                linger-timeout = infinite
+                parsing {
+                  max-uri-length = 512
+                  max-header-count = 48
+                  max-header-value-length = 1k
+                  max-content-length = %d
+                  max-chunk-size = %<d
+                  modeled-header-parsing = off
+                  illegal-header-warnings = off
+                  header-cache { default = 0, User-Agent = 0 }
+                  error-handler = "%s"
+                }
+              }
+              """,
+              PortLimits.REQUEST_BYTES,
+              Unauthorized.class.getName()));
 
   private static final Attributes SILENT =
       Attributes.createLogLevels(

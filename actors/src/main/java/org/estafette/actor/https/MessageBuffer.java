@@ -2,6 +2,7 @@ package org.estafette.actor.https;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /** Collects the parts of a message, and refuses it as soon as it is too long. */
 final class MessageBuffer {
@@ -11,8 +12,10 @@ final class MessageBuffer {
     long length = (long) bytes.position() + part.remaining();
     if (length > MessageSocket.MAX_BYTES) {
       throw new IOException(
-          "the other end sent too long a message (expected at most %d bytes)"
-              .formatted(MessageSocket.MAX_BYTES));
+          String.format(
+              Locale.ROOT,
+              "the other end sent too long a message (expected at most %d bytes)",
+              MessageSocket.MAX_BYTES));
     }
     if (length > bytes.capacity()) {
       long grown = Math.clamp(2L * bytes.capacity(), length, MessageSocket.MAX_BYTES);
@@ -35,8 +38,11 @@ final class MessageBuffer {
   static void checkLength(ByteBuffer message) {
     if (message.remaining() > MessageSocket.MAX_BYTES) {
       throw new IllegalArgumentException(
-          "a message of %d bytes (expected at most %d)"
-              .formatted(message.remaining(), MessageSocket.MAX_BYTES));
+          String.format(
+              Locale.ROOT,
+              "a message of %d bytes (expected at most %d)",
+              message.remaining(),
+              MessageSocket.MAX_BYTES));
     }
   }
 }

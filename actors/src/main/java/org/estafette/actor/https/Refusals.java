@@ -2,6 +2,7 @@ package org.estafette.actor.https;
 
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +43,12 @@ final class Refusals {
       return;
     }
     log.accept(
-        "the gateway refused %s from %s: %s"
-            .formatted(
-                count == 1 ? "a connection" : count + " connections, the last one",
-                lastAddress.getHostAddress(),
-                lastReason));
+        String.format(
+            Locale.ROOT,
+            "the gateway refused %s from %s: %s",
+            count == 1 ? "a connection" : count + " connections, the last one",
+            lastAddress.getHostAddress(),
+            lastReason));
     reported = now;
     count = 0;
   }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -135,8 +136,10 @@ final class Requests {
     } catch (CompletionException e) {
       return text(
           413,
-          "the request is incomplete or too long (expected at most %d bytes)"
-              .formatted(PortLimits.REQUEST_BYTES));
+          String.format(
+              Locale.ROOT,
+              "the request is incomplete or too long (expected at most %d bytes)",
+              PortLimits.REQUEST_BYTES));
     }
     return bytes(call.answer(caller, body));
   }
