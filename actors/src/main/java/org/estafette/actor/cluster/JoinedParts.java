@@ -133,7 +133,7 @@ final class JoinedParts {
       NodeFiles files, WorkerRole.Plan plan, @Nullable Processes processes, boolean ownDriver) {
     RunConfig config = files.config();
     Placement placement = placement(config, plan);
-    Consumer<String> notices = TrainingParts.once(plan.notices());
+    Consumer<String> notices = TrainingParts.once(line -> plan.notices().accept("  " + line));
     try {
       RunData run = files.run();
       if (run == null) {
