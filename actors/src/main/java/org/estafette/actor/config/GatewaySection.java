@@ -28,14 +28,12 @@ public record GatewaySection(
 
   private static final Option<Boolean> ENABLED =
       Option.flag("gateway.enabled", false, "Accept nodes with an invitation: `train --invite`.");
-  private static final Option<List<String>> HOST =
+  private static final Option<String> HOST =
       Option.text(
-              "gateway.host",
-              "",
-              "Addresses in the invitation, separated by commas: HOST, HOST:PORT, or the https://"
-                  + " URL of a reverse proxy. Empty: those of this machine.")
-          .map(all ->
-              Arrays.stream(all.split(",")).map(String::strip).filter(a -> !a.isEmpty()).toList());
+          "gateway.host",
+          "",
+          "Addresses in the invitation, separated by commas: HOST, HOST:PORT, or the https://"
+              + " URL of a reverse proxy. Empty: those of this machine.");
   private static final Option<OptionalInt> PORT =
       ClusterSection.portOrAuto(
           "gateway.port",
@@ -57,7 +55,8 @@ public record GatewaySection(
           .add(ENABLED, HOST, PORT, BIND_HOST, DIRECT);
 
   static GatewaySection read(SectionReader v) {
-    return new GatewaySection(
-        v.get(ENABLED), v.get(HOST), v.get(PORT), v.get(BIND_HOST), v.get(DIRECT));
+    List<String> hosts =
+        Arrays.stream(v.get(HOST).split(",")).map(String::strip).filter(a -> !a.isEmpty()).toList();
+    return new GatewaySection(v.get(ENABLED), hosts, v.get(PORT), v.get(BIND_HOST), v.get(DIRECT));
   }
 }

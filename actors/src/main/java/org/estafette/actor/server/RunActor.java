@@ -140,6 +140,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
   private boolean validatedLast;
   private boolean savedLast;
   private boolean over;
+  private @Nullable RuntimeException failure;
 
   public static Behavior<ServerMessage> create(Setup setup) {
     return Behaviors.setup(context ->
@@ -243,7 +244,7 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
       return handle(message);
     } catch (RuntimeException e) {
       // Otherwise only the log would say why the run ends.
-      DownedNode.ended(setup.result(), e, getContext().getSystem());
+      failure = e;
       throw e;
     }
   }
@@ -604,7 +605,9 @@ public final class RunActor extends AbstractBehavior<ServerMessage> {
     scripts.close();
     DownedNode.ended(
         setup.result(),
-        new IllegalStateException("the run's actor ended before the run did"),
+        failure != null
+            ? failure
+            : new IllegalStateException("the run's actor ended before the run did"),
         getContext().getSystem());
     return this;
   }

@@ -43,7 +43,8 @@ final class ReleasedConfigurationTest {
 
   /**
    * But for {@code mailboxes}, since policies are known by their names now, without a section
-   * there, and for the limit of text, which only runs that the release has begun keep.
+   * there, and for the limit of text and the survivors of a partition, which only runs that the
+   * release has begun keep.
    */
   @ParameterizedTest
   @MethodSource("configurations")
@@ -57,7 +58,8 @@ final class ReleasedConfigurationTest {
       Object before = e.getValue().unwrapped();
       Object after = now.hasPath(key) ? now.getAnyRef(key) : null;
       boolean lifted = key.equals("estafette.data.max-bytes") && Objects.equals(after, "all");
-      if (!same(before, after) && !lifted) {
+      boolean safer = key.equals("estafette.cluster.survivors") && Objects.equals(after, "server");
+      if (!same(before, after) && !lifted && !safer) {
         changed.add(e.getKey() + " = " + before + ", now " + after);
       }
     }
