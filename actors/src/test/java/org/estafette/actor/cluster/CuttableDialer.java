@@ -1,7 +1,9 @@
 package org.estafette.actor.cluster;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -14,6 +16,7 @@ final class CuttableDialer implements Dialer {
   private final Dialer dialer;
   private final Set<Wire> wires = ConcurrentHashMap.newKeySet();
   private volatile boolean down;
+  private volatile Duration delay = Duration.ZERO;
 
   CuttableDialer(Dialer dialer) {
     this.dialer = dialer;
@@ -27,6 +30,11 @@ final class CuttableDialer implements Dialer {
   /** The open sockets never carry anything again and nobody is told, as after a new address. */
   void silence() {
     wires.forEach(wire -> wire.silent = true);
+  }
+
+  /** Makes each piece of a tensor take that long to send. */
+  void slow(Duration perPiece) {
+    delay = perPiece;
   }
 
   /** Whether new connections fail. */
@@ -85,6 +93,11 @@ final class CuttableDialer implements Dialer {
 
     @Override
     public void send(ByteBuffer message) throws IOException {
+      try {
+        Thread.sleep(message.remaining() > 4096 ? delay : Duration.ZERO);
+      } catch (InterruptedException e) {
+        throw new InterruptedIOException();
+      }
       if (!silent) {
         socket.send(message);
       }

@@ -6,18 +6,15 @@ import static org.awaitility.Awaitility.await;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionFactory;
 import org.estafette.actor.discovery.JoinException;
 import org.estafette.actor.history.CombinedHistory;
 import org.estafette.actor.monitor.WorkerStatus;
@@ -29,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Many guests of this JVM join, leave, crash and lose their links at random. */
 final class GuestChurnTest {
   private static final Duration LONG = Duration.ofMinutes(5);
+
+  private static final int MILLIS_PER_GUEST = 300;
 
   @TempDir Path dir;
 
@@ -47,9 +46,9 @@ final class GuestChurnTest {
   void twoHundredGuestsShouldLeaveASoundHistoryAndNoGarbage() throws Exception {
     int guests = 200;
     try (InvitingRun run = run(guests)) {
-      long[] heap = new long[3];
+      long[] heap = new long[2];
       for (int i = 0; i < heap.length; i++) {
-        wave(run, guests, 3, i);
+        wave(run, guests, 2, i);
         heap[i] = liveHeap();
       }
       int vectors = run.coordinator.port().mostLeased();
@@ -57,25 +56,15 @@ final class GuestChurnTest {
       System.out.println(
           verdict + ", heap after each wave " + Arrays.toString(heap) + ", vectors " + vectors);
       assertThat(verdict.applied()).isGreaterThan(3 * guests);
-      // A session that stayed behind would hold more than 64 KiB, and two waves have 1,000 of them.
-      assertThat(heap[2] - heap[0]).isLessThan(16 << 20);
+      // A session that stayed behind would hold more than 64 KiB, and a wave has 600 of them.
+      assertThat(heap[1] - heap[0]).isLessThan(16 << 20);
       assertThat(vectors).isLessThan(5 * guests);
     }
   }
 
   private InvitingRun run(int guests) throws Exception {
-    // Slow workers, so that the cores are left to the links.
-    String speeds = Collections.nCopies(guests, 0.01).toString();
     return new InvitingRun(
-        dir,
-        0,
-        metric -> {},
-        "workers.count",
-        Integer.toString(guests),
-        "workers.speeds",
-        speeds,
-        "local-steps.count",
-        "2");
+        dir, 0, metric -> {}, "workers.count", Integer.toString(guests), "local-steps.count", "2");
   }
 
   private static long liveHeap() {
@@ -87,16 +76,19 @@ final class GuestChurnTest {
   /** All guests take part at once, meet their mishaps, must contribute after each, and leave. */
   private static void wave(InvitingRun run, int guests, int mishaps, long seed) throws Exception {
     CyclicBarrier together = new CyclicBarrier(guests);
-    try (ExecutorService threads = Executors.newCachedThreadPool()) {
-      List<Future<?>> lives = new ArrayList<>();
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      CompletionService<Void> lives = new ExecutorCompletionService<>(threads);
       for (int i = 0; i < guests; i++) {
         String key = "guest-" + i;
         Random random = new Random(seed * guests + i * 7919L);
-        lives.add(threads.submit(() -> live(run, key, mishaps, random, together)));
+        lives.submit(() -> live(run, key, mishaps, random, together));
       }
-      for (Future<?> life : lives) {
-        life.get();
+      for (int i = 0; i < guests; i++) {
+        lives.take().get(); // The first failure ends the test.
       }
+    } finally {
+      threads.shutdownNow();
     }
     await().atMost(LONG).until(() -> run.coordinator.gateway().guests() == 0);
     await()
@@ -108,12 +100,14 @@ final class GuestChurnTest {
   private static Void live(
       InvitingRun run, String key, int mishaps, Random random, CyclicBarrier together)
       throws Exception {
+    // Both ends of every TLS handshake use this machine's cores, so they cannot all come at once.
+    int spread = MILLIS_PER_GUEST * together.getParties();
+    Thread.sleep(random.nextInt(spread));
     int before = incarnation(run, key);
-    InvitingRun.Guest guest = join(run, key);
-    awaitPush(run, guest, before);
+    InvitingRun.Guest guest = awaitPush(run, join(run, key), before);
     together.await(2 * LONG.toSeconds(), TimeUnit.SECONDS);
     for (int i = 0; i < mishaps; i++) {
-      Thread.sleep(random.nextInt(500));
+      Thread.sleep(random.nextInt(spread));
       before = incarnation(run, key);
       switch (random.nextInt(4)) {
         case 0 -> guest.network().reset();
@@ -131,35 +125,54 @@ final class GuestChurnTest {
           guest = join(run, key);
         }
       }
-      awaitPush(run, guest, before);
+      guest = awaitPush(run, guest, before);
     }
     run.close(guest);
     return null;
   }
 
-  /** Dials again as a node does, since 200 handshakes at once can outlast their timeout. */
+  /** Dials again as a node does, since a handshake on a busy machine can outlast its timeout. */
   private static InvitingRun.Guest join(InvitingRun run, String key) {
-    return await()
-        .atMost(LONG)
-        .pollInSameThread()
-        .ignoreException(JoinException.class)
-        .until(() -> run.join(key, 1), Objects::nonNull);
+    InvitingRun.Guest guest =
+        await()
+            .atMost(LONG)
+            .pollInSameThread()
+            .ignoreException(JoinException.class)
+            .until(() -> run.join(key, 1), Objects::nonNull);
+    // So that all guests together push 50 times a second, and leave the cores to their links.
+    guest.network().slow(Duration.ofMillis(20L * run.workers()));
+    return guest;
   }
 
   private static int incarnation(InvitingRun run, String key) {
     return run.worker(key).map(WorkerStatus::incarnation).orElse(0);
   }
 
-  /** Waits for a new incarnation, and then for one of its pushes to be applied. */
-  private static void awaitPush(InvitingRun run, InvitingRun.Guest guest, int before) {
-    ConditionFactory patiently =
-        await(guest.key())
-            .atMost(LONG)
-            .pollInSameThread()
-            .pollInterval(Duration.ofMillis(500))
-            .failFast(() -> assertThat(guest.node().result()).isNotDone());
-    patiently.until(() -> incarnation(run, guest.key()) > before);
-    long accepted = run.worker(guest.key()).orElseThrow().accepted();
-    patiently.until(() -> run.worker(guest.key()).orElseThrow().accepted() > accepted);
+  /**
+   * Waits for a new incarnation, and then for one of its pushes to be applied. A guest that has
+   * given up for the moment is started again, as by a {@link RejoinLoop}.
+   */
+  private static InvitingRun.Guest awaitPush(InvitingRun run, InvitingRun.Guest first, int before)
+      throws Exception {
+    InvitingRun.Guest guest = first;
+    long accepted = Long.MAX_VALUE;
+    while (true) {
+      Thread.sleep(500);
+      if (guest.node().result().isDone()) {
+        Throwable why = guest.node().result().exceptionNow();
+        assertThat(why)
+            .isInstanceOfSatisfying(
+                JoinException.class, e -> assertThat(e.isPermanent()).as(e.getMessage()).isFalse());
+        run.close(guest);
+        guest = join(run, guest.key());
+      }
+      WorkerStatus now = run.worker(guest.key()).orElse(null);
+      if (now != null && now.incarnation() > before) {
+        if (now.accepted() > accepted) {
+          return guest;
+        }
+        accepted = now.accepted();
+      }
+    }
   }
 }

@@ -103,6 +103,10 @@ final class InvitingRun implements AutoCloseable {
     }
   }
 
+  int workers() {
+    return parts.config().workers().count();
+  }
+
   Optional<WorkerStatus> worker(String key) {
     return coordinator.view().workers().stream().filter(w -> w.key().equals(key)).findFirst();
   }
