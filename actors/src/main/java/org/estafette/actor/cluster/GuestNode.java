@@ -50,7 +50,7 @@ public final class GuestNode implements JoinedNode {
   private final NodeWorkers workers = new NodeWorkers();
   private @Nullable String leaving;
 
-  private GuestNode(WorkerRole.Plan plan, Dialer dialer, RunDescription run, Duration tick) {
+  private GuestNode(WorkerRole.Plan plan, Dialer dialer, RunDescription run) {
     RunConfig own = ConfigReader.read(null, plan.overrides());
     this.plan = plan;
     this.leaveWithin = own.cluster().leaveWithin();
@@ -69,7 +69,7 @@ public final class GuestNode implements JoinedNode {
         new GuestLink(
             system,
             dialer,
-            new GuestLink.Plan(run, plan.key(), own.cluster().rejoinWithin(), tick),
+            new GuestLink.Plan(run, plan.key(), own.cluster().rejoinWithin(), Gateway.TICK),
             new Notices());
     link.outcome()
         .whenComplete((reason, failure) -> {
@@ -89,13 +89,6 @@ public final class GuestNode implements JoinedNode {
    * @throws ConfigException if a setting is invalid
    */
   public static GuestNode start(WorkerRole.Plan plan, Dialer dialer) {
-    return start(plan, dialer, Gateway.TICK);
-  }
-
-  /**
-   * @param tick of the link; see {@link Gateway#TICK}
-   */
-  static GuestNode start(WorkerRole.Plan plan, Dialer dialer, Duration tick) {
     WorkerRole.checkKey(plan.key());
     RunDescription run;
     try {
@@ -118,7 +111,7 @@ public final class GuestNode implements JoinedNode {
           .accept(
               "  note      a guest opens no port, and does not use " + String.join(", ", unused));
     }
-    return new GuestNode(plan, dialer, run, tick);
+    return new GuestNode(plan, dialer, run);
   }
 
   private void load(RunDescription run, Dialer dialer, CompletableFuture<GuestLink> linked) {

@@ -16,4 +16,7 @@ sealed interface Carrier extends FrameCarrier permits MemberCarrier, GuestCarrie
 
   /** Vectors that hold frames of guests, or for them. */
   int leased();
+
+  /** The most of those that were leased at once. */
+  int mostLeased();
 }

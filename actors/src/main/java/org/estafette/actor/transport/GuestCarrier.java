@@ -89,4 +89,9 @@ final class GuestCarrier implements Carrier {
   public int leased() {
     return 0;
   }
+
+  @Override
+  public int mostLeased() {
+    return 0;
+  }
 }

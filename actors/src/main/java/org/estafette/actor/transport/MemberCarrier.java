@@ -163,6 +163,11 @@ final class MemberCarrier implements Carrier, GuestRoutes {
   }
 
   @Override
+  public int mostLeased() {
+    return ofGuests.made();
+  }
+
+  @Override
   public void close() {
     channel.close();
   }

@@ -336,7 +336,7 @@ public final class TensorPort implements AutoCloseable {
 
   /** The sum of the most vectors that each of its pools has leased at once. */
   public int mostLeased() {
-    return incoming.made() + pushes.made() + outgoing.made();
+    return incoming.made() + pushes.made() + outgoing.made() + carrier.mostLeased();
   }
 
   /** Why the channel failed; null while it works. */
