@@ -1,0 +1,29 @@
+package org.estafette.algorithm.model;
+
+/**
+ * The blocks of a decoder from {@code first} up to, but not including, {@code end}. A range that
+ * begins at 0 also has the embeddings, and one that ends with the last block also has the output
+ * layer.
+ */
+public record LayerRange(int first, int end) {
+  /**
+   * @throws IllegalArgumentException if it has no block
+   */
+  public LayerRange {
+    if (first < 0 || end <= first) {
+      throw new IllegalArgumentException(
+          "layers from " + first + " to " + end + " (expected 0 <= first < end)");
+    }
+  }
+
+  /** The number of blocks. */
+  public int size() {
+    return end - first;
+  }
+
+  /** Such as "layers 0-14", with the last one included. */
+  @Override
+  public String toString() {
+    return size() == 1 ? "layer " + first : "layers " + first + "-" + (end - 1);
+  }
+}
