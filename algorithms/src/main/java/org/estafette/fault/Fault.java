@@ -46,6 +46,35 @@ public sealed interface Fault {
     }
   }
 
+  /**
+   * A fault that strikes one stage of a chain, and not the chain's worker as a whole.
+   *
+   * @param stage its position in the chain, from 0
+   * @param fault a {@link Kill}, {@link Freeze} or {@link Slow} that names the chain's worker
+   */
+  record OfStage(int stage, Fault fault) implements Fault {
+    public OfStage {
+      if (stage < 0) {
+        throw new IllegalArgumentException("stage=" + stage + " (expected >= 0)");
+      }
+      if (!(fault instanceof Kill || fault instanceof Freeze || fault instanceof Slow)
+          || FaultKind.named(fault).getFirst().isServer()) {
+        throw new IllegalArgumentException(
+            "fault=" + fault + " (expected a kill, freeze or slowdown of a worker)");
+      }
+    }
+
+    /** The chain's worker. */
+    public PeerId who() {
+      return FaultKind.named(fault).getFirst();
+    }
+
+    @Override
+    public double seconds() {
+      return fault.seconds();
+    }
+  }
+
   /** All messages from {@code from} to {@code to} are lost; the other direction still works. */
   record Cut(PeerId from, PeerId to, double seconds) implements Fault {
     public Cut {

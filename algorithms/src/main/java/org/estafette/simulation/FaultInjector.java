@@ -58,6 +58,7 @@ final class FaultInjector {
           tracker.refused(now, f, "the server's state is never saved");
       case Fault.FillShm f -> tracker.refused(now, f, "the simulator has no shared memory");
       case Fault.KillDriver f -> tracker.refused(now, f, "the simulator has no media driver");
+      case Fault.OfStage f -> tracker.refused(now, f, f.who() + " is not a chain of stages");
       case Fault.SkewClock f -> tracker.refused(now, f, "the simulator has no wall clock");
       default -> simulator.activeFaults.begin(now, tracker.began(now, fault), fault);
     }

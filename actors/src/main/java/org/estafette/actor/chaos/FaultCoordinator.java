@@ -202,6 +202,7 @@ final class FaultCoordinator extends AbstractBehavior<FaultCoordinator.Message> 
       case Fault.SkewClock f ->
           refuse(f, "a run uses only monotonic clocks, so the wall clock has no effect");
       case Fault.KillDriver f -> killDriver(f);
+      case Fault.OfStage f -> refuse(f, f.who() + " is not a chain of stages");
       default -> begin(fault);
     }
   }

@@ -22,6 +22,8 @@ public final class FaultFormat {
   static final double LONGEST = 1e6;
 
   private static final String NEVER = "never";
+  private static final String STAGE = "stage";
+  private static final int LAST_STAGE = 1023;
 
   private FaultFormat() {}
 
@@ -29,9 +31,9 @@ public final class FaultFormat {
   static Set<String> keys(FaultKind kind) {
     return Set.copyOf(
         switch (kind) {
-          case KILL -> List.of("who", "downtime");
-          case FREEZE -> List.of("who", "seconds");
-          case SLOW -> List.of("who", "factor", "seconds");
+          case KILL -> List.of("who", STAGE, "downtime");
+          case FREEZE -> List.of("who", STAGE, "seconds");
+          case SLOW -> List.of("who", STAGE, "factor", "seconds");
           case CUT -> List.of("from", "to", "both", "seconds");
           case PARTITION -> List.of("side", "seconds");
           case LOSE, DUPLICATE, CORRUPT -> List.of("probability", "seconds");
@@ -62,6 +64,17 @@ public final class FaultFormat {
     known.add("kind");
     known.addAll(keys(kind));
     FaultEntry s = new FaultEntry(path, section, known);
+    List<Fault> faults = read(kind, s);
+    if (!s.has(STAGE)) {
+      return faults;
+    }
+    if (s.who("who").isServer()) {
+      throw s.invalid("who", "a worker, because the server has no stages");
+    }
+    return List.of(new Fault.OfStage((int) s.integer(STAGE, 0, LAST_STAGE), faults.getFirst()));
+  }
+
+  private static List<Fault> read(FaultKind kind, FaultEntry s) {
     return switch (kind) {
       case KILL ->
           List.of(
@@ -112,6 +125,10 @@ public final class FaultFormat {
 
   /** The fault as JSON, which {@link #parse} reads. */
   public static String render(Fault fault) {
+    return ConfigValueFactory.fromMap(values(fault)).render(ConfigRenderOptions.concise());
+  }
+
+  private static Map<String, Object> values(Fault fault) {
     Map<String, Object> m = new LinkedHashMap<>();
     m.put("kind", FaultKind.of(fault).word());
     switch (fault) {
@@ -123,6 +140,10 @@ public final class FaultFormat {
       case Fault.Slow f -> {
         m.put("who", f.who().toString());
         m.put("factor", f.factor());
+      }
+      case Fault.OfStage f -> {
+        m.putAll(values(f.fault()));
+        m.put(STAGE, f.stage());
       }
       case Fault.Cut f -> {
         m.put("from", f.from().toString());
@@ -152,7 +173,7 @@ public final class FaultFormat {
     if (keys(FaultKind.of(fault)).contains("seconds")) {
       m.put("seconds", fault.seconds());
     }
-    return ConfigValueFactory.fromMap(m).render(ConfigRenderOptions.concise());
+    return m;
   }
 
   /**
