@@ -134,7 +134,7 @@ public record AdamW(
   }
 
   /** Merges neighbouring tensors with the same weight decay into runs of the flat vector. */
-  private List<Run> runs(Layout layout) {
+  List<Run> runs(Layout layout) {
     if (!decayMatricesOnly || weightDecay == 0) {
       return List.of(new Run(0, layout.length(), weightDecay));
     }
@@ -161,13 +161,13 @@ public record AdamW(
     return runs;
   }
 
-  private record Run(long from, long to, double decay) {
+  record Run(long from, long to, double decay) {
     boolean follows(long offset, double sameDecay) {
       return to == offset && decay == sameDecay;
     }
   }
 
-  private static DeviceVector[] cut(List<Run> runs, DeviceVector vector) {
+  static DeviceVector[] cut(List<Run> runs, DeviceVector vector) {
     return runs.stream()
         .map(run -> vector.slice(run.from(), run.to() - run.from()))
         .toArray(DeviceVector[]::new);

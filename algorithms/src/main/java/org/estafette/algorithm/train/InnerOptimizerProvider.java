@@ -15,7 +15,8 @@ public interface InnerOptimizerProvider extends MethodProvider {
           "weight-decay",
           0.1,
           Range.within(0, 1000),
-          "With adamw and muon decoupled and on matrices only, otherwise part of the gradient.");
+          "With adamw, nadam and muon decoupled and on matrices only, otherwise part of the"
+              + " gradient.");
 
   /**
    * Creates the optimizer.
