@@ -5,10 +5,14 @@ import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -18,6 +22,7 @@ import org.estafette.actor.monitor.LiveEvent;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Telemetry;
@@ -35,6 +40,7 @@ final class TrainingMeters implements AutoCloseable {
   private final RunView view;
   private final MeterRegistry registry;
   private final WorkerMeters workers;
+  private final MultiGauge stages;
   private final DistributionSummary staleness;
   private final Timer rounds;
   private final Counter written;
@@ -49,6 +55,10 @@ final class TrainingMeters implements AutoCloseable {
     this.registry = registry;
     this.status = view.status();
     this.workers = new WorkerMeters(registry, roundSeconds);
+    this.stages =
+        MultiGauge.builder("estafette.stage.busy.ratio")
+            .description("Share of its recent time in which a stage computed")
+            .register(registry);
     this.staleness =
         DistributionSummary.builder("estafette.push.staleness")
             .description("Updates of the model between a push's pull and its application")
@@ -244,6 +254,12 @@ final class TrainingMeters implements AutoCloseable {
         .forEach(reason ->
             pushes("refused", reason, s -> s.pushes().refused().getOrDefault(reason, 0L)));
     workers.refresh(view.workers(), status.seconds());
+    List<MultiGauge.Row<?>> rows = new ArrayList<>();
+    for (StageStatus s : Objects.requireNonNullElse(status.stages(), List.<StageStatus>of())) {
+      Tags tags = Tags.of("chain", s.chain(), "stage", String.valueOf(s.stage()));
+      rows.add(MultiGauge.Row.of(tags, Objects.requireNonNullElse(s.busy(), Double.NaN)));
+    }
+    stages.register(rows, true);
   }
 
   @Override

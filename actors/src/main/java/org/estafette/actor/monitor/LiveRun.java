@@ -83,6 +83,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
   private String ended = "";
   private String checkpointFailed = "";
   private String cluster = "";
+  private String awaited = "";
+  private List<StageStatus> stages = List.of();
   private RunStatus.@Nullable CheckpointStatus checkpoint;
 
   static final Comparator<String> BY_SLOT =
@@ -246,6 +248,19 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     cluster = warning;
   }
 
+  /** Replaces what is known of the stages of all chains. */
+  public synchronized void stages(List<StageStatus> all) {
+    stages = List.copyOf(all);
+  }
+
+  /**
+   * Sets what a divided model waits for, such as "waiting for a machine with 1.2 GB"; empty for
+   * nothing. Without a worker it is the reason of the run's state, and otherwise a warning.
+   */
+  public synchronized void awaiting(String what) {
+    awaited = what;
+  }
+
   /** A checkpoint has been written. */
   public synchronized void checkpoint(RunStatus.CheckpointStatus written) {
     checkpoint = written;
@@ -299,7 +314,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
         warnings(state),
         s.telemetry(),
         identity.folder(),
-        s.epsilon());
+        s.epsilon(),
+        stages.isEmpty() ? null : stages);
   }
 
   private RunState state(RunMonitor.Snapshot s) {
@@ -312,7 +328,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     if (!paused.isEmpty()) {
       return RunState.PAUSED;
     }
-    return Double.isNaN(s.beganAt()) ? RunState.WAITING : RunState.TRAINING;
+    boolean stalled = !awaited.isEmpty() && s.workers() == 0;
+    return stalled || Double.isNaN(s.beganAt()) ? RunState.WAITING : RunState.TRAINING;
   }
 
   private String reason(RunState state, RunMonitor.Snapshot s) {
@@ -320,7 +337,8 @@ public final class LiveRun implements RunView, Consumer<Metric> {
       case ENDED -> ended;
       case STOPPING -> stopping;
       case PAUSED -> paused;
-      case WAITING -> counted(s.workers(), "has joined", "have joined");
+      case WAITING ->
+          awaited.isEmpty() ? counted(s.workers(), "has joined", "have joined") : awaited;
       case TRAINING -> counted(s.workers(), "is active", "are active");
     };
   }
@@ -342,6 +360,9 @@ public final class LiveRun implements RunView, Consumer<Metric> {
     }
     if (!cluster.isEmpty()) {
       warnings.add(cluster);
+    }
+    if (!awaited.isEmpty() && state == RunState.TRAINING) {
+      warnings.add(awaited);
     }
     unreachable.forEach(node -> warnings.add("node " + node + " cannot be reached"));
     recent.warning().ifPresent(warnings::add);

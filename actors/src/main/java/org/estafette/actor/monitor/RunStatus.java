@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param telemetry learning rate, gradient norm, memory and processors; null if unknown
  * @param folder of the run, an absolute path; null if it has none
  * @param epsilon privacy spent by the whole run; null without differential privacy
+ * @param stages of all chains, in order; null if the run has none at present
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RunStatus(
@@ -70,7 +71,8 @@ public record RunStatus(
     List<String> warnings,
     @Nullable Telemetry telemetry,
     @Nullable String folder,
-    @Nullable Double epsilon) {
+    @Nullable Double epsilon,
+    @Nullable List<StageStatus> stages) {
 
   /**
    * The newest checkpoint.

@@ -14,6 +14,7 @@ import org.estafette.actor.monitor.RunControl;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.monitor.TopologyStatus;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Exchanges;
@@ -123,7 +124,8 @@ public final class FakeRun implements RunView, RunControl {
         List.of("worker-1: 1 push refused (too-stale)"),
         new Telemetry(0.003, 0.75, 1L << 30, 1.5, 40L << 30, 0.9),
         "/data/runs/run-20260101-120000",
-        2.5);
+        2.5,
+        List.of(new StageStatus("chain-0", 0, "attic", 0, 14, 1L << 29, false, "8bit", 0.875)));
   }
 
   @Override

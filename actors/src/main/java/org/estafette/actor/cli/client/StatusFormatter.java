@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.estafette.actor.monitor.RunStatus;
+import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.Exchanges;
 import org.estafette.actor.record.NumberFormats;
 import org.estafette.actor.record.Pushes;
 import org.estafette.actor.record.Telemetry;
+import org.estafette.algorithm.model.LayerRange;
 import org.jspecify.annotations.Nullable;
 
 /** Formats a run's status as text. */
@@ -55,6 +57,9 @@ public final class StatusFormatter {
       }
     }
     fact(lines, "workers", workers(s));
+    if (s.stages() != null) {
+      s.stages().forEach(stage -> fact(lines, "stage", stage(stage)));
+    }
     fact(lines, "pushes", pushes(s.pushes()) + "; version " + s.version());
     fact(
         lines,
@@ -121,6 +126,17 @@ public final class StatusFormatter {
         + (s.restarts() == 0
             ? ""
             : ", " + s.restarts() + (s.restarts() == 1 ? " restart" : " restarts"));
+  }
+
+  private static String stage(StageStatus s) {
+    return String.format(
+        Locale.ROOT,
+        "%d of %s: %s on %s%s",
+        s.stage(),
+        s.chain(),
+        new LayerRange(s.firstLayer(), s.lastLayer() + 1),
+        s.host(),
+        s.busy() == null ? "" : ", " + NumberFormats.percent(s.busy()) + " busy");
   }
 
   private static String pushes(Pushes p) {

@@ -12,6 +12,7 @@ import java.util.TreeSet;
 import org.awaitility.Awaitility;
 import org.estafette.actor.config.ConfigReader;
 import org.estafette.actor.monitor.RunState;
+import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.record.FolderContents;
 import org.estafette.actor.record.Metric;
 import org.estafette.actor.record.Report;
@@ -131,6 +132,20 @@ class DashboardTest {
             "4 cores, 17 GB", "its own data", "TLS", "44 ms", "MB sent", "MB received", "8-bit");
     assertThat(browser.number("document.getElementById('workers').scrollWidth"))
         .isEqualTo(browser.number("document.getElementById('workers').clientWidth"));
+  }
+
+  @Test
+  void shouldShowEachStagesBusyShareOnceThereAreStages() {
+    open();
+    assertThat(browser.evaluate("document.getElementById('card-stages').hidden")).isEqualTo(true);
+    run.stages(
+        new StageStatus("chain-0", 0, "<img src=x>", 0, 17, 310_000_000, true, "8bit", 0.93),
+        new StageStatus("chain-0", 1, "attic", 18, 29, 290_000_000, false, null, null));
+    run.go(10);
+    browser.await("document.querySelectorAll('#stages tbody tr').length === 2");
+    assertThat(browser.text("#stages tbody tr:first-child"))
+        .contains("<img src=x>", "0–17", "310 MB", "recomputes", "8bit", "93 %");
+    assertThat(browser.complaints()).isEmpty();
   }
 
   @Test

@@ -14,6 +14,7 @@ import org.estafette.actor.monitor.MetricsHistory;
 import org.estafette.actor.monitor.RunState;
 import org.estafette.actor.monitor.RunStatus;
 import org.estafette.actor.monitor.RunView;
+import org.estafette.actor.monitor.StageStatus;
 import org.estafette.actor.monitor.TopologyStatus;
 import org.estafette.actor.monitor.WorkerStatus;
 import org.estafette.actor.record.Exchanges;
@@ -55,6 +56,7 @@ public final class ScriptedRun implements RunView {
   private RunState state = RunState.TRAINING;
   private String reason = "workers train";
   private List<String> warnings = List.of();
+  private List<StageStatus> stages;
   private boolean writes;
   private double now;
   private long tokens;
@@ -389,7 +391,12 @@ public final class ScriptedRun implements RunView {
         warnings,
         telemetry(),
         "/home/ada/runs/shakespeare-20261121-020007",
-        null);
+        null,
+        stages);
+  }
+
+  synchronized void stages(StageStatus... all) {
+    stages = List.of(all);
   }
 
   @Override
