@@ -74,7 +74,8 @@ public final class LayerPlacement {
 
     private double cost() {
       long moved = shares.stream().filter(s -> !s.layers().equals(s.host().held())).count();
-      return seconds() * Math.pow(WORTH_MOVING, (double) moved / shares.size());
+      // A replacement has to get its layers in any case.
+      return seconds() * Math.pow(WORTH_MOVING, Math.min(moved, 2));
     }
   }
 
@@ -150,18 +151,19 @@ public final class LayerPlacement {
     }
     held.sort(Comparator.comparingInt(LayerRange::first));
     List<LayerRange> ranges = new ArrayList<>();
-    int end = 0;
+    int first = 0;
     for (LayerRange range : held) {
-      if (range.first() > end) {
-        ranges.add(new LayerRange(end, range.first()));
+      int end = range.first();
+      if (end > first) {
+        ranges.add(new LayerRange(first, end));
       }
-      if (range.first() >= end) {
+      if (end >= first) {
         ranges.add(range);
-        end = range.end();
+        first = range.end();
       }
     }
-    if (end < costs.layers()) {
-      ranges.add(new LayerRange(end, costs.layers()));
+    if (first < costs.layers()) {
+      ranges.add(new LayerRange(first, costs.layers()));
     }
     return ranges;
   }
