@@ -36,6 +36,7 @@ public record RunConfig(
     LossSection loss,
     ScheduleSection schedule,
     ModelSection model,
+    StagesSection stages,
     DataSection data,
     FilesSection files,
     MailboxSection mailbox,
@@ -99,6 +100,7 @@ public record RunConfig(
           .include(LossSection.KEYS)
           .include(ScheduleSection.KEYS)
           .include(ModelSection.KEYS)
+          .include(StagesSection.KEYS)
           .include(DataSection.KEYS)
           .include(FilesSection.KEYS)
           .include(MailboxSection.KEYS)
@@ -154,6 +156,7 @@ public record RunConfig(
         LossSection.read(v, strategy),
         ScheduleSection.read(v, strategy),
         ModelSection.read(v, strategy),
+        StagesSection.read(v),
         DataSection.read(v, strategy),
         FilesSection.read(v),
         MailboxSection.read(v),
